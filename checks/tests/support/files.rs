@@ -21,7 +21,8 @@ pub(crate) fn listed(folder: &Path) -> Vec<PathBuf> {
 pub(crate) fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for path in listed(folder) {
-        let is_built = path == root().join("target") || path == root().join(".git");
+        // Examples are packages with build output of their own.
+        let is_built = path.ends_with("target") || path == root().join(".git");
         if path.is_dir() && !is_built {
             found.extend(files(&path, extension));
         } else if path.extension().is_some_and(|other| other == extension) {
