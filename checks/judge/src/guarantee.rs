@@ -93,6 +93,9 @@ guarantees! {
         [ReadAtomic];
     CausalTransactions "causal-transactions"
         "Transactions are seen as a whole, and none without those that it depends on."
+        [StrongSessionReadAtomic];
+    StrongSessionReadAtomic "strong-session-read-atomic"
+        "Read atomic, in which clients see their own earlier transactions."
         [ReadAtomic];
     ReadAtomic "read-atomic" "A transaction that sees one write of another sees all of them."
         [ReadCommitted];

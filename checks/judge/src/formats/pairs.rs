@@ -238,7 +238,7 @@ impl Pairs {
             return history;
         }
         history.notes.push(format!(
-            "{} operations have an end and no beginning: they began at any time since their clients' last ones.",
+            "Operations with an end and no beginning ({}) began at any time since their clients' last ones.",
             lonely.len()
         ));
         history.widen(&lonely);

@@ -209,6 +209,7 @@ pub const fn questions(data: Data) -> &'static [Guarantee] {
             G::SnapshotIsolation,
             G::ParallelSnapshotIsolation,
             G::CausalTransactions,
+            G::StrongSessionReadAtomic,
             G::ReadAtomic,
             G::ReadCommitted,
             G::ReadUncommitted,

@@ -71,7 +71,8 @@ pub(super) fn applies(history: &History, guarantee: Guarantee) -> bool {
         Guarantee::StrictSerializable => history.has_time,
         Guarantee::StrongSessionSerializable
         | Guarantee::StrongSessionSnapshotIsolation
-        | Guarantee::CausalTransactions => history.has_sessions,
+        | Guarantee::CausalTransactions
+        | Guarantee::StrongSessionReadAtomic => history.has_sessions,
         _ => true,
     }
 }

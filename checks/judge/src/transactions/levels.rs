@@ -34,9 +34,10 @@ pub fn level(
         Guarantee::SnapshotIsolation => ordered(frame(true, false, false)),
         Guarantee::ParallelSnapshotIsolation => parallel(history, observed, budget),
         Guarantee::CausalTransactions | Guarantee::Causal => {
-            visible(history, observed, true, budget)
+            visible(history, observed, Sight::Causal, budget)
         }
-        Guarantee::ReadAtomic => visible(history, observed, false, budget),
+        Guarantee::StrongSessionReadAtomic => visible(history, observed, Sight::Session, budget),
+        Guarantee::ReadAtomic => visible(history, observed, Sight::Reads, budget),
         Guarantee::ReadCommitted => {
             only(history, observed, |why| !matches!(why, Why::Missed { .. }))
         }
@@ -55,25 +56,40 @@ fn only(history: &History, observed: &Observed, counts: impl Fn(&Why) -> bool) -
     })
 }
 
+/// Which other transactions a transaction sees.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sight {
+    /// Those whose writes it reads.
+    Reads,
+    /// Those, and the earlier ones of its session.
+    Session,
+    /// Those, and all that they see.
+    Causal,
+}
+
 /// Read atomic and causal consistency: a transaction that another one sees, directly or through others, precedes the
 /// versions that it reads (Biswas and Enea 2019).
-fn visible(history: &History, observed: &Observed, causal: bool, budget: &Budget) -> Decision {
+fn visible(history: &History, observed: &Observed, sight: Sight, budget: &Budget) -> Decision {
+    let sessions = sight != Sight::Reads;
     let is_seen = |why: &Why| matches!(why, Why::Read { .. } | Why::Session);
-    let seen = dependencies(history, observed, causal, is_seen);
+    let seen = dependencies(history, observed, sessions, is_seen);
     let closure = match seen.graph.sorted() {
         None => return only_cycle(&seen),
-        Some(sorted) if causal => match Closure::new(&seen, &sorted, budget) {
+        Some(sorted) if sight == Sight::Causal => match Closure::new(&seen, &sorted, budget) {
             None => return Decision::Undecided("the memory limit was reached".to_owned()),
             closure => closure,
         },
         Some(_) => None,
     };
+    let session =
+        |one: u32| history.operations[observed.transactions[one as usize].operation].session;
     let sees = |writer: u32, reader: u32| match &closure {
         Some(closure) => closure.leads(writer, reader),
+        None if sessions && writer < reader && session(writer) == session(reader) => true,
         None => seen.graph.after(writer).iter().any(|(next, _)| *next == reader),
     };
     let mut order =
-        dependencies(history, observed, causal, |why| !matches!(why, Why::Missed { .. }));
+        dependencies(history, observed, sessions, |why| !matches!(why, Why::Missed { .. }));
     for (key, versions) in (0..).zip(&observed.keys) {
         for version in &versions.all {
             if budget.hold(order.graph.size()).is_none() {

@@ -82,6 +82,16 @@ fn a_transaction_of_unknown_outcome_took_effect_if_one_write_is_read() {
 }
 
 #[test]
+fn read_atomic_with_sessions_needs_own_writes_and_not_their_causes() {
+    let own_write_missed = "[x:=1] [y:=1] [x==?]\n";
+    let verdicts = [(G::StrongSessionReadAtomic, "broken"), (G::ReadAtomic, "kept")];
+    expect_of(own_write_missed, &Question::default(), &verdicts);
+    let cause_missed = "[x:=1]\n---\n[x==1 y:=1]\n---\n[y==1 x==?]\n";
+    let verdicts = [(G::CausalTransactions, "broken"), (G::StrongSessionReadAtomic, "kept")];
+    expect_of(cause_missed, &Question::default(), &verdicts);
+}
+
+#[test]
 fn transactions_without_times_are_judged_by_their_dependencies() {
     let skew = "w(1,1,0,0)\nr(1,1,1,1)\nr(2,0,1,1)\nw(2,2,2,1)\nr(2,2,3,1)\nr(1,0,3,1)\n";
     expect_of(
