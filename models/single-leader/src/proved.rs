@@ -6,14 +6,15 @@ use holdfast_contract::vocabulary::{ReplicaSet, majority};
 use holdfast_prove::theorem::Theorem;
 
 use crate::proof::REPLICATED_LOG;
+use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
 use crate::properties::{
     ACKNOWLEDGED_LOGS_AGREE, LEADERS_ARE_COMPLETE, LOGS_MATCH, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     ONE_LEADER_PER_EPOCH, REQUESTS_ARE_APPENDED_ONCE,
 };
 use crate::{
-    Accepting, AckMeans, AckRule, Changing, ReadRule, Safeguard, Safeguards, SingleLeader,
-    Visibility,
+    Accepting, AckMeans, AckRule, Changing, Election, Eviction, ReadRule, Safeguard, Safeguards,
+    SingleLeader, Visibility,
 };
 
 /// The properties that the theorem's statements about logs amount to.
@@ -26,8 +27,8 @@ const ABOUT_LOGS: &[&str] = &[
     REQUESTS_ARE_APPENDED_ONCE.name,
 ];
 
-/// Those that hold while members change, too.
-const ABOUT_CHANGES: &[&str] =
+/// Those that the theorems about changing members and about in-sync sets state, too.
+const ABOUT_LEADERS: &[&str] =
     &[NO_ACKNOWLEDGED_UPDATE_IS_LOST.name, ONE_LEADER_PER_EPOCH.name, LEADERS_ARE_COMPLETE.name];
 
 impl SingleLeader {
@@ -47,12 +48,15 @@ impl SingleLeader {
             return None;
         }
         match changes(clients) {
+            0 if self.appoints_as_proved() => {
+                ABOUT_LEADERS.contains(&property).then_some(&IN_SYNC_SET)
+            }
             0 => {
                 let is_proved = is_about_logs || is_about_reads && self.reads_as_proved();
                 (is_proved && self.replicates_as_proved()).then_some(&REPLICATED_LOG)
             }
             1 => {
-                let is_proved = ABOUT_CHANGES.contains(&property);
+                let is_proved = ABOUT_LEADERS.contains(&property);
                 (is_proved && self.changes_as_proved()).then_some(&JOINT_CONSENSUS)
             }
             // Another change may begin after the first one.
@@ -60,9 +64,23 @@ impl SingleLeader {
         }
     }
 
-    /// Whether its acknowledgements and elections are those of the theorem. Policies about reads, and about what is
-    /// refused, do not matter to logs.
+    /// Whether its acknowledgements and elections are those of the theorem about replicated logs.
     pub(crate) fn replicates_as_proved(&self) -> bool {
+        self.keeps_logs_as_proved() && self.quorums_meet()
+    }
+
+    /// Whether a registry appoints leaders, and keeps the in-sync set, as in the theorem about in-sync sets.
+    pub(crate) fn appoints_as_proved(&self) -> bool {
+        let Self { election, eviction, .. } = Self::majority(self.replicas);
+        matches!(self.ack, AckRule::InSync { .. })
+            && self.election == Election::Appointed { unclean: false }
+            && self.eviction == Eviction::Registered
+            && Self { election, eviction, ..*self }.keeps_logs_as_proved()
+    }
+
+    /// Whether only the acknowledgement rule sets its logs apart from those of a majority. Policies about reads, and
+    /// about what is refused, do not matter to logs.
+    fn keeps_logs_as_proved(&self) -> bool {
         let usual = Self {
             ack: self.ack,
             ack_means: self.ack_means,
@@ -79,7 +97,7 @@ impl SingleLeader {
             changing: self.changing,
             ..Self::majority(self.replicas)
         };
-        *self == usual && self.ack_means != AckMeans::Received && self.quorums_meet()
+        *self == usual && self.ack_means != AckMeans::Received
     }
 
     /// Whether members change as in the theorem about joint consensus.

@@ -168,7 +168,7 @@ impl Protocols for SingleLeader {
             // Only there does a write commit in the step that appends it.
             self.accepting == Accepting::WhileLeased && self.ack == AckRule::Asynchronous
         } else if name == STEPS_ARE_PROVED.name {
-            self.replicates_as_proved() || self.changes_as_proved()
+            self.replicates_as_proved() || self.changes_as_proved() || self.appoints_as_proved()
         } else if name == UNHEARD_LEADERS_LEAVE.name {
             self.election == Election::PreVote
         } else if name == NEW_MEMBERS_HOLD_THE_LOG.name {

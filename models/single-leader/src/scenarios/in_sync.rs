@@ -49,8 +49,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated LEADERS_WAIT_FOR_THE_REGISTERED 1, WHOEVER_MAY_LEAD_IS_COMPLETE 4,
-            NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
+        violated STEPS_ARE_PROVED 1, LEADERS_WAIT_FOR_THE_REGISTERED 1,
+            WHOEVER_MAY_LEAD_IS_COMPLETE 4, NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
 
     "proposals-are-fenced" [A28]
         "Can a deposed leader still change the in-sync set?"
@@ -66,7 +66,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         &[client(&[write("x", "1", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated LEADERS_WAIT_FOR_THE_REGISTERED 4, WHOEVER_MAY_LEAD_IS_COMPLETE 7;
+        violated STEPS_ARE_PROVED 3, LEADERS_WAIT_FOR_THE_REGISTERED 4,
+            WHOEVER_MAY_LEAD_IS_COMPLETE 7;
 
     "anybody-may-be-appointed" [A29]
         "Does an acknowledged write survive an unclean leader election?"
@@ -74,7 +75,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
+        violated STEPS_ARE_PROVED 2, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "registration-arrives-twice" [A31]
         "Does the registry count a restart once if its registration arrives twice?"
@@ -82,7 +83,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(2, FaultBudget { crashes: 1, repeats: 1, ..FaultBudget::NONE }).at_most_once(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        holds REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER;
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER;
 
     "last-replica-loses-its-log" [A30]
         "Does an acknowledged write survive if the last in-sync replica loses unsynced data and keeps leading?"
@@ -137,7 +138,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_FOLLOWER_IS_EVICTED,
             A_FOLLOWER_IS_ELIGIBLE;
-        holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "eligible-for-too-long" [A33]
@@ -150,7 +151,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated WHOEVER_MAY_LEAD_IS_COMPLETE 13;
+        violated STEPS_ARE_PROVED 12, WHOEVER_MAY_LEAD_IS_COMPLETE 13;
 
     "everybody-is-eligible" [A33]
         "Can any replica become leader if several left the in-sync set while no write could be acknowledged?"
@@ -161,13 +162,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         ).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
         &[];
         reached EVERY_FOLLOWER_IS_ELIGIBLE;
-        holds REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "follower-joins-when-it-has-caught-up" [A63]
         "Is a follower complete when the leader returns it to the in-sync set?"
         SingleLeader { batch: 1, ..in_sync(3, 1) }, REJOINING.alike(&[1, 2]), WRITE_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED;
-        holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "follower-joins-before-it-has-caught-up" [A63]
@@ -176,7 +177,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         REJOINING.alike(&[1, 2]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated WHOEVER_MAY_LEAD_IS_COMPLETE 26;
+        violated STEPS_ARE_PROVED 15, WHOEVER_MAY_LEAD_IS_COMPLETE 26;
 
     "in-sync-set-at-length" [A28] thorough
         "Does a write survive a crash and three appointments or evictions with two replicas?"
@@ -206,5 +207,5 @@ const IN_SYNC_HOLDS: &[(Property<SingleLeader>, Verdict)] = claims! {
         A_LATER_LEADER_ACKNOWLEDGES;
     holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH,
         LEADERS_ARE_COMPLETE, LEADERS_WAIT_FOR_THE_REGISTERED, WHOEVER_MAY_LEAD_IS_COMPLETE,
-        NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        NO_ACKNOWLEDGED_UPDATE_IS_LOST, STEPS_ARE_PROVED;
 };

@@ -12,8 +12,9 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         controlled(2, FaultBudget { losses: 1, suspicions: 1, ..FaultBudget::NONE }).repeating(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
-        holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_APPOINTED, QUIET_MEANS_DECIDED,
-            QUIET_MEANS_WAITED_FOR, QUIET_MEANS_CONVERGED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_APPOINTED,
+            QUIET_MEANS_DECIDED, QUIET_MEANS_WAITED_FOR, QUIET_MEANS_CONVERGED,
+            NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "registration-is-lost" [A31]
         "Does the registry learn of a restart if the first registration is lost?"
@@ -21,7 +22,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         controlled(2, FaultBudget { losses: 1, crashes: 1, ..FaultBudget::NONE }).repeating(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
-        holds REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER, QUIET_MEANS_REGISTERED,
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER, QUIET_MEANS_REGISTERED,
             QUIET_MEANS_APPOINTED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "controller-restarts" [A28]
@@ -29,8 +30,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         in_sync(2, 1),
         Environment { spared: ReplicaSet::of(&[0, 1]), ..failures(1, 1).at_most_once() }, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
-        holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH,
-            EPOCHS_NEVER_DECREASE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID,
+            ONE_LEADER_PER_EPOCH, EPOCHS_NEVER_DECREASE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "leader-has-nothing-to-say" [A28]
         "Does an idle leader's heartbeat prevent the controller from replacing it?"
@@ -60,7 +61,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         ).suspected_by(&[0, 2]).repeating(),
         &[];
         reached A_FOLLOWER_IS_ELIGIBLE, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
-        holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_WAITED_FOR;
+        holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_WAITED_FOR;
 
     "eligible-replica-forgets" [A31 A33]
         "Can an eligible replica become leader after it lost unsynced data?"

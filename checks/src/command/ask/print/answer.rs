@@ -1,5 +1,6 @@
 //! The answer for people: yes, no or not decided; what to change; and the shortest story of a loss.
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::Duration;
 
@@ -65,7 +66,7 @@ pub(super) fn write(
         }
     }
     if is_missed {
-        put(out, Tone::Bad, "Whoever reads later misses what was lost.")?;
+        put(out, Tone::Bad, "Later reads miss what was lost.")?;
     }
     evidence(report, out)?;
     for (setting, elsewhere) in &report.idle {
@@ -168,15 +169,7 @@ fn lowered(sentence: &str) -> String {
 /// Prints what the answer rests on.
 fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
-    let theorem = |name: &&&str| decision.theorem(name).is_some() && !decision.is_violated(name);
-    let proved = report.asked.iter().filter(theorem).count();
-    let all = report.asked.len();
-    if let Some(theorem) = report.asked.iter().find_map(|name| decision.theorem(name)) {
-        let what = if proved == all { "This" } else { "What is kept" };
-        let said =
-            format!("{what} is proved for any number of replicas: {} prove {}", program(), theorem);
-        put(out, Tone::Quiet, &format!("{said}."))?;
-    }
+    proofs(report, out)?;
     let is_kept = report.asked.iter().all(|name| decision.holds(name));
     let ways = decision.ways().len();
     let (states, time) = decision.found().fold((0, Duration::ZERO), |(states, time), (_, of)| {
@@ -204,6 +197,30 @@ fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
         put(out, Tone::Quiet, note)?;
     }
     Ok(())
+}
+
+/// Prints which of the kept promises are proved, and by which theorems.
+fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    let decision = report.decision;
+    let kept: Vec<_> = report.asked.iter().filter(|name| decision.holds(name)).collect();
+    let proved: Vec<_> = kept.iter().filter(|name| decision.theorem(name).is_some()).collect();
+    let theorems: BTreeSet<_> = proved.iter().filter_map(|name| decision.theorem(name)).collect();
+    if theorems.is_empty() {
+        return Ok(());
+    }
+    let what = if proved.len() == report.asked.len() {
+        "This".to_owned()
+    } else if proved.len() == kept.len() {
+        "What is kept".to_owned()
+    } else {
+        let promises = proved.iter().filter_map(|name| report.statement(name));
+        let promises: Vec<_> = promises.map(|one| lowered(&report.says(&one, true))).collect();
+        format!("That {}", promises.join(" and that "))
+    };
+    let commands: Vec<_> =
+        theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
+    let said = format!("{what} is proved for any number of replicas: {}.", commands.join(", "));
+    put(out, Tone::Quiet, &said)
 }
 
 fn put(out: &mut dyn Write, tone: Tone, words: &str) -> Result<(), Failure> {

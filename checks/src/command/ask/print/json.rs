@@ -24,6 +24,9 @@ pub(super) fn write(
             && report.is_asked(&answer.judged.statement)
     };
     let properties = answers.iter().filter(is_told).map(|answer| property(report, answer));
+    let is_explored = |name: &str| answers.iter().any(|one| one.judged.statement.name == name);
+    let unexplored = report.asked.iter().filter(|name| !is_explored(name));
+    let properties = properties.chain(unexplored.filter_map(|name| proved(report, name)));
     let worlds = report.decision.found().map(|(workload, judgement)| {
         json!({
             "world": workload.name,
@@ -49,6 +52,23 @@ pub(super) fn write(
     Ok(writeln!(out)?)
 }
 
+/// The property called `name`, if a theorem decides it. It has the fields of an explored one.
+fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
+    let (theorem, statement) = (report.decision.theorem(name)?, report.statement(name)?);
+    Some(json!({
+        "property": statement.name,
+        "sentence": statement.sentence,
+        "answer": report.says(&statement, true),
+        "what_happened": null,
+        "only_read_modify_write": false,
+        "about": report.subject(&statement).name(),
+        "found": finding(Finding::Decided(Verdict::Holds)),
+        "proved_by": theorem,
+        "worlds": [],
+        "trace": null,
+    }))
+}
+
 fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let judged = answer.judged;
     let statement = &judged.statement;
@@ -71,6 +91,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
         "only_read_modify_write": answer.is_of_modifying,
         "about": report.subject(statement).name(),
         "found": found,
+        "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated),
         "worlds": answer.found_in,
         "trace": told(judged.trace.as_ref()),
     })

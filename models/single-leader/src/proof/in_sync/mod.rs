@@ -1,7 +1,8 @@
 //! An in-sync set is safe for any number of replicas: a proof for logs whose leader a registry appoints.
 //!
 //! This is Kafka's replication. A leader waits for every replica in sync, however few they are. The registry appoints one of
-//! them, and takes changes of the set only from the leader that it appointed last.
+//! them, and takes changes of the set only from the leader that it appointed last. Eligible leader replicas (KIP-966) count as
+//! in sync: no entry is committed while there are any.
 
 mod statements;
 
@@ -176,9 +177,10 @@ fn replication(safeguards: &Safeguards) -> Vec<Action> {
 fn members(safeguards: &Safeguards) -> Vec<Action> {
     let s = &InSync::before();
     vec![
-        // A leader that has not heard of it waits for longer, which does no harm.
-        action("drop: the registry drops {2}, as {0} proposes in {1}", |(n, t, m)| Step {
-            when: s.leads(n, t) & !n.is(m) & safeguards.demand("proposals-fenced", !s.over(t)),
+        // The leader proposes it, or has just been appointed in place of {2}. A leader that has not heard of it waits for
+        // longer, which does no harm.
+        action("drop: the registry drops {2} for {0}, appointed in {1}", |(n, t, m)| Step {
+            when: s.appointed(n, t) & !n.is(m) & safeguards.demand("proposals-fenced", !s.over(t)),
             then: InSync {
                 in_sync: s.in_sync.and(|other| !other.is(m)),
                 waits: s.waits.and(|(u, other)| !u.is(t) | !other.is(m)),

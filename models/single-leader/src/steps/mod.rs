@@ -4,6 +4,8 @@
 //! is looked up in the other replicas. What they have left behind, such as the log of an earlier candidate, cannot be
 //! looked up, and counts as if it was there.
 
+mod in_sync;
+
 use super::judging::{durable_of, leads, replica_of};
 use super::{Durable, Remembered, Replica, Role, SingleLeader};
 use holdfast_cluster::{View, properties};
@@ -13,11 +15,12 @@ properties! { for SingleLeader;
 
     /// Every step of a replica is a step of the proved protocol, or changes nothing that the proof speaks of.
     pub const STEPS_ARE_PROVED = transition("steps-are-proved", |before, after| {
-        before.ids().all(|id| match (replica_of(before, id), replica_of(after, id)) {
+        let is_proved = |id| match (replica_of(before, id), replica_of(after, id)) {
             (Some(was), Some(is)) => was == is || Step { before, id, was, is }.is_proved(),
             (None, Some(is)) => returns_as_it_was(before, id, is),
             (Some(_) | None, None) => true,
-        })
+        };
+        before.ids().all(is_proved) && in_sync::is_a_step_of_the_registry(before, after)
     });
 }
 
@@ -29,20 +32,35 @@ struct Step<'a, 'b> {
     is: &'a Replica,
 }
 
-/// "step down": a replica that restarts is a follower with what its disk holds.
+/// "step down": a replica that restarts is a follower with what its disk holds. No proof counts restarts.
 fn returns_as_it_was(before: &View<'_, SingleLeader>, id: ReplicaId, is: &Replica) -> bool {
     let written = before.disk(id).written.as_deref().and_then(Remembered::durable);
-    matches!(is.role, Role::Follower) && written == Some(&is.durable)
+    let is_same = |written: &Durable| {
+        *written == Durable { incarnation: written.incarnation, ..is.durable.clone() }
+    };
+    matches!(is.role, Role::Follower) && written.is_some_and(is_same)
 }
 
 impl Step<'_, '_> {
     fn is_proved(&self) -> bool {
+        let leads_as_proved = if self.has_registry() {
+            self.is_appointed() && self.waits_as_proved()
+        } else {
+            self.is_a_vote() && self.is_a_victory() && self.is_a_change()
+        };
         self.was.durable.epoch <= self.is.durable.epoch
-            && self.is_a_vote()
-            && self.is_a_victory()
+            && leads_as_proved
             && self.is_replication()
-            && self.is_a_change()
             && self.is_a_commit()
+    }
+
+    fn has_registry(&self) -> bool {
+        self.before.protocol().controller().is_some()
+    }
+
+    /// Whether the replica begins to lead.
+    fn takes_office(&self) -> bool {
+        leads(self.is) && (!leads(self.was) || self.joins())
     }
 
     /// Whether the replica is in another epoch than before.
@@ -81,7 +99,7 @@ impl Step<'_, '_> {
 
     /// "win": a majority voted for it.
     fn is_a_victory(&self) -> bool {
-        if !leads(self.is) || leads(self.was) && !self.joins() {
+        if !self.takes_office() {
             return true;
         }
         let epoch = self.is.durable.epoch;
@@ -157,7 +175,9 @@ impl Step<'_, '_> {
             of.epoch > *epoch || of.epoch == *epoch && of.log.agrees_with(mark) == Some(true)
         };
         let policy = self.before.protocol();
-        let is_enough = if policy.changes_jointly() {
+        let is_enough = if self.has_registry() {
+            self.all_in_sync_hold(mark)
+        } else if policy.changes_jointly() {
             // The change may have ended in this step.
             self.decide(&self.was.durable, holds) || self.decide(&self.is.durable, holds)
         } else {
