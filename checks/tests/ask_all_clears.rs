@@ -82,6 +82,29 @@ const CORRECTED: &[(&str, &str, bool)] = &[
         "no-acknowledged-update-is-lost",
         true,
     ),
+    // No client returned to the deposed leader, or read where it had written.
+    ("kafka --min-insync-replicas 2", "read-your-writes", true),
+    ("mongodb", "read-your-writes", true),
+    (
+        "single-leader --replicas 2 --ack-timeout degrade --visibility committed --read leader",
+        "read-your-writes",
+        true,
+    ),
+    // No reader went from the only follower to the leader, or came without a token.
+    (
+        "single-leader --replicas 2 --ack all --ack-means applied --read follower",
+        "linearizable",
+        true,
+    ),
+    ("single-leader --replicas 2 --ack all --ack-means applied --read token", "linearizable", true),
+    // A restarted replica answered from an empty store.
+    (
+        "postgresql --synchronous-standby-names a --synchronous-commit remote_apply --reads standby",
+        "read-your-writes",
+        false,
+    ),
+    // A theorem decides it, and programs were told nothing.
+    ("etcd", "linearizable", false),
     // A client had not seen the character in the way.
     ("multi-leader --data text", "insertions-stand-where-asked", false),
 ];
@@ -102,7 +125,11 @@ fn verdict(question: &str, property: &str) -> String {
 fn corrected_answers_stay_correct() {
     for (question, property, is_violated) in some(CORRECTED, USUALLY_ASKED) {
         let found = verdict(question, property);
-        assert_eq!(found == "violated", *is_violated, "{question}: {property} {found}");
+        assert_eq!(
+            found,
+            if *is_violated { "violated" } else { "holds" },
+            "{question}: {property}"
+        );
     }
 }
 

@@ -61,9 +61,12 @@ pub(crate) const DRBD: Product = Product {
         } else {
             &[("election", "anyone"), ("ack-timeout", "degrade")]
         };
-        let protocol = [("replicas", "2"), ("read", "leader"), ("ack", ack), ("ack-means", means)];
+        // A primary that is switched off before its peer takes over answers no read, like one that has to be confirmed.
+        let is_switched_off = chosen.get("fencing") == "resource-and-stonith";
+        let read = if is_switched_off { "read-index" } else { "leader" };
+        let protocol = [("replicas", "2"), ("ack", ack), ("ack-means", means)];
         Ok(Translation::to("single-leader")
             .with(chosen, "protocol", &protocol)
-            .with(chosen, "fencing", fencing))
+            .with(chosen, "fencing", &[fencing, &[("read", read)]].concat()))
     },
 };

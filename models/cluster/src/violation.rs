@@ -81,13 +81,17 @@ fn observed(history: &History) -> Option<String> {
     for late in reads() {
         let missed = |update: &Record| !explains(history, &late, update);
         let mut updates = history.acknowledged_updates().filter(|(_, update)| {
-            matches!(&update.operation, Operation::Write { key, .. } if key == late.key)
+            matches!(
+                &update.operation,
+                Operation::Write { key, .. } | Operation::Add { key, .. } if key == late.key
+            )
         });
         if let Some((id, update)) =
             updates.find(|(_, update)| update.precedes(late.record) && missed(update))
         {
             let (client, what, found) = (late.id.session, named(&update.operation), late.told());
-            return Some(if id.session == client {
+            let is_a_write = matches!(update.operation, Operation::Write { .. });
+            return Some(if id.session == client && is_a_write {
                 format!("Stale: client {client} wrote {what}, and then read {found}")
             } else {
                 format!("Stale: {what} was acknowledged, and then client {client} read {found}")
@@ -122,9 +126,9 @@ fn gives(update: &Record, read: &Read<'_>) -> bool {
         Operation::Read { .. } | Operation::AddReplica(_) | Operation::RemoveReplica(_) => false,
         Operation::Write { key, value } => key == read.key && Some(value) == read.found,
         Operation::Delete { key } => key == read.key && read.found.is_none(),
+        Operation::Add { key, .. } => key == read.key && read.found.is_some(),
         // These are not followed: any of them may have.
-        Operation::Add { .. }
-        | Operation::CompareAndSet { .. }
+        Operation::CompareAndSet { .. }
         | Operation::Take { .. }
         | Operation::Clear
         | Operation::Edit { .. }
@@ -177,6 +181,19 @@ mod tests {
         assert_eq!(
             told(&[write(0, "1"), write(0, "2"), read(1, Some("1"))]).as_deref(),
             Some("Stale: x = 2 was acknowledged, and then client 1 read x = 1")
+        );
+    }
+
+    #[test]
+    fn a_read_that_finds_no_counter_is_told_with_the_addition_that_it_misses() {
+        let mut history = History::new(2);
+        let id = history.invoke(0, Operation::Add { key: key(), amount: 1 });
+        history.complete(id, Outcome::Counted(1));
+        let id = history.invoke(1, Operation::Read { key: key() });
+        history.complete(id, Outcome::Found(None));
+        assert_eq!(
+            observed(&history).as_deref(),
+            Some("Stale: \"add 1 to x\" was acknowledged, and then client 1 read nothing at x")
         );
     }
 

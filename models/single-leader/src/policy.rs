@@ -208,7 +208,8 @@ pub enum AckTimeout {
     /// It tells the client that the outcome is indeterminate, and does not show the update to readers
     /// yet.
     Indeterminate,
-    /// It tells the client that the outcome is indeterminate, and shows the update to readers.
+    /// It tells the client that the outcome is indeterminate, and shows the update to readers. A leader that restarts
+    /// shows its whole log.
     Expose,
 }
 

@@ -2,7 +2,7 @@
 
 use super::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
 use super::transition::Turn;
-use super::{Election, Replayed, SingleLeader, Truncation};
+use super::{AckMeans, AckTimeout, Election, Replayed, SingleLeader, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
@@ -29,6 +29,10 @@ impl Turn<'_> {
         if self.policy.truncation == Truncation::HighWatermark {
             self.truncate_to_checkpoint();
         }
+        if self.policy.ack_means == AckMeans::Applied {
+            // It has told a leader that readers see these entries.
+            self.expose_to(self.replica.durable.log.last_position());
+        }
         match self.policy.election {
             Election::Never | Election::Anyone | Election::BestReachable if self.has_led() => {
                 // It may have acknowledged everything in its log before the crash.
@@ -36,6 +40,10 @@ impl Turn<'_> {
                 self.replica.leader = Some(self.me);
                 self.lead(epoch_start, self.replica.members);
                 self.acknowledge();
+                if self.policy.ack_timeout == AckTimeout::Expose {
+                    // The crash has ended every wait, as in PostgreSQL.
+                    self.expose_to(epoch_start);
+                }
             }
             Election::Appointed { .. } => {
                 self.register();

@@ -5,14 +5,14 @@
 //! is judged where lost messages are resent, and liveness where clients also retry.
 
 mod members;
+mod reads;
 mod transactions;
 
 use std::sync::Arc;
 
 use holdfast_cluster::{
-    Ask, At, Client, Cluster, Environment, FaultBudget, Links, Narrate, NetworkKind, Property, Step,
+    Ask, At, Client, Cluster, Environment, FaultBudget, Links, Narrate, NetworkKind, Step,
 };
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::{Data, Promises, Question, Workload, World};
@@ -179,65 +179,6 @@ impl<P: Narrate> Plan<'_, P> {
         Some(self.workload("in-the-end", environment, vec![writer], vec![promises]))
     }
 
-    fn reads(&self) -> Vec<Workload> {
-        let Question { followers_answer, places: named, .. } = self.question;
-        // A follower refuses most reads, but it may become the leader.
-        let away = if followers_answer { 1.min(self.last) } else { self.next_leader() };
-        let own = [self.update(0), Ask::Read(REGISTER)];
-        let own = self.client(own.into_iter().zip([0, away]));
-        let mut workloads = vec![self.reading("own-update", vec![own])];
-        let [here, there] = named.moving;
-        if followers_answer && self.last >= there {
-            let reader = self.client([(Ask::Read(REGISTER), here), (Ask::Read(REGISTER), there)]);
-            workloads.push(self.reading("moving-reader", [self.writers(), vec![reader]].concat()));
-        }
-        if !followers_answer && self.last > 0 && !self.world.anywhere {
-            // What the first leader showed may be missing at the next one.
-            let reader = self.client([(Ask::Read(REGISTER), 0), (Ask::Read(REGISTER), away)]);
-            let clients = [self.writers(), vec![reader]].concat();
-            workloads.push(self.reading("reads-before-and-after-a-failover", clients));
-        }
-        let mut places = vec![(named.another, away), (named.first, 0)];
-        if self.world.anywhere {
-            // If clients may ask any replica, one workload covers all places.
-            places = vec![("reads", 0)];
-        } else if self.last == 0 {
-            places.remove(0);
-        }
-        for (name, place) in places {
-            let readers = (0..self.world.readers)
-                .map(|_| self.client([(Ask::Read(REGISTER), place)]))
-                .collect();
-            workloads.push(self.reading(name, [self.writers(), readers].concat()));
-        }
-        if self.last > 0 && !self.world.anywhere {
-            workloads.push(self.reading(named.told, self.told()));
-        }
-        if followers_answer && self.last > 0 && self.environment.clock_skew > 0 {
-            // With differing clocks, the second write may get the earlier timestamp.
-            let asks = [self.update(0), self.update(1), Ask::Read(REGISTER)];
-            let writer = self.client(asks.into_iter().zip([0, away, away]));
-            workloads.push(self.reading("moving-writer", vec![writer]));
-        }
-        workloads
-    }
-
-    /// A workload for the guarantees and other properties of reads.
-    fn reading(&self, name: &'static str, clients: Vec<Client>) -> Workload {
-        let Question { about_reads, witnesses, .. } = &self.question;
-        let guarantees = Guarantee::ALL.iter().copied().map(Property::guarantee);
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: self.suspecting(),
-            ..self.environment
-        };
-        let promises = Promises {
-            properties: guarantees.chain(about_reads.iter().copied()).collect(),
-            witnesses: vec![witnesses.acknowledged, witnesses.answered],
-        };
-        self.workload(name, environment, clients, vec![promises])
-    }
-
     fn workload(
         &self,
         name: &'static str,
@@ -306,16 +247,6 @@ impl<P: Narrate> Plan<'_, P> {
             Data::Set => Ask::Include(REGISTER, "1"),
             Data::Text => Ask::Insert(REGISTER, 0, value),
         }
-    }
-
-    /// A writer at the replica that may take over, and a reader at the first leader that the writer notifies
-    /// before it reads.
-    fn told(&self) -> Vec<Client> {
-        let session = self.question.session;
-        let script = |steps: [Step; 2]| Client { session, script: Box::leak(Box::new(steps)) };
-        let write = Step::Ask(self.update(0), At::Replica(self.next_leader()));
-        let read = Step::Ask(Ask::Read(REGISTER), At::Replica(0));
-        vec![script([write, Step::Tell(1)]), script([Step::HearFrom(0), read])]
     }
 
     fn client(&self, asks: impl IntoIterator<Item = (Ask, u8)>) -> Client {

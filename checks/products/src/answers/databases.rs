@@ -169,7 +169,8 @@ pub(super) const KNOWN: &[Known] = &[
         OWN,
         "MySQL manual, Transaction Consistency Guarantees",
     ),
-    holds("group-replication", &[], "", OWN, "MySQL manual, Transaction Consistency Guarantees"),
+    // The new primary answers after its backlog. The old one answers a client that returns to it.
+    violated("group-replication", &[], "", OWN, "MySQL manual, Unreachable Majority Timeout"),
     violated("galera", &[], "", OWN, "MariaDB manual, wsrep_sync_wait"),
     violated(
         "galera",

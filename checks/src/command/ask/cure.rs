@@ -75,7 +75,8 @@ impl Search<'_> {
             && safe != *configuration
             && self.keeps(&safe)
         {
-            return Some(Cure { written: vec!["no --without".to_owned()], costs: Vec::new() });
+            let written = vec!["keep all safeguards, by leaving out --without".to_owned()];
+            return Some(Cure { written, costs: Vec::new() });
         }
         let neighbours: Vec<_> = configuration.neighbours();
         let settings: &[&str] =

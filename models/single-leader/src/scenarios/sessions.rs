@@ -3,7 +3,7 @@
 use super::*;
 use crate::properties::*;
 use crate::witnesses::*;
-use crate::{AckMeans, Visibility};
+use crate::{AckMeans, AckTimeout, Visibility};
 
 const CAUSAL_ACROSS_NOTIFICATION: Property<SingleLeader> =
     Property::guarantee(Guarantee::CausalAcrossNotification);
@@ -68,6 +68,28 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
         SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..FOLLOWER_READS },
         Environment::CALM, RED_PACKET;
         claims RED_PACKET_HOLDS;
+
+    "applied-write-is-shown-after-a-restart"
+        "Does a restarted replica still show a write that was acknowledged once every replica showed it?"
+        SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..FOLLOWER_READS },
+        failures(1, 0), &[client(&[write("x", "1", 0), read_anywhere("x")])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
+        holds REPLICAS_ARE_WELL_FORMED, READ_YOUR_WRITES;
+
+    "restarted-leader-shows-less"
+        "Does a client find its write at a restarted leader that answers reads before it knows the commit index?"
+        SingleLeader { ack: AckRule::All, ..FOLLOWER_READS }, failures(1, 0),
+        &[client(&[write("x", "1", 0), read("x", 0)])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
+        holds REPLICAS_ARE_WELL_FORMED;
+        violated READ_YOUR_WRITES 10;
+
+    "restarted-leader-shows-its-log"
+        "Does a client find its write at a restarted leader that shows its whole log, as PostgreSQL does?"
+        SingleLeader { ack: AckRule::All, ack_timeout: AckTimeout::Expose, ..FOLLOWER_READS },
+        failures(1, 0), &[client(&[write("x", "1", 0), read("x", 0)])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
+        holds REPLICAS_ARE_WELL_FORMED, READ_YOUR_WRITES;
 
     "red-packet-at-the-leader" [D03]
         "Does a reader at the leader see a write that the writer told it about?"
