@@ -35,14 +35,30 @@ impl<'a> Part<'a> {
     }
 }
 
-/// Judges each key, and explains the first one without an order. Found orders are kept.
+/// The share of the remaining time for each step towards smaller evidence.
+const SHARE: u32 = 4;
+
+/// The operations on a key that have no order.
+struct Broken<'a> {
+    part: Part<'a>,
+    /// The call after whose return no order is left.
+    stuck: usize,
+    /// The longest order before it.
+    order: Vec<usize>,
+    /// Calls that are known to have no order.
+    core: Option<Vec<usize>>,
+    /// Whether all that returned before `stuck` have an order.
+    is_first: bool,
+}
+
+/// Judges each key, and explains the one that is the first to have no order. Found orders are kept.
 pub(super) fn linearizable(
     history: &History,
     budget: &Budget,
     parts: &mut dyn Iterator<Item = Part<'_>>,
     orders: &mut Vec<Vec<usize>>,
 ) -> Verdict {
-    let mut broken: Option<Evidence> = None;
+    let mut earliest: Option<Broken<'_>> = None;
     let mut undecided = None;
     let (mut count, mut bad) = (0, 0);
     for part in parts {
@@ -54,39 +70,66 @@ pub(super) fn linearizable(
             Found::Undecided(reason) => undecided = Some(reason),
             Found::Nothing { stuck, order, core } => {
                 bad += 1;
-                if broken.is_none() {
-                    broken = Some(explain(history, &part, (stuck, core), &order, budget));
-                }
+                let broken = Broken { part, stuck, order, is_first: core.is_none(), core };
+                let broken = broken.at_the_first_wrong(&budget.share(SHARE));
+                earliest = earliest.into_iter().chain([broken]).min_by_key(Broken::time);
             }
         }
     }
-    if let Some(mut evidence) = broken {
-        if count > 1 {
-            evidence.reasons.push(format!("So it is with {bad} of {count} keys."));
-        }
-        return Verdict::Broken(Box::new(evidence));
+    let Some(broken) = earliest else {
+        return undecided.map_or(Verdict::Kept, Verdict::Undecided);
+    };
+    let mut evidence = explain(history, broken, budget);
+    if count > 1 {
+        evidence.reasons.push(format!("So it is with {bad} of {count} keys."));
     }
-    undecided.map_or(Verdict::Kept, Verdict::Undecided)
+    Verdict::Broken(Box::new(evidence))
 }
 
-fn explain(
-    history: &History,
-    part: &Part<'_>,
-    (stuck, core): (usize, Option<Vec<usize>>),
-    order: &[usize],
-    budget: &Budget,
-) -> Evidence {
-    /// The share of the remaining time for minimising the evidence.
-    const SHARE: u32 = 4;
-    let is_first = core.is_none().then_some(stuck);
+impl Broken<'_> {
+    /// When the impossible call returns.
+    fn time(&self) -> u64 {
+        self.part.calls[self.stuck].end.unwrap_or(u64::MAX)
+    }
+
+    /// The same up to the first return that leaves no order, if that is found in time. A shortcut finds any such return.
+    fn at_the_first_wrong(self, budget: &Budget) -> Self {
+        /// The greatest number of calls that are judged again and again.
+        const MOST: usize = 200_000;
+        let Part { object, calls, operations } = &self.part;
+        let ends = calls.iter().filter_map(|call| call.end);
+        let mut ends: Vec<u64> = ends.filter(|end| *end <= self.time()).collect();
+        if self.is_first || ends.len() > MOST {
+            return self;
+        }
+        ends.sort_unstable();
+        let found = |until| search(&**object, &known_at(calls, until), budget);
+        let first = ends.partition_point(|end| matches!(found(*end), Found::Order(_)));
+        let Some(until) = ends.get(first).copied().filter(|_| !budget.is_over()) else {
+            return self;
+        };
+        let Found::Nothing { stuck, order, core } = found(until) else { return self };
+        let begun = calls.iter().zip(operations).filter(|(call, _)| call.begin <= until);
+        let operations = begun.map(|(_, operation)| *operation).collect();
+        let part = Part { calls: known_at(calls, until), operations, object: self.part.object };
+        Self { part, stuck, order, core, is_first: true }
+    }
+}
+
+/// The calls as they are known at the time `until`.
+fn known_at(calls: &[Call], until: u64) -> Vec<Call> {
+    let begun = calls.iter().filter(|call| call.begin <= until);
+    begun.map(|call| Call { end: call.end.filter(|end| *end <= until), ..*call }).collect()
+}
+
+fn explain(history: &History, broken: Broken<'_>, budget: &Budget) -> Evidence {
+    let Broken { part, stuck, order, core, is_first } = broken;
     let core = smallest(&*part.object, &part.calls, (stuck, core), &budget.share(SHARE));
-    let wrong =
-        is_first.or_else(|| first_wrong(&*part.object, &part.calls, &core, &budget.share(SHARE)));
     let operations: Vec<usize> = core.iter().map(|call| part.operations[*call]).collect();
     let last = operations.iter().copied().max_by_key(|one| history.operations[*one].call);
     let last = last.unwrap_or(part.operations[stuck]);
-    let until = wrong.map(|call| {
-        let operation = &history.operations[part.operations[call]];
+    let until = is_first.then(|| {
+        let operation = &history.operations[part.operations[stuck]];
         let place = history.place(operation.lines.1.unwrap_or(operation.lines.0));
         format!("All is well until {place}, where `{operation}` returns.")
     });
@@ -100,33 +143,6 @@ fn explain(
         operations,
         ..Evidence::default()
     }
-}
-
-/// The call whose return leaves no order, given some calls that have none.
-fn first_wrong(
-    object: &dyn Object,
-    calls: &[Call],
-    core: &[usize],
-    budget: &Budget,
-) -> Option<usize> {
-    /// The greatest number of calls that are judged again and again.
-    const MOST: usize = 200_000;
-    let latest = core.iter().filter_map(|call| calls[*call].end).max()?;
-    let mut ends: Vec<(u64, usize)> =
-        (0..).zip(calls).filter_map(|(index, call)| Some((call.end?, index))).collect();
-    ends.retain(|(end, _)| *end <= latest);
-    ends.sort_unstable();
-    if ends.len() > MOST {
-        return None;
-    }
-    let has_order = |until: u64| {
-        let begun = calls.iter().filter(|call| call.begin <= until);
-        let known = begun.map(|call| Call { end: call.end.filter(|end| *end <= until), ..*call });
-        let known: Vec<Call> = known.collect();
-        matches!(search(object, &known, budget), Found::Order(_))
-    };
-    let first = ends.partition_point(|(end, _)| has_order(*end));
-    (!budget.is_over()).then(|| ends.get(first).map(|(_, call)| *call)).flatten()
 }
 
 /// Sentences about operations that returned before others were called, without implied ones.

@@ -192,3 +192,16 @@ fn ids_are_unique_and_totals_constant() {
     expect(&format!("{bank}7}}"), &[(G::ConstantTotal, "kept")]);
     expect(&format!("{bank}5}}"), &[(G::ConstantTotal, "broken")]);
 }
+
+#[test]
+fn the_earliest_impossible_operation_of_any_key_is_explained() {
+    let rows =
+        ["write,a,1", "write,a,2", "write,b,1", "write,b,2", "read,b,1", "read,a,1", "read,b,1"];
+    let row = |(at, row): (usize, &str)| format!("0,{row},{},{}\n", 2 * at, 2 * at + 1);
+    let rows: String = rows.into_iter().enumerate().map(row).collect();
+    let judgement = judged(&format!("client,op,key,value,start,end\n{rows}"), &Question::default());
+    let Verdict::Broken(evidence) = judgement.overall() else { panic!("{judgement:?}") };
+    let until = evidence.until.as_deref().unwrap_or_default();
+    assert!(until.starts_with("All is well until line 6,"), "{until}");
+    assert_eq!(evidence.operations.iter().max(), Some(&4), "{evidence:?}");
+}
