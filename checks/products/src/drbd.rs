@@ -65,8 +65,10 @@ pub(crate) const DRBD: Product = Product {
         let is_switched_off = chosen.get("fencing") == "resource-and-stonith";
         let read = if is_switched_off { "read-index" } else { "leader" };
         let protocol = [("replicas", "2"), ("ack", ack), ("ack-means", means)];
-        Ok(Translation::to("single-leader")
-            .with(chosen, "protocol", &protocol)
-            .with(chosen, "fencing", &[fencing, &[("read", read)]].concat()))
+        Ok(Translation::to("single-leader").with(chosen, "protocol", &protocol).with(
+            chosen,
+            "fencing",
+            &[fencing, &[("read", read)]].concat(),
+        ))
     },
 };

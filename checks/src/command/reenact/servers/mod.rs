@@ -151,7 +151,8 @@ pub(super) fn reenact(
     let seen = perform(engine, product, chosen, &found, wanted.by_hand, out)?;
     if !wanted.by_hand {
         let settings: String = chosen.written().iter().map(|line| format!(" \"{line}\"")).collect();
-        let again = format!("{} reenact {}{settings} --by-hand", program(), engine.name);
+        let property = wanted.property.map(|name| format!(" {name}")).unwrap_or_default();
+        let again = format!("{} reenact {}{settings}{property} --by-hand", program(), engine.name);
         writeln!(out, "\nTo keep the servers running for commands of your own:\n  {again}")?;
     }
     Ok(if seen.is_some() { Status::Fine } else { Status::Truncated })
