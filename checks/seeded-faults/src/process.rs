@@ -15,7 +15,7 @@ use crate::worker::{Answer, Asked};
 pub(crate) const WORK: &str = "work";
 
 /// How much longer than its limit a search may take to answer. On a busy machine it waits for its turn.
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_secs(4);
 
 /// What comes back.
 #[derive(Debug)]

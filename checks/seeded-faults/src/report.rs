@@ -106,12 +106,17 @@ impl Results<'_> {
             }
             (Fate::Unreached | Fate::Survived { .. }, Some(why)) => ("harmless", why.to_owned()),
             (Fate::Unreached, None) => ("UNREACHED", "no scenario gets there".to_owned()),
-            (Fate::Survived { tried, left }, None) => {
+            (Fate::Survived { tried, unfinished, left }, None) => {
+                let tried = tried - unfinished;
+                let unfinished = match unfinished {
+                    0 => String::new(),
+                    count => format!("; {count} grew too large"),
+                };
                 let left = match left {
                     0 => String::new(),
                     left => format!("; {left} larger ones were not tried"),
                 };
-                ("SURVIVED", format!("{tried} scenarios come out as claimed{left}"))
+                ("SURVIVED", format!("{tried} scenarios come out as claimed{unfinished}{left}"))
             }
         };
         let Fault { id, function, what, .. } = fault;

@@ -24,6 +24,12 @@ const EACH: usize = 100;
 /// How many times more states a scenario may have with a fault. Some faults multiply them.
 const GROWTH: usize = 4;
 
+/// How many times longer it may take. Some faults make each step slower than the one before.
+const SLOWDOWN: u32 = 20;
+
+/// After so many scenarios without an end, a fault is given up.
+const MOST_UNFINISHED: usize = 3;
+
 /// The result of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
@@ -33,8 +39,8 @@ pub(crate) enum Fate {
     Idle,
     /// No scenario reaches its place.
     Unreached,
-    /// These scenarios get there, and come out as claimed.
-    Survived { tried: usize, left: usize },
+    /// These scenarios get there, and none differs from its claims. The `unfinished` among them grew too large.
+    Survived { tried: usize, unfinished: usize, left: usize },
 }
 
 /// Limits on trials.
@@ -108,11 +114,12 @@ impl Reached {
 struct Cost {
     steps: usize,
     states: usize,
+    time: Duration,
 }
 
 impl Cost {
     const fn of(reach: &Reach) -> Self {
-        Self { steps: reach.steps, states: reach.states }
+        Self { steps: reach.steps, states: reach.states, time: reach.time }
     }
 
     /// The greatest number of states with a fault.
@@ -120,6 +127,11 @@ impl Cost {
         /// Small scenarios may grow more.
         const LEAST: usize = 100_000;
         self.states.saturating_mul(GROWTH).max(LEAST)
+    }
+
+    /// The time limit with a fault.
+    fn patience(self) -> Duration {
+        (self.time * SLOWDOWN).max(Duration::from_secs(1))
     }
 }
 
@@ -184,19 +196,19 @@ fn try_one(
     scenarios: &[(&str, Cost)],
     effort: Effort,
 ) -> Result<Fate, String> {
-    let (mut spent, mut tried, mut only_steps) = (0, 0, None);
+    let (mut spent, mut tried, mut unfinished, mut only_steps) = (0, 0, 0, None);
     for (name, cost) in scenarios {
         spent += cost.steps;
-        if tried > 0 && spent > effort.steps {
+        if tried > 0 && spent > effort.steps || unfinished == MOST_UNFINISHED {
             break;
         }
         let (scenario, states) = ((*name).to_owned(), cost.bound());
-        let asked = Asked { scenario, fault: Some(fault), states, time: effort.time };
+        let time = cost.patience().min(effort.time);
+        let asked = Asked { scenario, fault: Some(fault), states, time };
         let noticed = match worker.ask(&asked)? {
             Heard::Answer(Answer::Noticed(noticed)) => Some(noticed),
             Heard::Answer(Answer::Truncated) => {
-                // Each state takes a step at least. Otherwise, small scenarios without an end would take hours.
-                spent += states;
+                unfinished += 1;
                 None
             }
             Heard::Answer(Answer::AsClaimed | Answer::Reached(_)) => None,
@@ -213,7 +225,7 @@ fn try_one(
         only_steps.get_or_insert(fate);
     }
     let left = scenarios.len() - tried;
-    Ok(only_steps.unwrap_or(Fate::Survived { tried, left }))
+    Ok(only_steps.unwrap_or(Fate::Survived { tried, unfinished, left }))
 }
 
 fn panicked(because: &str) -> Noticed {

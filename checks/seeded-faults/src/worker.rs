@@ -49,6 +49,8 @@ pub(crate) struct Reach {
     pub(crate) steps: usize,
     /// The number of its states.
     pub(crate) states: usize,
+    /// How long it takes.
+    pub(crate) time: Duration,
 }
 
 /// How a fault was noticed.
@@ -111,13 +113,14 @@ fn answer(families: &[Family], supervisor: &Supervisor, asked: &Asked) -> Result
         Judgement::new(exploration, claims)
     };
     let Some(fault) = asked.fault else {
-        let mut found = (0, 0);
+        let mut cost = Reach::default();
         let reached = holdfast_switch::reached(|| {
-            let Exploration { generated, states, .. } = explore(&Sought::Everything).exploration;
-            found = (generated.unwrap_or_default(), states);
+            let Exploration { generated, states, time, .. } =
+                explore(&Sought::Everything).exploration;
+            cost = Reach { steps: generated.unwrap_or_default(), states, time, ..Reach::default() };
         });
         let holdfast_switch::Reached { passed, matters } = reached;
-        return Ok(Answer::Reached(Reach { passed, matters, steps: found.0, states: found.1 }));
+        return Ok(Answer::Reached(Reach { passed, matters, ..cost }));
     };
     // What is found beside a wrong verdict changes nothing.
     let kept = entry.claims.iter().enumerate().filter(|(_, (what, claimed))| {
