@@ -56,6 +56,18 @@ pub(super) fn silence_is_counted_anew(view: &View<'_, SingleLeader>, leader: Rep
     })
 }
 
+/// A replica after its next check-quorum timeout.
+pub(super) fn after_a_check(
+    view: &View<'_, SingleLeader>,
+    me: ReplicaId,
+    replica: &Replica,
+) -> Replica {
+    let (policy, mut checked, mut effects) = (view.protocol(), replica.clone(), Effects::none());
+    Turn { policy, me, now: Timestamp(0), replica: &mut checked, effects: &mut effects }
+        .on_check_quorum();
+    checked
+}
+
 /// Whether a leader that no majority has answered since the last check steps down at the next, and in any case at the
 /// second one if no replica answers in between.
 pub(super) fn leaves_unheard(
@@ -63,17 +75,13 @@ pub(super) fn leaves_unheard(
     me: ReplicaId,
     replica: &Replica,
 ) -> bool {
-    let (policy, mut checked) = (view.protocol(), replica.clone());
     let Role::Leader(leader) = &replica.role else { return true };
-    let mut effects = Effects::none();
-    let mut turn =
-        Turn { policy, me, now: Timestamp(0), replica: &mut checked, effects: &mut effects };
-    let is_heard = turn.can_decide(leader.heard.with(me));
-    let is_enough = turn.can_decide(ReplicaSet::EMPTY.with(me));
-    turn.on_check_quorum();
-    let leaves_at_once = matches!(turn.replica.role, Role::Follower);
-    turn.on_check_quorum();
-    let leaves = matches!(turn.replica.role, Role::Follower);
+    let policy = view.protocol();
+    let is_heard = policy.can_decide(replica, leader.heard.with(me));
+    let is_enough = policy.can_decide(replica, ReplicaSet::EMPTY.with(me));
+    let checked = after_a_check(view, me, replica);
+    let leaves_at_once = matches!(checked.role, Role::Follower);
+    let leaves = matches!(after_a_check(view, me, &checked).role, Role::Follower);
     policy.election != Election::PreVote || is_enough || (is_heard || leaves_at_once) && leaves
 }
 

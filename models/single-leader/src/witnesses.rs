@@ -1,7 +1,8 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::half_saved::is_half_saved;
-use super::judging::{has_converged, is_on_disk, leaders, registry, replica_of, replicas};
+use super::judging::{has_converged, is_on_disk, leaders, leads, registry, replica_of, replicas};
+use super::trying::after_a_check;
 use super::{FIRST_EPOCH, FIRST_LEADER, Participant, Remembered, Replica, Role, SingleLeader};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{ClientId, LogPosition, ReplicaSet};
@@ -61,7 +62,12 @@ properties! { for SingleLeader;
         replicas(view).any(|(_, replica)| matches!(replica.role, Role::Candidate(_)))
     });
 
-    /// A leader that no majority answers steps down.
+    /// A leader that a majority has answered stays at its next check.
+    pub const A_HEARD_LEADER_STAYS = witness("a-heard-leader-stays", |view| {
+        leaders(view).any(|(id, replica, _)| leads(&after_a_check(view, id, replica)))
+    });
+
+    /// The first leader steps down, before another one is elected.
     pub const A_LEADER_STEPS_DOWN = witness("a-leader-steps-down", |view| {
         replicas(view).any(|(id, replica)| {
             matches!(replica.role, Role::Follower)

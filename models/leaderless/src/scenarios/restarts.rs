@@ -31,6 +31,9 @@ const FORGETFUL: Environment = Environment {
     ..ONCE
 };
 
+/// Only the disk of the second replica does.
+const SECOND_FORGETS: Environment = Environment { spared: ReplicaSet::of(&[0, 2]), ..FORGETFUL };
+
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
     "quorums-with-a-lost-disk" [C27]
         "Does a read from two of three replicas see an acknowledged write if one returns without its disk?"
@@ -107,4 +110,29 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
         without(Safeguard::LostRegistersRecovered, quorums(2, 2, 3)), FORGETFUL, WRITE_AND_READ;
         reached A_READ_FINDS_A_VALUE;
         violated SAFE 13;
+
+    "recovery-goes-range-by-range"
+        "Does a replica whose disk returned to an older copy recover every key if a message carries one?"
+        Leaderless { batch: 1, ..quorums(2, 1, 2) }, SECOND_FORGETS,
+        &[client(&[write("x", "1", 0), write("y", "1", 0), read("y", 1)])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_DOUBT_ENDS;
+        holds REGISTERS_ARE_WELL_FORMED, SAFE;
+
+    "forgotten-copy-is-not-counted"
+        "Does a coordinator that is no home stop counting a copy on a disk that returned to an older state?"
+        Leaderless { replicas: 3, ..quorums(2, 1, 2) }, FORGETFUL,
+        &[client(&[Step::Ask(Ask::Write("x", "1"), At::Any), Step::Ask(Ask::Read("x"), At::Any)])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_DOUBT_ENDS;
+        holds REGISTERS_ARE_WELL_FORMED, SAFE;
+
+    "promises-are-recovered"
+        "Does at most one of two compare-and-sets succeed if a home forgets the ballot that it promised?"
+        Leaderless { agreement: crate::Agreement::Everything, ..Leaderless::majority(3) },
+        SECOND_FORGETS,
+        &[
+            client(&[compare_and_set("x", None, "1", 0)]),
+            client(&[compare_and_set("x", None, "2", 2)]),
+        ];
+        reached EVERY_CLIENT_IS_DONE, A_DOUBT_ENDS;
+        holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 };

@@ -140,6 +140,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH, LOGS_MATCH,
             LEADERS_ARE_COMPLETE, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
+    "own-disk-completes-the-majority"
+        "Is a write acknowledged while one follower is down, if the leader waits for its own disk?"
+        persisting(Persistence::InParallel),
+        Environment { down: ReplicaSet::of(&[2]), ..Environment::CALM }.at_most_once(), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK;
+
+    "only-replica-leads-again"
+        "Does a cluster of one answer reads after a restart, if its leader waits for its own disk?"
+        SingleLeader { persistence: Persistence::InParallel, ..SingleLeader::majority(1) },
+        failures(1, 0).stabilizing(0, 1).retrying(), &[client(&[read("x", 0)])];
+        reached A_READ_IS_ANSWERED;
+        holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
+
     "leader-answers-before-its-disk" [A41]
         "Does an acknowledged write survive if the leader counts itself before the entry is on its disk?"
         without(Safeguard::OwnDiskAwaited, persisting(Persistence::InParallel)), A_MACHINE_CRASHES,

@@ -114,7 +114,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         "Does a leader finish its own removal if readers see appended entries at once?"
         SingleLeader { visibility: Visibility::Appended, ..SingleLeader::majority(3) },
         Environment::CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE, A_LEADER_STEPS_DOWN;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "one-change-after-another" [A60]

@@ -27,7 +27,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Pre-vote and che
     "returning-replica-asks-first"
         "Does a healthy leader stay if a returning replica first asks whether others miss the leader?"
         PRE_VOTE, ONE_RETURNS, ONE_WRITE;
-        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_HEARD_LEADER_STAYS;
         unreachable A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED, HEARD_LEADERS_ARE_KEPT, UNHEARD_LEADERS_LEAVE;
 

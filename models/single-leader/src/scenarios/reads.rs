@@ -156,6 +156,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         lease(3), Environment { cut: Links::NONE, ..skewed(8) }, WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
+
+    "follower-refuses-a-read"
+        "Does a follower answer a read that only the leader may serve, by refusing it?"
+        SingleLeader::majority(3), Environment::CALM, &[client(&[read("x", 1)])];
+        reached A_READ_IS_REFUSED;
+        holds REPLICAS_ARE_WELL_FORMED, CLIENTS_ARE_SENT_ON;
 };
 
 const SEQUENTIAL: Property<SingleLeader> = Property::guarantee(Guarantee::Sequential);

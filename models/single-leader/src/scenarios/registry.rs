@@ -73,6 +73,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_ELIGIBLE;
         holds REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
+
+    "restarted-follower-acknowledges"
+        "Is every write answered if a follower in sync restarts, and registers with a new incarnation?"
+        in_sync(2, 2),
+        Environment { spared: ReplicaSet::of(&[0, 2]), ..failures(1, 0) }.repeating().retrying(),
+        ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 };
 
 const IS_HEARD: &[(Property<SingleLeader>, Verdict)] = claims! {

@@ -153,4 +153,12 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 9;
+
+    "addition-is-answered-again"
+        "Is a client answered that retries its addition because the first answer was lost?"
+        counting(CounterRule::PerReplica),
+        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).retrying(),
+        &[client(&[add("n", 1, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, Property::EVERY_REQUEST_IS_ANSWERED;
 };

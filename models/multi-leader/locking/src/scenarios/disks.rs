@@ -4,12 +4,22 @@ use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;
 use crate::properties::*;
 use crate::witnesses::*;
+use holdfast_contract::vocabulary::ReplicaSet;
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
 const FORGETFUL: Environment = Environment {
     network: NetworkKind::Fifo,
     ..faults(FaultBudget { forgets: 1, repeats: 1, ..FaultBudget::NONE })
 };
+
+/// The disk of the first replica does, with these further faults.
+const fn coordinator_forgets(more: FaultBudget) -> Environment {
+    Environment {
+        faults: FaultBudget { forgets: 1, ..more },
+        spared: ReplicaSet::of(&[1, 2]),
+        ..FORGETFUL
+    }
+}
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
     "replica-recovers-from-an-older-copy"
@@ -31,4 +41,19 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
         Locking::wait_die(3), FORGETFUL, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED;
+
+    "coordinator-recovers-its-decision"
+        "Does an acknowledged write survive if its coordinator forgets the decision, and the commit message is lost?"
+        Locking::wait_die(2),
+        coordinator_forgets(FaultBudget { losses: 1, repeats: 2, ..FaultBudget::NONE }),
+        &[client(&[add("n", 1, 0), read("n", 1)])];
+        reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
+
+    "coordinator-recovers-its-answers"
+        "Is a retried addition counted once if its coordinator has forgotten that it answered?"
+        Locking::wait_die(2), coordinator_forgets(FaultBudget { retries: 1, ..FaultBudget::NONE }),
+        ONE_WRITER;
+        reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED;
 };
