@@ -174,13 +174,14 @@ fn judge(explored: &Output) -> Result<Fate, String> {
         let because = properties.iter().find(differs).map_or_else(String::new, difference);
         return Ok(Fate::Caught { scenario: name(scenario), because });
     }
-    let truncated: Vec<_> =
-        scenarios.iter().filter(|scenario| scenario["status"] == "truncated").map(name).collect();
-    Ok(Fate::Survived(if truncated.is_empty() {
-        "every scenario came out as claimed".to_owned()
-    } else {
-        format!("nothing is wrong as far as these were explored: {}", truncated.join(", "))
-    }))
+    // A search that ends early never passes.
+    Ok(match of_status("truncated") {
+        Some(scenario) => {
+            let because = "its search does not end within the limits".to_owned();
+            Fate::Caught { scenario: name(scenario), because }
+        }
+        None => Fate::Survived("every scenario came out as claimed".to_owned()),
+    })
 }
 
 fn difference(property: &Value) -> String {

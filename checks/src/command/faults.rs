@@ -5,6 +5,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use toml::{Table, Value};
@@ -14,6 +15,7 @@ use crate::changed::Changed;
 use crate::error::Failure;
 use crate::faults::{Fate, Fault, about, build, explore, listed, mirror, selected, tell};
 use crate::mutants::derived;
+use crate::units::duration;
 use crate::verdict::Status;
 
 mod missing;
@@ -39,6 +41,12 @@ synced later. Some of them are harmless. A file lists your own:
 /// How many lines away from a changed one a mistake may be.
 const NEAR: usize = 3;
 
+/// How many times longer than all scenarios without a mistake one may take with it. Some mistakes leave it no end.
+const SLOWDOWN: u32 = 20;
+
+/// Small scenarios may take this long all the same.
+const LEAST_TIME: Duration = Duration::from_secs(5);
+
 /// Which mistakes.
 #[derive(Args, Debug)]
 #[command(long_about = ABOUT)]
@@ -50,7 +58,7 @@ pub struct Faults {
     /// Only mistakes in the lines that differ from the last commit, and next to them.
     #[arg(long)]
     changed: bool,
-    /// How long each scenario may take.
+    /// How long each scenario may take at most.
     #[arg(long, value_name = "TIME", default_value = "2m")]
     time: String,
     /// For a program with a fault: looks for what it violates near the scenarios, and prints a scenario of this name.
@@ -90,6 +98,7 @@ impl Faults {
             faults.retain(|fault| is_near(fault, &changed));
         }
         let program_now = env::current_exe()?;
+        let begun = Instant::now();
         let sound = explore(&program_now, &package.folder, &self.time).map_err(Failure::Usage)?;
         if let Fate::Caught { scenario, because } = sound {
             let said = format!(
@@ -98,10 +107,13 @@ impl Faults {
             );
             return Err(Failure::Usage(said));
         }
+        let limit = duration(&self.time).map_err(Failure::Usage)?;
+        let time = (begun.elapsed() * SLOWDOWN).max(LEAST_TIME).min(limit);
+        let time = format!("{}ms", time.as_millis());
         let mut questions = Questions::new(&package.folder)?;
         let (mut caught, mut worst) = (0, 0);
         for fault in &faults {
-            let (fate, program) = package.seed(fault, &self.time).map_err(Failure::Usage)?;
+            let (fate, program) = package.seed(fault, &time).map_err(Failure::Usage)?;
             let code = tell(fault, &fate, out)?;
             if let Fate::Survived(_) = fate {
                 let missing =
