@@ -25,6 +25,7 @@ use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, answers_of, missed};
 pub use growth::{Growth, News, Patience, What};
+pub use stake::modifies;
 pub(crate) use subject::subjects;
 pub use subject::{Subject, Subjects};
 pub use within::is_within;
@@ -243,7 +244,7 @@ impl Workload {
 
     /// The same workload; with `in_steps`, operations that depend on the current value are not atomic.
     pub(crate) fn modifying_in_steps(self, in_steps: bool) -> Self {
-        Self { modifies: in_steps && stake::modifies(self.clients), ..self }
+        Self { modifies: in_steps && modifies(self.clients), ..self }
     }
 
     /// The same workload, limited to the properties that it is known to violate in some configuration.

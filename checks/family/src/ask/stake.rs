@@ -11,7 +11,8 @@ pub(crate) fn not_at_stake(clients: &[Client]) -> Vec<&'static str> {
 }
 
 /// Whether an update of these clients depends on the current value.
-pub(crate) fn modifies(clients: &[Client]) -> bool {
+#[must_use]
+pub fn modifies(clients: &[Client]) -> bool {
     let depends = |ask: Ask| matches!(ask, Ask::Add(..) | Ask::Take(_) | Ask::CompareAndSet(..));
     clients.iter().flat_map(asks).any(depends)
 }

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use clap::{Arg, ArgMatches, Args, Command};
 use holdfast_cluster::{Environment, FaultBudget, Session, Subject, Verdict};
+use holdfast_contract::consistency::Guarantee;
 
 use super::Limits;
 use super::decide::Decision;
-use crate::ask::{Workload, is_within};
+use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
 use crate::explore::interrupt;
@@ -140,6 +141,11 @@ pub fn judge(
     let except = without_itself.then_some(entry.name);
     let mut decision = Decision::except(family, &configuration, &names, except)?;
     decision.run(time, resources);
+    // The answer says that it is not about updates that read first.
+    let is_left_out = |name: &str| {
+        let is_guarantee = name.parse::<Guarantee>().is_ok_and(|one| one != Guarantee::ExactlyOnce);
+        is_guarantee && configuration.modifies_in_steps() && modifies(entry.clients)
+    };
     let outcome = |(name, is_violated)| {
         let is_part = |world: &Workload| {
             // Requests that a world lacks may be those that mend the end: reads repair replicas.
@@ -150,7 +156,7 @@ pub fn judge(
         };
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
-            (true, None) if !decision.holds(name) => Outcome::Open,
+            (true, None) if !decision.holds(name) || is_left_out(name) => Outcome::Open,
             (true, None) if !is_over(entry, name) => Outcome::NotRepeated,
             (true, None) => Outcome::FalseAllClear,
             (false, Some(world)) if is_part(world) => Outcome::FalseAlarm,

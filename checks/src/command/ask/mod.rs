@@ -45,6 +45,10 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 /// Time limit for finding what to change.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 
+/// The limit of a *yes* where replicas do not agree on updates.
+const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
+                        not atomic: two clients can take the same value.";
+
 /// A configuration put together from flags.
 #[derive(Debug)]
 pub struct Ask {
@@ -218,6 +222,11 @@ impl Ask {
             let until = Instant::now() + TIME_FOR_A_CURE;
             cure(cure::Search { family, property, violated_in, resources: &resources, until })
         };
+        let is_kept_guarantee =
+            |name: &&str| name.parse::<Guarantee>().is_ok() && decision.holds(name);
+        let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
+        let notes =
+            &[Vec::from_iter(is_limited.then(|| IN_STEPS.to_owned())), notes.to_vec()].concat();
         let saved = self.flags.get_one::<String>(SAVE);
         let report = print::Report {
             decision: &decision,

@@ -1,26 +1,25 @@
 //! A configuration of any protocol, with its clients, network and faults: a value that is compared, changed and
 //! explored.
 
-use std::any::Any;
-use std::collections::BTreeSet;
+mod asked;
+
 use std::fmt;
 use std::sync::Arc;
 
 use clap::{ArgMatches, Command};
-use holdfast_cluster::{Client, Cluster, Environment, Symmetry, interned};
+use holdfast_cluster::{Client, Environment};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::settings;
 
 pub use crate::ask::Worlds;
-use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
+use crate::ask::{Subjects, Workload};
 use crate::error::Failure;
 use crate::explore::Explorable;
 use crate::family::{Protocols, Setting, question};
 use crate::flags::said;
-use crate::proved::{Proved, of_question};
-use crate::recorded::recorded;
-use crate::situations::{Way, grown, mixtures, situations, tried};
+use crate::proved::Proved;
+use crate::situations::Way;
 use crate::source::Source;
+use asked::{Asked, Of};
 
 /// The settings of a protocol with their values, and the faults that its environment may have.
 ///
@@ -163,6 +162,12 @@ impl Configuration {
         self.0.workloads(Some(properties))
     }
 
+    /// Whether an update that depends on the value is a read and a write, between which others may come.
+    #[must_use]
+    pub fn modifies_in_steps(&self) -> bool {
+        self.0.modifies_in_steps()
+    }
+
     /// The worlds in which it meets known ways to violate a property.
     ///
     /// # Errors
@@ -204,147 +209,5 @@ impl PartialEq for Configuration {
 impl fmt::Debug for Configuration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
-    }
-}
-
-/// What is asked about a configuration, whatever its protocol.
-trait Asked: Any + fmt::Debug + Send + Sync {
-    fn family(&self) -> &'static str;
-    fn source(&self) -> Source;
-    fn subjects(&self) -> Subjects;
-    fn settings(&self) -> Vec<Setting>;
-    fn limits(&self) -> &[Setting];
-    fn choices(&self) -> Vec<Choice>;
-    fn with(&self, name: &str, value: Option<&str>) -> Result<Configuration, Failure>;
-    fn surrounded(
-        &self,
-        environment: Environment,
-        clients: &'static [Client],
-    ) -> Arc<dyn Explorable>;
-    fn enough_replicas(&self) -> Option<u8>;
-    fn proved(&self) -> Vec<Proved>;
-    fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure>;
-    fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure>;
-    fn mixtures(&self) -> Result<Vec<Workload>, Failure>;
-    fn tried(&self, ways: &[Way]) -> Result<Vec<Workload>, Failure>;
-    fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Workload, Failure>;
-    fn equals(&self, other: &dyn Asked) -> bool;
-}
-
-/// The configuration of a protocol `P`, with its properties.
-struct Of<P: Protocols> {
-    world: World,
-    question: Question<P>,
-    /// Everything that was chosen.
-    said: Vec<Setting>,
-}
-
-impl<P: Protocols> fmt::Debug for Of<P> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.question.protocol.fmt(f)
-    }
-}
-
-impl<P: Protocols> Asked for Of<P> {
-    fn family(&self) -> &'static str {
-        P::NAME
-    }
-
-    fn source(&self) -> Source {
-        self.question.protocol.source()
-    }
-
-    fn subjects(&self) -> Subjects {
-        subjects(&self.question)
-    }
-
-    fn settings(&self) -> Vec<Setting> {
-        self.question.protocol.settings()
-    }
-
-    fn limits(&self) -> &[Setting] {
-        &self.world.given
-    }
-
-    fn choices(&self) -> Vec<Choice> {
-        let scenarios = P::sections().iter().flat_map(|section| section.scenarios);
-        let shown: Vec<_> = scenarios.flat_map(|scenario| scenario.protocol.settings()).collect();
-        let choice = |setting: &settings::Setting<P>| {
-            let value = setting.get(&self.question.protocol);
-            let mut values: BTreeSet<_> =
-                setting.names.iter().map(|name| (*name).to_owned()).collect();
-            if values.is_empty() {
-                let shown = shown.iter().filter(|shown| shown.flag == setting.name);
-                values = shown.map(|shown| shown.value.clone()).chain(value.clone()).collect();
-            }
-            let (name, about) = (setting.name, setting.about);
-            Choice { name, about, value, values: values.into_iter().collect() }
-        };
-        P::table().iter().flat_map(|table| &table.settings).map(choice).collect()
-    }
-
-    fn with(&self, name: &str, value: Option<&str>) -> Result<Configuration, Failure> {
-        let rest = self.said.iter().filter(|setting| setting.flag != name).cloned();
-        let new = value.map(|value| Setting { flag: interned(name), value: value.to_owned() });
-        Configuration::chosen::<P>(&rest.chain(new).collect::<Vec<_>>())
-    }
-
-    fn surrounded(
-        &self,
-        environment: Environment,
-        clients: &'static [Client],
-    ) -> Arc<dyn Explorable> {
-        let protocol = self.question.protocol.clone();
-        let environment = Environment { symmetry: Symmetry::NONE, ..environment };
-        let (properties, stop) = (Vec::new(), Arc::default());
-        Arc::new(Cluster { protocol, environment, clients, properties, stop })
-    }
-
-    fn enough_replicas(&self) -> Option<u8> {
-        self.question.protocol.enough_replicas()
-    }
-
-    fn proved(&self) -> Vec<Proved> {
-        of_question(&self.world, &self.question)
-    }
-
-    fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure> {
-        if !P::has_registers() {
-            return Ok(Vec::new());
-        }
-        let question = Question { wanted: only.map(<[_]>::to_vec), ..self.question.clone() };
-        let mut found = workloads(&self.world, question.clone())?;
-        // Some policies only have an effect after more faults. A controller is one more participant, with a timer for
-        // each replica: two suspicions then take millions of states where a client reads, and the known ways have them.
-        if only.is_some() && self.question.spared.is_empty() {
-            found.extend(grown(&self.world, &question)?);
-        }
-        Ok(found)
-    }
-
-    fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure> {
-        let table = situations(&self.world, &self.question, except)?;
-        Ok(grown(&self.world, &self.question)?.into_iter().chain(table).collect())
-    }
-
-    fn mixtures(&self) -> Result<Vec<Workload>, Failure> {
-        mixtures(&self.world, &self.question)
-    }
-
-    fn tried(&self, ways: &[Way]) -> Result<Vec<Workload>, Failure> {
-        tried(&self.world, &self.question, ways)
-    }
-
-    fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Workload, Failure> {
-        recorded(&self.world, &self.question, guarantee, clients)
-    }
-
-    fn equals(&self, other: &dyn Asked) -> bool {
-        let other: &dyn Any = other;
-        other.downcast_ref::<Self>().is_some_and(|other| {
-            self.question.protocol == other.question.protocol
-                && self.question.session == other.question.session
-                && self.world == other.world
-        })
     }
 }
