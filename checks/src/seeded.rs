@@ -63,13 +63,16 @@ impl Seeded {
     #[must_use]
     pub fn sentence(&self) -> String {
         let sum = |part: fn(&Tally) -> usize| self.0.values().map(part).sum::<usize>();
-        let matters = sum(|tally| tally.tried - tally.idle);
-        let noticed = sum(|tally| tally.noticed);
+        let (tried, noticed) = (sum(|tally| tally.tried), sum(|tally| tally.noticed));
+        let (idle, harmless) = (sum(|tally| tally.idle), sum(|tally| tally.harmless));
         format!(
-            "- The table notices mistakes: {} were put into the handlers, one at a time, and {} changed a result. \
-             `cargo run --bin seed-faults -- --derived` lists them.\n",
-            thousands(matters),
-            thousands(noticed)
+            "- Of {} [mistakes](spec-docs/testing.md#mistakes-in-the-protocols) put into the handlers one at a time, the \
+             scenarios notice {}.\n  {} make no difference in any explored state, {} do no harm, and {} are not explained.\n",
+            thousands(tried),
+            thousands(noticed),
+            thousands(idle),
+            thousands(harmless),
+            thousands(tried.saturating_sub(noticed + idle + harmless))
         )
     }
 }

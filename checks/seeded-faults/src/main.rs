@@ -11,6 +11,7 @@ mod fault;
 mod harmless;
 mod process;
 mod protocols;
+mod reached;
 mod report;
 mod selection;
 mod sources;
@@ -30,13 +31,17 @@ use holdfast_check::units::duration;
 
 use harmless::Harmless;
 use process::WORK;
+use reached::Reached;
 use report::{Results, Told};
 use selection::Selection;
 use sources::{Refused, Sources};
-use trial::{Effort, Reached, try_all, try_alone};
+use trial::{Effort, try_all, try_alone};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// The default of `--steps`: some tenths of a second.
+const USUAL_STEPS: usize = 1_000_000;
 
 const EXAMPLES: &str = "Examples:
   seed-faults                              the faults that were written by hand
@@ -63,9 +68,10 @@ struct CommandLine {
     /// The time limit of each scenario.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]
     time: Duration,
-    /// The number of steps that the scenarios for one fault may have together. More finds more, and takes longer.
-    #[arg(long, value_name = "N", default_value_t = 1_000_000)]
-    steps: usize,
+    /// The number of steps that the scenarios for one fault may have together, in each of two rounds. More finds more, and
+    /// takes longer [default: 1000000; no limit for faults that were written by hand].
+    #[arg(long, value_name = "N")]
+    steps: Option<usize>,
     /// The number of processes [default: the number of cores].
     #[arg(long, value_name = "N")]
     threads: Option<usize>,
@@ -113,9 +119,12 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();
     let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let threads = command_line.threads.unwrap_or_else(cores);
-    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
-    let reached = Reached::of(&program, &scenarios, effort)?;
-    let fates = try_all(&program, &reached, &scenarios, &faults.switched, effort)?;
+    let usual = if selection.is_written() { usize::MAX } else { USUAL_STEPS };
+    let steps = command_line.steps.unwrap_or(usual);
+    let effort = Effort { threads, time: command_line.time, steps };
+    let reached = Reached::of(&program, &scenarios, threads, effort.time)?;
+    let fates =
+        try_all(&program, &reached, &scenarios, (&faults.switched, &sources.faults), effort)?;
     let mut results = Results {
         tried: faults.switched.iter().map(|(_, fault)| *fault).zip(fates).collect(),
         unusable: Vec::new(),

@@ -1,9 +1,12 @@
 //! A worker process as the other side sees it. A handler with a fault may never end, or take the process with it.
 
+use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -16,6 +19,9 @@ pub(crate) const WORK: &str = "work";
 
 /// How much longer than its limit a search may take to answer. On a busy machine it waits for its turn.
 const PATIENCE: Duration = Duration::from_secs(4);
+
+/// Progress is told after so many results.
+const EACH: usize = 100;
 
 /// What comes back.
 #[derive(Debug)]
@@ -93,4 +99,33 @@ impl Drop for Running {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Does `work` on each item with several processes. The results are in the order of the items.
+pub(crate) fn in_parallel<T: Sync, R: Send>(
+    program: &Path,
+    threads: usize,
+    items: &[T],
+    work: impl Fn(&mut Worker, &T) -> Result<R, String> + Sync,
+) -> Result<Vec<R>, String> {
+    let next = AtomicUsize::new(0);
+    let results: Mutex<BTreeMap<usize, Result<R, String>>> = Mutex::default();
+    thread::scope(|scope| {
+        for _ in 0..threads.min(items.len()) {
+            scope.spawn(|| {
+                let mut worker = Worker::new(program);
+                loop {
+                    let at = next.fetch_add(1, Ordering::Relaxed);
+                    let Some(item) = items.get(at) else { return };
+                    let result = work(&mut worker, item);
+                    let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
+                    results.insert(at, result);
+                    if results.len().is_multiple_of(EACH) {
+                        eprintln!("{} of {}", results.len(), items.len());
+                    }
+                }
+            });
+        }
+    });
+    results.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
 }

@@ -120,6 +120,7 @@ impl Results<'_> {
             }
         };
         let Fault { id, function, what, .. } = fault;
-        writeln!(out, "{word:10} {id} in {function}: {what}\n{:11}{said}", "")
+        let protocol = protocol(&fault.file);
+        writeln!(out, "{word:10} {id} in {function} ({protocol}): {what}\n{:11}{said}", "")
     }
 }

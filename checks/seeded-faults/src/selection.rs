@@ -66,6 +66,11 @@ impl Selection {
         Scope::of(&self.protocol)
     }
 
+    /// Whether only faults that were written by hand are selected.
+    pub(crate) const fn is_written(&self) -> bool {
+        !self.derived && !self.changed
+    }
+
     /// The selected faults.
     ///
     /// # Errors

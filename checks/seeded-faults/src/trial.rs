@@ -1,31 +1,17 @@
 //! Trials: each fault is put to the scenarios that reach it, the cheapest first, until one notices.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
-use std::thread;
-use std::time::{Duration, UNIX_EPOCH};
-
-use holdfast_check::faults::about;
-use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
 use crate::fault::Fault;
-use crate::process::{Heard, Worker};
-use crate::worker::{Answer, Asked, By, Noticed, Reach};
+use crate::process::{Heard, Worker, in_parallel};
+use crate::reached::{Cost, Reached};
+use crate::worker::{Answer, Asked, By, Noticed};
 
 /// The number that no switch has.
 const NO_SWITCH: u32 = 0;
-
-/// Progress is told after so many results.
-const EACH: usize = 100;
-
-/// How many times more states a scenario may have with a fault. Some faults multiply them.
-const GROWTH: usize = 4;
-
-/// How many times longer it may take. Some faults make each step slower than the one before.
-const SLOWDOWN: u32 = 20;
 
 /// After so many scenarios without an end, a fault is given up.
 const MOST_UNFINISHED: usize = 3;
@@ -43,6 +29,14 @@ pub(crate) enum Fate {
     Survived { tried: usize, unfinished: usize, left: usize },
 }
 
+impl Fate {
+    /// The same after so many other scenarios, which did not notice the fault.
+    fn after(self, others: usize, too_large: usize) -> Self {
+        let Self::Survived { tried, unfinished, left } = self else { return self };
+        Self::Survived { tried: tried + others, unfinished: unfinished + too_large, left }
+    }
+}
+
 /// Limits on trials.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Effort {
@@ -54,91 +48,17 @@ pub(crate) struct Effort {
     pub(crate) steps: usize,
 }
 
-/// The scenarios of one build, and what each reaches.
-#[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Reached {
-    /// The build: the length of the program and when it was written.
-    build: (u64, u64),
-    scenarios: BTreeMap<String, Reach>,
+/// A function, by its file and its name.
+type Function<'a> = (&'a Path, &'a str);
+
+fn function(fault: &Fault) -> Function<'_> {
+    (&fault.file, &fault.function)
 }
 
-impl Reached {
-    /// Explores the `wanted` scenarios once, unless the same build has done that.
-    ///
-    /// # Errors
-    /// If a file cannot be read or written, or the program does not answer.
-    pub(crate) fn of(program: &Path, wanted: &[&str], effort: Effort) -> Result<Self, String> {
-        let file = program.with_file_name("reached.json");
-        let about_it = fs::metadata(program).map_err(about(program))?;
-        let written = about_it.modified().map_err(about(program))?;
-        let written = written.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
-        let build = (about_it.len(), written);
-        let known =
-            fs::read(&file).ok().and_then(|text| serde_json::from_slice::<Self>(&text).ok());
-        let known = known.filter(|known| known.build == build);
-        let mut reached = known.unwrap_or(Self { build, scenarios: BTreeMap::new() });
-        let missing: Vec<_> =
-            wanted.iter().filter(|name| !reached.scenarios.contains_key(**name)).collect();
-        let found = in_parallel(program, effort.threads, &missing, |worker, name| {
-            let scenario = (**name).to_owned();
-            let asked = Asked { scenario, fault: None, states: usize::MAX, time: effort.time };
-            match worker.ask(&asked)? {
-                Heard::Answer(Answer::Reached(reach)) => Ok(reach),
-                other => Err(format!("{name} without a fault: {other:?}")),
-            }
-        })?;
-        reached.scenarios.extend(missing.iter().map(|name| (**name).to_owned()).zip(found));
-        let text = serde_json::to_vec(&reached).map_err(|error| error.to_string())?;
-        fs::write(&file, text).map_err(about(&file))?;
-        Ok(reached)
-    }
-
-    /// Whether a scenario reaches the place of `fault`.
-    fn passes(&self, fault: u32, wanted: &[&str]) -> bool {
-        let mut reach = wanted.iter().filter_map(|name| self.scenarios.get(*name));
-        reach.any(|reach| reach.passed.binary_search(&fault).is_ok())
-    }
-
-    /// The scenarios among `wanted` in which `fault` makes a difference, the cheapest first.
-    fn by(&self, fault: u32, wanted: &[&str]) -> Vec<(&str, Cost)> {
-        let reach = wanted.iter().filter_map(|name| self.scenarios.get_key_value(*name));
-        let reach = reach.filter(|(_, reach)| reach.matters.binary_search(&fault).is_ok());
-        let mut found: Vec<_> = reach.map(|(name, reach)| (&**name, Cost::of(reach))).collect();
-        found.sort_by_key(|(_, cost)| cost.steps);
-        found
-    }
-}
-
-/// What a scenario takes without a fault.
-#[derive(Clone, Copy, Default)]
-struct Cost {
-    steps: usize,
-    states: usize,
-    time: Duration,
-}
-
-impl Cost {
-    const fn of(reach: &Reach) -> Self {
-        Self { steps: reach.steps, states: reach.states, time: reach.time }
-    }
-
-    /// The greatest number of states with a fault.
-    fn bound(self) -> usize {
-        /// Small scenarios may grow more.
-        const LEAST: usize = 100_000;
-        self.states.saturating_mul(GROWTH).max(LEAST)
-    }
-
-    /// The time limit with a fault.
-    fn patience(self) -> Duration {
-        (self.time * SLOWDOWN).max(Duration::from_secs(1))
-    }
-}
-
-/// The scenarios that have noticed a fault in a function: probably they notice others there.
-type Telling = Mutex<BTreeMap<(PathBuf, String), Vec<String>>>;
-
-/// Tries `faults` in the `wanted` scenarios.
+/// Tries `faults` in the `wanted` scenarios. `all` are the faults of the program.
+///
+/// Each is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
+/// function.
 ///
 /// # Errors
 /// If the program cannot be started.
@@ -146,28 +66,34 @@ pub(crate) fn try_all(
     program: &Path,
     reached: &Reached,
     wanted: &[&str],
-    faults: &[(u32, &Fault)],
+    (faults, all): (&[(u32, &Fault)], &BTreeMap<u32, Fault>),
     effort: Effort,
 ) -> Result<Vec<Fate>, String> {
-    let telling = Telling::default();
+    // The scenarios that have noticed a fault in a function: probably they notice others there.
+    let telling: Mutex<BTreeMap<Function<'_>, Vec<String>>> = Mutex::default();
+    let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
     in_parallel(program, effort.threads, faults, |worker, (number, fault)| {
-        let place = (fault.file.clone(), fault.function.clone());
         let mut scenarios = reached.by(*number, wanted);
         if scenarios.is_empty() {
             let is_passed = reached.passes(*number, wanted);
             return Ok(if is_passed { Fate::Idle } else { Fate::Unreached });
         }
-        let known = {
-            let telling = telling.lock().unwrap_or_else(PoisonError::into_inner);
-            telling.get(&place).cloned().unwrap_or_default()
-        };
+        let known = telling().get(&function(fault)).cloned().unwrap_or_default();
         scenarios.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
-        let fate = try_one(worker, *number, &scenarios, effort)?;
+        let mut fate = try_one(worker, *number, &scenarios, effort)?;
+        if let Fate::Survived { tried, unfinished, left: 1.. } = fate
+            && unfinished < MOST_UNFINISHED
+        {
+            let near = all.iter().filter(|(_, other)| function(other) == function(fault));
+            let rarity = reached.rarity(near.map(|(number, _)| *number), wanted);
+            let rest = &mut scenarios[tried..];
+            rest.sort_by_key(|(name, cost)| cost.steps.saturating_mul(rarity[name].pow(2)));
+            fate = try_one(worker, *number, rest, effort)?.after(tried, unfinished);
+        }
         if let Fate::Noticed { scenario, .. } = &fate
             && !known.contains(scenario)
         {
-            let mut telling = telling.lock().unwrap_or_else(PoisonError::into_inner);
-            telling.entry(place).or_default().push(scenario.clone());
+            telling().entry(function(fault)).or_default().push(scenario.clone());
         }
         Ok(fate)
     })
@@ -183,8 +109,7 @@ pub(crate) fn try_alone(
     wanted: &[String],
     effort: Effort,
 ) -> Result<Fate, String> {
-    let cost = |name: &str| reached.scenarios.get(name).map(Cost::of).unwrap_or_default();
-    let mut scenarios: Vec<_> = wanted.iter().map(|name| (&**name, cost(name))).collect();
+    let mut scenarios: Vec<_> = wanted.iter().map(|name| (&**name, reached.cost(name))).collect();
     scenarios.sort_by_key(|(_, cost)| cost.steps);
     let effort = Effort { steps: usize::MAX, ..effort };
     try_one(&mut Worker::new(program), NO_SWITCH, &scenarios, effort)
@@ -230,33 +155,4 @@ fn try_one(
 
 fn panicked(because: &str) -> Noticed {
     Noticed { by: By::Panic, because: because.to_owned() }
-}
-
-/// Does `work` on each item with several processes. The results are in the order of the items.
-fn in_parallel<T: Sync, R: Send>(
-    program: &Path,
-    threads: usize,
-    items: &[T],
-    work: impl Fn(&mut Worker, &T) -> Result<R, String> + Sync,
-) -> Result<Vec<R>, String> {
-    let next = AtomicUsize::new(0);
-    let results: Mutex<BTreeMap<usize, Result<R, String>>> = Mutex::default();
-    thread::scope(|scope| {
-        for _ in 0..threads.min(items.len()) {
-            scope.spawn(|| {
-                let mut worker = Worker::new(program);
-                loop {
-                    let at = next.fetch_add(1, Ordering::Relaxed);
-                    let Some(item) = items.get(at) else { return };
-                    let result = work(&mut worker, item);
-                    let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
-                    results.insert(at, result);
-                    if results.len().is_multiple_of(EACH) {
-                        eprintln!("{} of {}", results.len(), items.len());
-                    }
-                }
-            });
-        }
-    });
-    results.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
 }

@@ -17,7 +17,7 @@ const SYSTEMS: [System; 5] = [MAJORITY, System::Etcd, ASYNCHRONOUS, System::Redi
 
 /// Pairs of systems, with the wanted ratio of their throughput.
 const RATIOS: [(System, System, f64); 3] =
-    [(MAJORITY, System::Etcd, 5.0), (ASYNCHRONOUS, System::Redis, 0.5), (LAZY, System::Redis, 0.7)];
+    [(MAJORITY, System::Etcd, 5.5), (ASYNCHRONOUS, System::Redis, 0.5), (LAZY, System::Redis, 0.7)];
 
 const VALUE: usize = 100;
 const KEYS: u64 = 10_000;

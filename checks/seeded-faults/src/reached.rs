@@ -1,0 +1,126 @@
+//! Coverage: the faults that each scenario reaches, and what the scenario takes without any.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::time::{Duration, UNIX_EPOCH};
+
+use holdfast_check::faults::about;
+use serde::{Deserialize, Serialize};
+
+use crate::process::{Heard, in_parallel};
+use crate::worker::{Answer, Asked, Reach};
+
+/// How many times more states a scenario may have with a fault. Some faults multiply them.
+const GROWTH: usize = 4;
+
+/// How many times longer it may take. Some faults make each step slower than the one before.
+const SLOWDOWN: u32 = 20;
+
+/// The scenarios of one build, and what each reaches.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Reached {
+    /// The build: the length of the program and when it was written.
+    build: (u64, u64),
+    scenarios: BTreeMap<String, Reach>,
+}
+
+impl Reached {
+    /// Explores the `wanted` scenarios once, unless the same build has done that.
+    ///
+    /// # Errors
+    /// If a file cannot be read or written, or the program does not answer.
+    pub(crate) fn of(
+        program: &Path,
+        wanted: &[&str],
+        threads: usize,
+        time: Duration,
+    ) -> Result<Self, String> {
+        let file = program.with_file_name("reached.json");
+        let about_it = fs::metadata(program).map_err(about(program))?;
+        let written = about_it.modified().map_err(about(program))?;
+        let written = written.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+        let build = (about_it.len(), written);
+        let known =
+            fs::read(&file).ok().and_then(|text| serde_json::from_slice::<Self>(&text).ok());
+        let known = known.filter(|known| known.build == build);
+        let mut reached = known.unwrap_or(Self { build, scenarios: BTreeMap::new() });
+        let missing: Vec<_> =
+            wanted.iter().filter(|name| !reached.scenarios.contains_key(**name)).collect();
+        let found = in_parallel(program, threads, &missing, |worker, name| {
+            let scenario = (**name).to_owned();
+            let asked = Asked { scenario, fault: None, states: usize::MAX, time };
+            match worker.ask(&asked)? {
+                Heard::Answer(Answer::Reached(reach)) => Ok(reach),
+                other => Err(format!("{name} without a fault: {other:?}")),
+            }
+        })?;
+        reached.scenarios.extend(missing.iter().map(|name| (**name).to_owned()).zip(found));
+        let text = serde_json::to_vec(&reached).map_err(|error| error.to_string())?;
+        fs::write(&file, text).map_err(about(&file))?;
+        Ok(reached)
+    }
+
+    /// What a scenario takes without a fault.
+    pub(crate) fn cost(&self, scenario: &str) -> Cost {
+        self.scenarios.get(scenario).map(Cost::of).unwrap_or_default()
+    }
+
+    /// Whether a scenario reaches the place of `fault`.
+    pub(crate) fn passes(&self, fault: u32, wanted: &[&str]) -> bool {
+        let mut reach = wanted.iter().filter_map(|name| self.scenarios.get(*name));
+        reach.any(|reach| reach.passed.binary_search(&fault).is_ok())
+    }
+
+    /// The scenarios among `wanted` in which `fault` makes a difference, the cheapest first.
+    pub(crate) fn by(&self, fault: u32, wanted: &[&str]) -> Vec<(&str, Cost)> {
+        let reach = wanted.iter().filter_map(|name| self.scenarios.get_key_value(*name));
+        let reach = reach.filter(|(_, reach)| reach.matters.binary_search(&fault).is_ok());
+        let mut found: Vec<_> = reach.map(|(name, reach)| (&**name, Cost::of(reach))).collect();
+        found.sort_by_key(|(_, cost)| cost.steps);
+        found
+    }
+
+    /// For each scenario in which one of `faults` makes a difference, in how few scenarios one of them does. A scenario
+    /// with a low number takes a branch that few others take.
+    pub(crate) fn rarity(
+        &self,
+        faults: impl Iterator<Item = u32>,
+        wanted: &[&str],
+    ) -> BTreeMap<&str, usize> {
+        let mut rarity = BTreeMap::new();
+        for scenarios in faults.map(|fault| self.by(fault, wanted)) {
+            for (name, _) in &scenarios {
+                let least = rarity.entry(*name).or_insert(usize::MAX);
+                *least = scenarios.len().min(*least);
+            }
+        }
+        rarity
+    }
+}
+
+/// What a scenario takes without a fault.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Cost {
+    pub(crate) steps: usize,
+    states: usize,
+    time: Duration,
+}
+
+impl Cost {
+    const fn of(reach: &Reach) -> Self {
+        Self { steps: reach.steps, states: reach.states, time: reach.time }
+    }
+
+    /// The greatest number of states with a fault.
+    pub(crate) fn bound(self) -> usize {
+        /// Small scenarios may grow more.
+        const LEAST: usize = 100_000;
+        self.states.saturating_mul(GROWTH).max(LEAST)
+    }
+
+    /// The time limit with a fault.
+    pub(crate) fn patience(self) -> Duration {
+        (self.time * SLOWDOWN).max(Duration::from_secs(1))
+    }
+}
