@@ -24,7 +24,7 @@ const LOSSES: [(&[&str], &str); 11] = [
         &["mysql", "rpl_semi_sync_source_enabled = ON"],
         "After 10 seconds without its followers, the source goes on alone.",
     ),
-    (&["mongodb", "linearizable"], "Undone: x = 1 was read, and secondary b does not have it."),
+    (&["mongodb", "linearizable"], "linearizable (stale read at key x)"),
     (&["etcd", "consistency=s", "read-your-writes"], "read-your-writes violated at key x"),
     (&["zookeeper", "linearizable"], "linearizable (stale read at key x)"),
     (&["couchdb"], "Lost: x = 2 was acknowledged, and node a has 1 instead."),

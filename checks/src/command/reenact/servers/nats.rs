@@ -82,7 +82,8 @@ impl Nats {
         until_first_leads("NATS", || {
             let leads = all.elected(0)? == 0;
             if !leads {
-                all.request(0, "$JS.API.STREAM.LEADER.STEPDOWN.x", "")?;
+                // ignored: a stream that has just begun may refuse, and is asked again.
+                let _ = all.request(0, "$JS.API.STREAM.LEADER.STEPDOWN.x", "");
             }
             Ok(leads)
         })?;
