@@ -85,12 +85,12 @@ fn what_nothing_could_have_broken_is_not_said_to_hold() {
 
 #[test]
 fn a_promise_counts_where_it_was_put_to_the_test() {
-    // A follower refuses reads, so a client reads its own write only after a failover.
+    // A follower refuses reads, so without a failover only the three worlds count in which a client reads at the leader.
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--suspicions", "0"]);
     assert_eq!(asked.code, 0, "{}", asked.out);
     assert!(asked.out.contains("Not reached in it: a-read-is-answered."), "{}", asked.out);
     let linearizable = answer(&asked, "linearizable");
-    assert!(linearizable.ends_with("reads-at-the-leader"), "{}", asked.out);
+    assert!(linearizable.ends_with("in 3 workloads"), "{}", asked.out);
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn what_no_client_could_see_broken_is_not_asked() {
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--writers", "2"]);
     assert!(answer(&asked, "bounded-staleness").contains("holds"), "{}", asked.out);
     let asked = check(&["ask", "single-leader", "--replicas", "3", "--read", "follower"]);
-    assert!(answer(&asked, "monotonic-reads").ends_with("moving-reader"), "{}", asked.out);
+    assert!(answer(&asked, "monotonic-reads").contains("violated in 10 steps"), "{}", asked.out);
 }
 
 #[test]
