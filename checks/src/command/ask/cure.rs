@@ -43,6 +43,9 @@ const OF_READS: [&str; 10] = [
     "ack",
 ];
 
+/// The witness that a write has ended.
+const ACKNOWLEDGED: &str = "an-update-is-acknowledged";
+
 /// The time limit for showing that one change does not help.
 const SHORT: Duration = Duration::from_millis(300);
 
@@ -168,17 +171,19 @@ impl Search<'_> {
         let last = last.and_then(|setting| setting.value.parse::<u8>().ok()).unwrap_or(1) - 1;
         let while_down = configuration.with("down", &last.to_string()).ok();
         Price {
-            waits: last > 0 && while_down.is_none_or(|down| self.steps(&down).is_none()),
-            steps: self.steps(configuration).unwrap_or(u16::MAX),
+            waits: last > 0 && while_down.is_none_or(|down| self.steps(&down, true).is_none()),
+            steps: self.steps(configuration, false).unwrap_or(u16::MAX),
         }
     }
 
-    /// The number of steps until a write is acknowledged, or a read is answered.
-    fn steps(&self, configuration: &Configuration) -> Option<u16> {
+    /// The number of steps until a write is acknowledged or, unless it is `of_a_write`, until a read is answered.
+    fn steps(&self, configuration: &Configuration, of_a_write: bool) -> Option<u16> {
         let worlds = configuration.own_worlds(&[self.property]).ok()?;
         let world = worlds.first()?;
-        let mut witnesses = world.statements.iter().enumerate();
-        let (index, _) = witnesses.find(|(_, statement)| statement.kind == Kind::Witness)?;
+        let witnesses = world.statements.iter().enumerate();
+        let witnesses = witnesses.filter(|(_, statement)| statement.kind == Kind::Witness);
+        let (index, _) =
+            witnesses.min_by_key(|(_, witness)| of_a_write && witness.name != ACKNOWLEDGED)?;
         let supervisor = Supervisor::new(self.resources.memory);
         let sought = Sought::Nearest(vec![index]);
         let found = world.cluster.explore(&sought, 1, &supervisor.watch(SHORT));
