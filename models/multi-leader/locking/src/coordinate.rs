@@ -108,6 +108,11 @@ impl Turn<'_> {
             return self.abandon(transaction, outcome);
         }
         let Some(key) = request.operation.key() else { return };
+        let is_taken = self.replica.locks.get(key).is_none_or(|lock| lock.holder != transaction);
+        if is_taken && self.policy.has(Safeguard::OwnLockChecked) {
+            // Before the others are prepared: if this disk forgets the abort, their votes commit the transaction.
+            return self.on_refused(transaction);
+        }
         let cell = self.replica.durable.cell(key);
         let (value, outcome) = resulting(&request.operation, cell.value);
         let author = Author { client, request: request.id };

@@ -43,9 +43,13 @@ impl Turn<'_> {
 
     /// Another replica may have forgotten that it is prepared, and what it has applied.
     pub(super) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
-        let pending: Vec<_> = self.replica.pending.keys().copied().collect();
-        for transaction in pending {
-            self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
+        for (transaction, pending) in self.replica.pending.clone() {
+            // All others may be prepared. If this disk forgets the abort, too, the transaction is committed.
+            let outcome = match pending.change {
+                Some(_) => Outcome::Indeterminate,
+                None => Outcome::Refused(Refusal::Locked),
+            };
+            self.abandon(transaction, Some(outcome));
         }
         for heard in self.replica.heard.values_mut() {
             *heard = heard.without(from);
@@ -93,9 +97,8 @@ impl Turn<'_> {
 
     /// Takes over the state of another replica.
     fn copy(&mut self, source: &Told) {
-        let Told { time, cells, prepared, answered, is_in_doubt: _ } = source;
+        let Told { time: _, cells, prepared, answered, is_in_doubt: _ } = source;
         let durable = &mut self.replica.durable;
-        durable.time = durable.time.max(*time);
         durable.prepared = prepared.clone();
         for (client, theirs) in answered.iter() {
             if durable.answered.get(client).is_none_or(|own| own.request < theirs.request) {

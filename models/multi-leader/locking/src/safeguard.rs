@@ -12,4 +12,6 @@ holdfast_contract::safeguards! {
     RequestsRecognised,
     /// A replica whose disk may have forgotten promises or decisions recovers them before it takes part.
     LostPromisesRecovered,
+    /// A coordinator whose own lock was taken aborts before it asks the others to prepare.
+    OwnLockChecked,
 }

@@ -1,8 +1,6 @@
 //! Coordinators that are down, and the replicas that wait for them.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 const ONE_CRASH: FaultBudget = FaultBudget { crashes: 1, ..FaultBudget::NONE };
@@ -36,8 +34,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         Environment {
             network: NetworkKind::Datagram,
             ..faults(FaultBudget { retries: FaultBudget::UNLIMITED, ..ONE_CRASH }).repeating()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached ALL_IS_FREE_AT_REST;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, EVERY_KEY_IS_FREE_IN_THE_END,
             DECISIONS_ARE_FORGOTTEN_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
@@ -52,8 +49,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
                 retries: FaultBudget::UNLIMITED,
                 ..FaultBudget::NONE
             }).repeating()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached ALL_IS_FREE_AT_REST;
         holds ONE_PROMISE_A_KEY, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED, REPLICAS_AGREE_IN_THE_END,
@@ -66,8 +62,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         Environment {
             partition: Links::of(&[(0, 1), (1, 0)]),
             ..faults(FaultBudget { partitions: 1, give_ups: 1, ..FaultBudget::NONE })
-        },
-        WRITER_AND_READER;
+        }, WRITER_AND_READER;
         reached A_READ_IS_REFUSED, ALL_IS_FREE_AT_REST;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, ONE_PROMISE_A_KEY, LINEARIZABLE;
 
@@ -118,8 +113,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         Environment {
             spared: ReplicaSet::of(&[1]),
             ..faults(FaultBudget { forgets: 1, repeats: 1, ..FaultBudget::NONE }).unnoticed()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_FREE_AT_REST;
         holds ONE_PROMISE_A_KEY;
         violated STEPS_ARE_PROVED 4, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 13;
@@ -131,8 +125,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
             network: NetworkKind::Datagram,
             down: ReplicaSet::of(&[1]),
             ..QUIET.repeating()
-        },
-        &[client(&[read("n", 0), add("n", 1, 0)])];
+        }, &[client(&[read("n", 0), add("n", 1, 0)])];
         reached A_READ_IS_ANSWERED;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 5;
@@ -143,8 +136,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         Environment {
             network: NetworkKind::Fifo,
             ..faults(FaultBudget { repeats: 1, ..ONE_CRASH })
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, ONE_PROMISE_A_KEY;
 
@@ -172,8 +164,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
                 retries: FaultBudget::UNLIMITED,
                 ..FaultBudget::NONE
             }).repeating()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached ALL_IS_FREE_AT_REST;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
         violated EVERY_KEY_IS_FREE_IN_THE_END 3;

@@ -2,8 +2,6 @@
 
 use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
@@ -20,6 +18,15 @@ const fn coordinator_forgets(more: FaultBudget) -> Environment {
         ..FORGETFUL
     }
 }
+
+const EXPIRING: Locking = Locking { life: LockLife::Ticks(1), ..Locking::wait_die(2) };
+
+/// A lock expires, and the message about the abort is lost.
+const FORGETS_AN_ABORT: Environment =
+    coordinator_forgets(FaultBudget { ticks: 1, losses: 1, ..FaultBudget::NONE });
+
+/// Two additions at the first replica, and a read at the second.
+const TWO_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), read("n", 1)]), client(&[add("n", 2, 0)])];
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
     "replica-recovers-from-an-older-copy"
@@ -56,4 +63,41 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
         ONE_WRITER;
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED;
+
+    "participant-forgets-a-decision"
+        "Does a write reach a replica that has applied it, forgotten it, and copied one that is only prepared?"
+        Locking::wait_die(3), Environment { spared: ReplicaSet::of(&[0]), ..FORGETFUL },
+        &[client(&[add("n", 1, 2), read("n", 1)])];
+        reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
+
+    "coordinator-of-three-recovers-its-decision"
+        "Does an acknowledged write survive if its coordinator forgets a decision that only one of two others has heard?"
+        Locking::wait_die(3),
+        coordinator_forgets(FaultBudget { losses: 2, repeats: 1, ..FaultBudget::NONE }),
+        &[client(&[add("n", 1, 0), read("n", 2)])];
+        reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
+
+    "coordinator-forgets-an-abort"
+        "Does a refused addition stay without effect if its lock expires and its coordinator forgets the abort?"
+        EXPIRING, FORGETS_AN_ABORT, TWO_AT_ONE;
+        reached AN_UPDATE_IS_REFUSED, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
+
+    "coordinator-prepares-without-its-lock"
+        "May a coordinator whose own lock was taken ask the others to prepare, if its disk can forget the abort?"
+        without(Safeguard::OwnLockChecked, EXPIRING), FORGETS_AN_ABORT, TWO_AT_ONE;
+        reached AN_UPDATE_IS_REFUSED, A_DOUBT_ENDS;
+        violated LINEARIZABLE 22;
+
+    "locks-recover-although-a-message-is-lost"
+        "Does a locking replica in doubt ask again if its question or the answer is lost?"
+        Locking::wait_die(2),
+        Environment {
+            faults: FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE },
+            ..Environment::CALM
+        }.repeating(), &[];
+        reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
+        holds DOUBTS_END;
 };

@@ -1,8 +1,6 @@
 //! Locks that expire too early, because a clock is set ahead.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Clocks that are set ahead";
     "lock-expires-at-once"
@@ -11,10 +9,8 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Clocks that are set a
         Environment {
             jump_ticks: 1,
             ..faults(FaultBudget { clock_jumps: 2, ..FaultBudget::NONE })
-        },
-        TWO_COUNT;
+        }, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
-            QUIET_MEANS_AGREED;
-        violated ONE_PROMISE_A_KEY 12;
+            QUIET_MEANS_AGREED, ONE_PROMISE_A_KEY;
 };

@@ -1,8 +1,6 @@
 //! Locks: which transaction gets a key, and which is aborted.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Lost messages are repeated twice.
 const REPEATED: Environment = faults(FaultBudget { repeats: 2, ..FaultBudget::NONE });
@@ -100,8 +98,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         ticks(2), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED,
-            COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED;
-        violated ONE_PROMISE_A_KEY 12;
+            COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, ONE_PROMISE_A_KEY;
 
     "lock-expires-while-others-wait"
         "Is a waiting transaction granted an expired lock once?"

@@ -12,6 +12,8 @@ mod queues;
 mod reads;
 
 use super::{Conflict, LockLife, Locking, ReadRule, Safeguard};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Step,

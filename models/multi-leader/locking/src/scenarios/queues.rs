@@ -1,8 +1,6 @@
 //! Queues: several transactions that wait for a key, and what happens when it is free.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Three clients count, each at another replica.
 const THREE_COUNT: &[Client] =
@@ -24,8 +22,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Queues";
             clock_skew: 1,
             cut: Links::of(&[(0, 1), (1, 0)]),
             ..faults(FaultBudget { ticks: 1, ..FaultBudget::NONE })
-        },
-        THREE_COUNT;
+        }, THREE_COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, TWO_WAIT_FOR_ONE_KEY;
         holds ONLY_THE_OLDER_WAIT, PARTS_FIT_TOGETHER, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 
@@ -36,8 +33,13 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Queues";
             network: NetworkKind::Fifo,
             forgets: true,
             ..faults(FaultBudget { give_ups: 1, ..FaultBudget::NONE })
-        },
-        THREE_AT_ONE;
+        }, THREE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_WAIT_FOR_ONE_KEY;
         holds EVERY_REQUEST_IS_ANSWERED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
+
+    "waiting-transaction-is-named-on-disk"
+        "Is the name of a transaction on its coordinator's disk while it waits there for a lock?"
+        deciding(Conflict::Wait), QUIET, &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds DISKS_HOLD_WHAT_IS_APPLIED;
 };

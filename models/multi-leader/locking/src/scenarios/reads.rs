@@ -1,7 +1,6 @@
 //! Reads of one replica, refused or not while a key is prepared to change.
 
 use super::*;
-use crate::witnesses::*;
 
 const NOTIFIED: Property<Locking> = Property::guarantee(Guarantee::CausalAcrossNotification);
 const SEQUENTIAL: Property<Locking> = Property::guarantee(Guarantee::Sequential);

@@ -137,3 +137,12 @@ fn younger_transactions_do_not_wait_for_an_older_one_that_gets_an_expired_lock()
     let passed_on = sent(&zero.receive(2, lock(first)));
     assert_eq!(passed_on, [(2, granted(first, 2)), (2, Message::Refused(second))]);
 }
+
+#[test]
+fn a_queue_is_dropped_with_its_last_transaction() {
+    let mut zero = start(Conflict::Wait);
+    zero.receive(1, lock(transaction(1, 1)));
+    zero.receive(2, lock(transaction(1, 2)));
+    zero.receive(2, decided(transaction(1, 2), false));
+    assert!(zero.waiting.is_empty());
+}

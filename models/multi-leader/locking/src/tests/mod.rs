@@ -5,6 +5,7 @@
 mod bench;
 
 mod coordinating;
+mod doubt;
 mod locks;
 mod participating;
 mod recovering;

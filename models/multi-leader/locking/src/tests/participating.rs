@@ -92,3 +92,10 @@ fn an_older_request_that_is_decided_later_does_not_hide_a_younger_one() {
     let known = durable.answered.get(&ClientId(9)).map(|answered| answered.request);
     assert_eq!(known, Some(RequestId(2)));
 }
+
+#[test]
+fn duplicates_do_not_abort_a_prepared_transaction() {
+    let mut zero = prepared(Locking::wait_die(2));
+    assert_eq!(sent(&zero.receive(1, lock(THEIRS))), []);
+    assert_eq!(sent(&zero.receive(1, prepare(THEIRS, 1, 5))), [(1, Message::Prepared(THEIRS))]);
+}

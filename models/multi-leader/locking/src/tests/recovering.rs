@@ -24,6 +24,7 @@ fn a_coordinator_repeats_unanswered_messages() {
     assert_eq!(sent(&zero.fire(Timer::Repeat)), [(1, decided(OURS, true))]);
     zero.receive(1, Message::Applied(OURS));
     assert!(sent(&zero.fire(Timer::Repeat)).is_empty());
+    assert!(zero.heard.is_empty());
 }
 
 #[test]
@@ -106,4 +107,9 @@ fn answers_about_decided_transactions_are_obsolete() {
     zero.receive(1, Message::Applied(OURS));
     assert!(is_obsolete(&zero, Message::Applied(OURS)));
     assert!(!is_obsolete(&zero, Message::Inquire(OURS, key())));
+}
+
+#[test]
+fn a_message_restarts_the_silence_timeout_of_its_sender() {
+    assert_eq!(zero().receive(1, lock(THEIRS)).arm, [Timer::Silence(ReplicaId(1))]);
 }

@@ -43,11 +43,14 @@
 //! assert_eq!(counter.outcome(1, 2, Operation::Clear), Outcome::Counted(2));
 //! ```
 
+mod network;
+
 use std::collections::BTreeSet;
 use std::ops::Deref;
 
 use crate::protocol::{Effects, Input, Persist, Protocol};
 use crate::vocabulary::{ClientId, Operation, Outcome, ReplicaId, Request, RequestId, Timestamp};
+pub use network::Network;
 
 /// Invariants of a single replica.
 pub trait Invariants: Protocol {

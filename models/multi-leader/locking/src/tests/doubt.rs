@@ -1,0 +1,119 @@
+//! Recovery of a replica whose disk has forgotten grants, votes and decisions.
+
+use super::bench::{add, key, lock, sent, transaction};
+use crate::{Durable, Locking, Message, Timer};
+use holdfast_contract::bench::Network;
+use holdfast_contract::vocabulary::{Outcome, Refusal};
+
+const NONCE: u64 = 7;
+
+fn is_decision(message: &Message) -> bool {
+    matches!(message, Message::Decided { .. })
+}
+
+/// Replica `coordinator` has committed an addition. Only replica 1 has heard the decision.
+fn committed(coordinator: u8) -> Network<Locking> {
+    let mut network = Network::start(Locking::wait_die(3));
+    network.ask(coordinator, 1, 1, add(5));
+    network.deliver_if(|_, to, message| to == 1 || !is_decision(message));
+    network.in_flight.clear();
+    assert_eq!(network.heard(), [(1, Outcome::Counted(5))]);
+    network
+}
+
+/// The replicas repeat their messages in this order. Returns the number at each.
+fn at_rest(mut network: Network<Locking>, order: [u8; 3]) -> Vec<Option<i64>> {
+    for me in order {
+        network.fire(me, Timer::Repeat);
+        network.deliver();
+    }
+    network.replicas.iter().map(|replica| replica.number()).collect()
+}
+
+#[test]
+fn a_coordinator_commits_again_what_each_other_replica_has_prepared_or_applied() {
+    let mut network = committed(0);
+    network.forget(0, &Durable::default(), NONCE);
+    network.deliver_if(|_, _, message| !is_decision(message));
+    network.in_flight.clear();
+    assert_eq!(at_rest(network, [2, 1, 0]), [Some(5); 3]);
+}
+
+#[test]
+fn a_decision_on_the_disk_counts_although_another_replica_has_forgotten_its_vote() {
+    let mut network = committed(0);
+    let disk = network.replicas[0].durable.clone();
+    network.forget(1, &Durable::default(), NONCE);
+    network.in_flight.clear();
+    network.forget(0, &disk, NONCE);
+    network.deliver();
+    assert_eq!(at_rest(network, [1, 2, 0]), [Some(5); 3]);
+}
+
+#[test]
+fn a_decision_is_kept_for_a_replica_that_may_have_forgotten_it() {
+    let mut network = committed(2);
+    network.forget(1, &Durable::default(), NONCE);
+    network.deliver();
+    assert!(network.replicas[1].is_prepared(), "it has copied replica 0");
+    assert_eq!(at_rest(network, [2, 1, 0]), [Some(5); 3]);
+}
+
+#[test]
+fn a_recovered_coordinator_reuses_no_name() {
+    let mut network = committed(1);
+    network.forget(1, &Durable::default(), NONCE);
+    network.deliver();
+    let effects = network.replicas[1].ask(1, 2, add(1));
+    assert_eq!(sent(&effects).first(), Some(&(0, lock(transaction(2, 1)))));
+}
+
+#[test]
+fn a_recovered_replica_keeps_the_grants_that_its_disk_has() {
+    let mut network = committed(2);
+    let later = transaction(9, 2);
+    network.replicas[1].receive(2, lock(later));
+    let disk = network.replicas[1].durable.clone();
+    network.forget(1, &disk, NONCE);
+    network.deliver();
+    let cell = network.replicas[1].durable.cell(&key());
+    assert_eq!((cell.grants, cell.granted.get(&later.coordinator)), (2, Some(&later.time)));
+}
+
+#[test]
+fn a_replica_in_doubt_refuses_requests_and_asks_again() {
+    let mut network = committed(0);
+    network.forget(1, &Durable::default(), NONCE);
+    network.in_flight.clear();
+    network.ask(1, 2, 1, add(1));
+    assert_eq!(network.heard(), [(2, Outcome::Refused(Refusal::Behind))]);
+    network.fire(1, Timer::Repeat);
+    network.deliver();
+    assert_eq!(network.replicas[1].durable.doubt, None);
+}
+
+#[test]
+fn an_update_that_all_others_are_prepared_for_is_not_refused() {
+    let mut network = Network::start(Locking::wait_die(3));
+    network.ask(2, 1, 1, add(5));
+    network.deliver_if(|_, _, message| !matches!(message, Message::Prepared(_)));
+    for forgetful in [1, 2] {
+        network.in_flight.clear();
+        network.forget(forgetful, &Durable::default(), NONCE);
+        network.deliver_if(|_, _, message| !is_decision(message));
+    }
+    assert_eq!(network.heard(), [(1, Outcome::Indeterminate)]);
+    assert_eq!(at_rest(network, [0, 1, 2]), [Some(5); 3]);
+}
+
+#[test]
+fn a_coordinator_aborts_what_another_replica_has_neither_prepared_nor_applied() {
+    let mut network = Network::start(Locking::wait_die(3));
+    network.ask(0, 1, 1, add(5));
+    network.deliver_if(|_, to, message| to == 1 || !matches!(message, Message::Prepare { .. }));
+    network.in_flight.clear();
+    network.forget(0, &Durable::default(), NONCE);
+    network.deliver_if(|_, _, message| !is_decision(message));
+    network.in_flight.clear();
+    assert_eq!(at_rest(network, [1, 2, 0]), [None; 3]);
+}
