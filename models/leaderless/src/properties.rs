@@ -244,6 +244,19 @@ properties! { for Leaderless;
             })
         })
     });
+
+    /// A replica's hybrid clock never goes back.
+    pub const CLOCKS_NEVER_GO_BACK = transition("clocks-never-go-back", |before, after| {
+        before.ids().all(|id| {
+            let [was, is] = [before, after].map(|view| durable_of(view, id).map(|of| of.clock));
+            was <= is
+        })
+    });
+
+    /// No replica stays in doubt.
+    pub const DOUBTS_END = eventually("doubts-end", |view| {
+        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
+    });
 }
 
 /// Invariants of acknowledged updates.

@@ -46,6 +46,8 @@ pub mod properties; // §5 properties
 #[cfg(feature = "model-checking")]
 mod succession; // §5 properties of one leader after another
 #[cfg(feature = "model-checking")]
+mod fencing; // §5 properties of epochs, votes and leases
+#[cfg(feature = "model-checking")]
 pub mod witnesses; // §5 witnesses
 #[cfg(feature = "model-checking")]
 mod judging; // §5 predicates of both

@@ -15,6 +15,7 @@ use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_contract::vocabulary::LogPosition;
 
+pub use super::fencing::*;
 pub use super::steps::*;
 pub use super::succession::*;
 

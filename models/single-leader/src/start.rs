@@ -45,10 +45,7 @@ impl Turn<'_> {
                     self.expose_to(epoch_start);
                 }
             }
-            Election::Appointed { .. } => {
-                self.register();
-                self.follow_quietly();
-            }
+            Election::Appointed { .. } => self.register(),
             Election::Never
             | Election::Anyone
             | Election::BestReachable

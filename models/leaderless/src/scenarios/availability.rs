@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Fallback;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::Links;
 
 const fn down(replicas: &[u8]) -> Environment {
@@ -61,8 +59,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
             suspecting: ReplicaSet::of(&[0]),
             faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
             ..down(&[1, 2])
-        },
-        READ;
+        }, READ;
         reached A_READ_IS_REFUSED;
         unreachable A_READ_IS_ANSWERED;
         holds REGISTERS_ARE_WELL_FORMED;
@@ -131,8 +128,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
             suspecting: ReplicaSet::of(&[0, 1]),
             faults: FaultBudget { suspicions: 2, ..FaultBudget::NONE },
             ..SPLIT
-        },
-        BOTH_SIDES;
+        }, BOTH_SIDES;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 

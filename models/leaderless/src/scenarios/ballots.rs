@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Agreement;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Replicas agree on every operation on a register whose home is the second of two.
 const ONE_COPY: Leaderless =
@@ -132,4 +130,11 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         ];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
+
+    "one-proposer-for-two-clients"
+        "Does at most one of two compare-and-sets succeed if one replica that is no home proposes both?"
+        ONE_COPY, ONCE,
+        &[client(&[compare_and_set("x", None, "1", 0)]), client(&[compare_and_set("x", None, "2", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
+        holds LINEARIZABLE;
 };

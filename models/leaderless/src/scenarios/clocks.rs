@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::TieBreak;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Clocks that may be one tick apart, and move on once.
 const SKEWED: Environment =
@@ -112,8 +110,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
         Leaderless {
             write_back: WriteBack::WriteQuorum,
             ..clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 })
-        },
-        AGREEING, TWO_WRITERS;
+        }, AGREEING, TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -131,8 +128,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
         Environment {
             clock_skew: 1,
             ..faults(FaultBudget { ticks: 6, repeats: 2, ..FaultBudget::NONE })
-        },
-        BY_WORD_OF_MOUTH;
+        }, BY_WORD_OF_MOUTH;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN, SAFE;
 
@@ -155,8 +151,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
         Environment {
             clock_skew: 1,
             ..faults(FaultBudget { ticks: 1, crashes: 1, ..FaultBudget::NONE })
-        },
-        BY_WORD_OF_MOUTH;
+        }, BY_WORD_OF_MOUTH;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 
@@ -182,9 +177,15 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
         Leaderless {
             write_back: WriteBack::WriteQuorum,
             ..clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 })
-        },
-        AGREEING,
+        }, AGREEING,
         &[client(&[read("x", 1), write("x", "2", 1), read("x", 1)]), client(&[write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
+
+    "hybrid-clock-sees-an-older-write"
+        "Does a hybrid clock stay ahead if an older write arrives after newer ones?"
+        clocked(1, 1, 2, Versions::HybridClock), ONCE,
+        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds CLOCKS_NEVER_GO_BACK;
 };

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Agreement;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Replicas agree on every operation.
 const AGREEING: Leaderless =

@@ -2,8 +2,6 @@
 
 use super::membership::{add_home, changing};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Agreement, AntiEntropy, TieBreak};
 use holdfast_cluster::Links;
 

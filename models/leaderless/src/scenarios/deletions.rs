@@ -1,8 +1,6 @@
 //! Deletions: how they are kept, and whether deleted values come back.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{AntiEntropy, Deletion, Fallback};
 
 const fn deleting(deletion: Deletion) -> Leaderless {
@@ -78,8 +76,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
             fallback: Fallback::KeepsHints,
             anti_entropy: AntiEntropy::Off,
             ..LAZY
-        },
-        Environment { network: NetworkKind::Fifo, ..suspicions(1, &[0]) }, WRITE_DELETE;
+        }, Environment { network: NetworkKind::Fifo, ..suspicions(1, &[0]) }, WRITE_DELETE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
         violated TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE 13;
@@ -91,8 +88,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
             fallback: Fallback::CountsForWrites,
             deletion: Deletion::ReapedEverywhere,
             ..quorums(2, 2, 2)
-        },
-        suspicions(1, &[0]), &[client(&[write("x", "1", 1), delete("x", 0), read("x", 0)])];
+        }, suspicions(1, &[0]), &[client(&[write("x", "1", 1), delete("x", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_HINT_IS_KEPT, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, REGULAR;
 

@@ -1,8 +1,6 @@
 //! Sloppy quorums and hinted handoff.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Fallback, HintExpiry};
 use holdfast_cluster::Links;
 
@@ -57,8 +55,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
         Environment {
             suspecting: ReplicaSet::of(&[0]),
             ..faults(FaultBudget { suspicions: 1, crashes: 1, ..FaultBudget::NONE })
-        },
-        Z_AND_READ;
+        }, Z_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED,
             READ_QUORUMS_MEET_WRITE_QUORUMS, REGULAR;
@@ -146,8 +143,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
                 ..FaultBudget::NONE
             },
             ..losing(0, 1)
-        },
-        &[client(&[write("x", "1", 0)])];
+        }, &[client(&[write("x", "1", 0)])];
         reached A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED,
             HINTS_ARE_KEPT_UNTIL_HANDED_OVER, HINTS_CAN_BE_HANDED_OVER;
@@ -165,8 +161,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
             cut: Links::of(&[(0, 1), (0, 2), (3, 1)]),
             suspecting: ReplicaSet::of(&[0]),
             ..faults(FaultBudget { suspicions: 2, repeats: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[write("z", "1", 0)]), client(&[read("z", 2)])];
+        }, &[client(&[write("z", "1", 0)]), client(&[read("z", 2)])];
         reached A_HINT_IS_KEPT, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
 

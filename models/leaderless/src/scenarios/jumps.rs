@@ -2,8 +2,6 @@
 
 use super::clocks::{ONE_COPY, clocked};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Clocks that agree and tick once, until one of them is set back.
 const SET_BACK: FaultBudget = FaultBudget { ticks: 1, clock_jumps: 1, ..FaultBudget::NONE };

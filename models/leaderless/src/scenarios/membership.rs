@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Membership;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::{Links, Verdict};
 
 /// One writer, reads that repair nothing, and majorities; `homes` is the number of homes at first.

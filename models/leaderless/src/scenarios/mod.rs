@@ -22,6 +22,8 @@ mod write_back;
 mod writers;
 
 use super::{Leaderless, Safeguard, Versions, WriteBack};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Session, Step,

@@ -2,8 +2,6 @@
 
 use super::membership::{add_home, changing};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Fallback, PartialWrite, Patience};
 
 /// A coordinator times out; the client goes on.
@@ -77,8 +75,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
             down: ReplicaSet::of(&[1, 2]),
             suspecting: ReplicaSet::of(&[0]),
             ..faults(FaultBudget { suspicions: 1, ticks: 1, ..FaultBudget::NONE })
-        },
-        WRITE;
+        }, WRITE;
         reached AN_UPDATE_IS_UNDER_WAY, AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED;
 
@@ -94,8 +91,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
             down: ReplicaSet::of(&[1, 2]),
             suspecting: ReplicaSet::of(&[0]),
             ..faults(FaultBudget { suspicions: 2, ticks: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[write("z", "1", 0)])];
+        }, &[client(&[write("z", "1", 0)])];
         reached A_HINT_IS_KEPT, EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;

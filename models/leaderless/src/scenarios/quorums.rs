@@ -1,8 +1,6 @@
 //! Strict quorums, one writer, and no repair: what w + r > n alone guarantees.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::Verdict::{Holds, Reached, Violated};
 
 const CAUSAL_ACROSS_NOTIFICATION: Property<Leaderless> =

@@ -2,8 +2,6 @@
 
 use super::membership::{add_home, changing};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::CrashPoints;
 
 /// One disk is lost, and its replica comes back under its old identity.
@@ -135,4 +133,15 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
         ];
         reached EVERY_CLIENT_IS_DONE, A_DOUBT_ENDS;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
+
+    "recovery-of-ranges-ends"
+        "Does a replica in doubt recover its last range of keys if a question or an answer is lost?"
+        Leaderless { batch: 1, ..quorums(2, 1, 2) },
+        Environment {
+            faults: FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE },
+            spared: ReplicaSet::of(&[0]),
+            ..Environment::CALM
+        }.repeating(), &[client(&[write("x", "1", 1), write("y", "1", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds DOUBTS_END;
 };

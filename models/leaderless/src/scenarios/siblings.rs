@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Deletion;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::Session;
 use holdfast_cluster::script::write_anywhere;
 
@@ -181,8 +179,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         Environment {
             network: NetworkKind::Fifo,
             ..faults(FaultBudget { repeats: 1, losses: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[write("x", "1", 0), delete("x", 0)])];
+        }, &[client(&[write("x", "1", 0), delete("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE;
 };

@@ -1,8 +1,6 @@
 //! Read repair: what reads write back before they answer, and what that guarantees.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One writer, and a reader that asks one replica and then another.
 const fn repairing(

@@ -1,8 +1,6 @@
 //! Several writers, and how their updates are distinguished.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Fallback, TieBreak};
 
 /// Two writers at different replicas, one of which reads.
@@ -126,8 +124,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
             down: ReplicaSet::of(&[1]),
             clock_skew: 1,
             ..faults(FaultBudget { suspicions: 2, ticks: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[write("x", "1", 2), write("x", "2", 0)])];
+        }, &[client(&[write("x", "1", 2), write("x", "2", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 

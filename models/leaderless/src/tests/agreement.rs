@@ -123,3 +123,22 @@ fn a_ballot_is_not_used_twice() {
     bench.restart();
     assert!(ballot_of(&bench.ask(1, 1, write("1"))) > first);
 }
+
+/// A disk may have forgotten the time of the earlier ballot.
+#[test]
+fn a_ballot_names_the_incarnation_of_its_proposer() {
+    let mut bench = Bench::start(AGREEING, 0);
+    bench.restart();
+    let effects = bench.ask(1, 1, write("1"));
+    assert!(matches!(effects.send[0].1, Message::Prepare { ballot: Version { tick: 1, .. }, .. }));
+}
+
+/// Homes could keep that write, and drop the proposal.
+#[test]
+fn a_proposer_prepares_again_above_a_plain_write_of_the_same_rank() {
+    let mut bench = Bench::start(AGREEING, 0);
+    bench.ask(1, 1, write("1"));
+    let (ballot, register) = (version(1, 1, 0), register(version(1, 7, 0), "41"));
+    let effects = bench.receive(2, Message::Promise { tag: tag(1, 1), ballot, register });
+    assert_eq!(ballot_of(&effects), 2);
+}

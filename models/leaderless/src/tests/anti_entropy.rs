@@ -138,3 +138,13 @@ fn a_replica_without_anti_entropy_does_not_answer() {
     let mut bench = Bench::start(quorums(1, 1, 2), 0);
     assert!(bench.fire(Timer::Compare).is_empty());
 }
+
+#[test]
+fn a_replica_that_holds_less_hands_a_long_part_back_to_be_divided() {
+    let many: Vec<_> = (0..200).map(|number| (number, 1)).collect();
+    let mut pair = [holding(4, 0, &[]), holding(4, 1, &many)];
+    let delivered = compare(&mut pair);
+    assert_eq!(pair[0].replica.durable.registers, pair[1].replica.durable.registers);
+    let is_first = |of: &&Message| matches!(of, Message::Compare { after: None, .. });
+    assert_eq!(delivered.iter().filter(is_first).count(), 4, "the whole, and its first part");
+}

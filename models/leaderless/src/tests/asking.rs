@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, quorums, read, receivers, register, replies, tag, version, x};
 use crate::{Leaderless, Message, Register, Timer, WriteBack};
-use holdfast_contract::vocabulary::{Outcome, Refusal, Value};
+use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Value};
 
 fn found(value: &str) -> Outcome {
     Outcome::Found(Some(Value::from(value)))
@@ -89,4 +89,12 @@ fn a_coordinator_asks_silent_homes_again() {
     let effects = bench.fire(Timer::Resend);
     assert_eq!(receivers(&effects), [2]);
     assert_eq!(effects.arm, [Timer::Resend]);
+}
+
+/// A tombstone could replace a concurrent write that no client has taken.
+#[test]
+fn a_take_that_finds_nothing_writes_nothing() {
+    let mut bench = Bench::start(quorums(1, 1, 3), 0);
+    assert_eq!(bench.outcome(1, 1, Operation::Take { key: x() }), Outcome::Found(None));
+    assert_eq!(bench.held(), None);
 }

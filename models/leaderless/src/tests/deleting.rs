@@ -1,7 +1,9 @@
 //! Deletions: tombstones, and when they are dropped.
 
-use super::bench::{Bench, delete, quorums, read, receivers, replies, tag, version, write};
-use crate::{Deletion, Leaderless, Message, Timer};
+use super::bench::{
+    Bench, delete, quorums, read, receivers, register, replies, tag, version, write, x,
+};
+use crate::{Cell, Deletion, Leaderless, Message, Register, Timer, Versions};
 use holdfast_contract::vocabulary::{Outcome, ReplicaId};
 
 fn deleted(deletion: Deletion) -> (Bench, super::bench::Effects) {
@@ -40,15 +42,15 @@ fn a_tombstone_is_dropped_once_every_home_has_stored_it() {
 
 #[test]
 fn a_tombstone_that_some_home_lacks_is_sent_again() {
-    let (mut bench, _) = deleted(Deletion::ReapedEverywhere);
+    let (mut bench, first) = deleted(Deletion::ReapedEverywhere);
     bench.receive(1, stored_tombstone());
-    assert_eq!(receivers(&bench.fire(Timer::Resend)), [2]);
+    assert_eq!(bench.fire(Timer::Resend).send, first.send[1..]);
 }
 
 #[test]
 fn only_the_tombstone_of_that_version_is_dropped() {
     let (mut bench, _) = deleted(Deletion::ReapedEverywhere);
-    let key = super::bench::x();
+    let key = x();
     assert!(bench.receive(1, Message::Reap { key, version: version(1, 1, 0) }).is_empty());
     assert!(bench.held().is_some());
 }
@@ -57,6 +59,7 @@ fn only_the_tombstone_of_that_version_is_dropped() {
 fn a_tombstone_expires_where_the_policy_says_so() {
     let (mut bench, effects) = deleted(Deletion::ReapedAfterAWhile);
     assert!(effects.arm.contains(&Timer::Reap));
+    assert!(bench.restart().arm.contains(&Timer::Reap));
     bench.fire(Timer::Reap);
     assert_eq!(bench.held(), None);
 }
@@ -67,4 +70,16 @@ fn an_erased_value_leaves_nothing() {
     assert_eq!(bench.held(), None);
     assert_eq!(effects.send.len(), 2);
     assert!(effects.send.iter().all(|(to, _)| *to != ReplicaId(0)));
+}
+
+#[test]
+fn a_sibling_stays_when_the_tombstone_beside_it_is_dropped() {
+    let mut bench =
+        Bench::start(Leaderless { versions: Versions::Siblings, ..quorums(1, 1, 3) }, 0);
+    let (deleted, sibling) = (version(1, 1, 1), register(version(1, 2, 2), "2"));
+    for register in [Register::of(Cell { version: deleted, value: None }), sibling.clone()] {
+        bench.receive(1, Message::Repair { key: x(), register });
+    }
+    bench.receive(1, Message::Reap { key: x(), version: deleted });
+    assert_eq!(bench.held(), Some(&sibling));
 }

@@ -2,8 +2,8 @@
 
 use super::bench::{Bench, author, quorums, read, receivers, register, replies, version, write, x};
 use crate::{
-    Agreement, Deletion, Fallback, Homes, Leaderless, Membership, Message, Piece, Register, Stage,
-    Tag, Timer,
+    Agreement, Deletion, Fallback, Homes, Leaderless, Membership, Message, Patience, Piece,
+    Register, Stage, Tag, Timer,
 };
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
 
@@ -194,4 +194,23 @@ fn policies_that_do_not_fit_changing_homes_are_refused() {
         let problem = policy.validate().expect_err(setting);
         assert_eq!(problem.setting, setting);
     }
+}
+
+#[test]
+fn the_question_about_a_later_range_is_repeated_as_it_was() {
+    let mut bench = Bench::start(changing(3), 0);
+    bench.ask(1, 1, add(3));
+    let (tag, last) = (tag(1, after(1, &[0, 1, 2, 3])), Some(x()));
+    bench.receive(1, Message::Gathered { tag, after: None, piece: piece(&["x"], Some("x")) });
+    let asked = bench.receive(3, Message::Settled { tag, last });
+    assert_eq!(receivers(&asked), [1, 2, 3]);
+    assert_eq!(bench.fire(Timer::Resend).send, asked.send);
+}
+
+#[test]
+fn a_change_has_as_much_time_as_other_requests() {
+    let patience = Some(Patience { fallback: 1, deadline: 5 });
+    let mut bench = Bench::start(Leaderless { patience, ..changing(3) }, 0);
+    bench.ask(1, 1, add(3));
+    assert_eq!(replies(&bench.fire(Timer::Deadline)), []);
 }

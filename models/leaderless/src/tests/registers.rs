@@ -85,3 +85,11 @@ fn a_tombstone_wins_like_any_other_value() {
     assert_eq!(merged, deleted);
     assert_eq!(merged.values(), Vec::<Value>::new());
 }
+
+#[test]
+fn siblings_are_shown_in_the_order_of_their_values_and_once() {
+    let written = (1..).zip(["b", "a", "b"]);
+    let cells = written.flat_map(|(time, value)| register(version(time, 1, 0), value).cells);
+    let siblings = Register { cells: cells.collect(), ..Register::default() };
+    assert_eq!(siblings.values(), ["a", "b"].map(Value::from));
+}

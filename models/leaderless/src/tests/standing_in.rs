@@ -149,3 +149,16 @@ fn homes_keep_no_hints_and_no_stand_in_keeps_one_for_another_stand_in() {
     let mut stand_in = Bench::start(policy(Fallback::KeepsHints), 3);
     assert!(stand_in.receive(0, keep(3)).is_empty());
 }
+
+#[test]
+fn no_hint_is_owed_to_a_home_that_has_stored_the_update() {
+    for write_quorum in [2, 3] {
+        let mut bench =
+            Bench::start(Leaderless { write_quorum, ..policy(Fallback::KeepsHints) }, 0);
+        bench.ask(1, 1, write());
+        for home in [1, 2] {
+            bench.receive(home, Message::Stored { tag: tag(1, 1), versions: written().versions() });
+        }
+        assert!(bench.owed.is_empty(), "w = {write_quorum}");
+    }
+}

@@ -292,6 +292,11 @@ properties! { for Convergent;
         is_merged || !view.is_quiescent()
     });
 
+    /// No replica stays in doubt.
+    pub const DOUBTS_END = eventually("doubts-end", |view| {
+        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
+    });
+
     /// All running replicas eventually hold the same.
     pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", has_converged);
 }

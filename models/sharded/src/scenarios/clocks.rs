@@ -1,7 +1,6 @@
 //! Clocks that differ: whether a reader sees what was acknowledged before it began.
 
 use super::*;
-use crate::witnesses::*;
 
 /// Clocks that differ by a tick.
 const APART: Environment = Environment { clock_skew: 1, ..TICKING };

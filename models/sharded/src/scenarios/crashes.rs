@@ -1,8 +1,6 @@
 //! Crashes between prepare and commit.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Datagrams that are repeated without end, clients that retry, and these faults.
@@ -43,8 +41,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Crashes";
         Environment {
             spared: ReplicaSet::of(&[1]),
             ..repeating(FaultBudget { permanent_crashes: 1, ..FaultBudget::NONE })
-        },
-        &[WRITER[0], client(&[read("y", 1)])];
+        }, &[WRITER[0], client(&[read("y", 1)])];
         reached A_READER_IS_BLOCKED, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
         violated NOTHING_STAYS_PREPARED 6, EVERY_REQUEST_IS_ANSWERED 5;

@@ -8,6 +8,8 @@ mod crashes;
 mod snapshots;
 
 use super::{CommitRule, ReadRule, Safeguard, Sharded};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{client, read, write};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Step, scenarios,

@@ -1,8 +1,6 @@
 //! Snapshots: whether a reader sees a transaction on all shards or on none.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Two doctors are on call. Each goes off if the other stays on: write skew.
 const ON_CALL: &[Client] = &[
@@ -54,5 +52,15 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
         "Does write skew occur between transactions that lock what they read on two shards?"
         EXACT, faults(FaultBudget::NONE), ON_CALL;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_TRANSACTION_SEES_ANOTHER;
+        holds SERIALIZABLE;
+
+    "update-reads-two-shards"
+        "Does a transaction that reads two shards and writes one see an earlier transaction on both?"
+        EXACT, faults(FaultBudget::NONE),
+        &[client(&[
+            transact(&[], &[("x", "1"), ("y", "1")], 0),
+            transact(&["x", "y"], &[("x", "2")], 0),
+        ])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_SEES_ANOTHER;
         holds SERIALIZABLE;
 };

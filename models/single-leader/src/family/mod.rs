@@ -45,6 +45,9 @@ const ABOUT_CHANGES: &[Property<SingleLeader>] = &[
 /// questions leave them out.
 const ABOUT_HANDLERS: &[Property<SingleLeader>] = &[
     LEADERS_ARE_REMEMBERED,
+    EARLIER_EPOCHS_ARE_IGNORED,
+    REPLICAS_VOTE_ONCE,
+    PROMISED_LEASES_ARE_HONOURED,
     SILENCE_IS_COUNTED_ANEW,
     VOTERS_COMPARE_LOGS,
     DUPLICATES_HEAR_THE_SAME,

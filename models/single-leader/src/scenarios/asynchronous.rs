@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Persistence;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// The leader never changes, and every replica answers reads.
 const FOLLOWER_READS: SingleLeader =
@@ -37,11 +35,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
     "asynchronous-lazy-disk" [A03]
         "Does an acknowledged write survive a power failure of the leader if its disk is synced later?"
         SingleLeader { election: Election::Never, persistence: Persistence::Lazy, ..ASYNCHRONOUS },
-        Environment {
-            faults: FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
-        ONE_WRITE;
+        faults(FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE }), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;

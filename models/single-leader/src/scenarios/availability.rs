@@ -1,8 +1,6 @@
 //! Availability: which operation still completes with how many replicas down or out of reach.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 pub(super) const fn down(replicas: &[u8], suspicions: u8) -> Environment {
@@ -109,8 +107,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
             partition: ISOLATED,
             faults: FaultBudget { partitions: 1, suspicions: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.repeating().alike(&[1, 2]),
-        ONE_WRITE;
+        }.repeating().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, QUIET_MEANS_CONVERGED;
 

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Visibility;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// The log is compacted after every applied entry.
 const COMPACTING: SingleLeader = SingleLeader {
@@ -18,10 +16,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-the-compacted-log" [A64]
         "Does a follower catch up if the leader has compacted its next entries?"
         COMPACTING,
-        Environment {
-            faults: FaultBudget { losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().alike(&[1, 2]),
+        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
@@ -29,10 +24,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-a-log-that-keeps-its-end" [A64]
         "Does a follower catch up if the leader compacts its log but keeps the last entry?"
         SingleLeader { compact_keeping: 1, ..COMPACTING },
-        Environment {
-            faults: FaultBudget { losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().alike(&[1, 2]),
+        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
@@ -40,10 +32,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "no-snapshot-for-what-was-compacted" [A64]
         "Does a follower catch up if the leader sends its remaining entries instead of a snapshot?"
         without(Safeguard::SnapshotForPurged, COMPACTING),
-        Environment {
-            faults: FaultBudget { losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().alike(&[1, 2]),
+        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -52,10 +41,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-skips-what-was-compacted" [A64]
         "Do readers see a gap if a follower accepts entries after the compacted ones without checking?"
         without(Safeguard::SnapshotForPurged, without(Safeguard::PrefixChecked, COMPACTING)),
-        Environment {
-            faults: FaultBudget { repeats: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
+        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }),
         &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated CONSISTENT_PREFIX 11;
@@ -73,8 +59,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         Environment {
             faults: FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        }.at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, A_LATER_LEADER_ACKNOWLEDGES,
             A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, DISKS_CAN_KEEP_DIFFERENCES, LOGS_MATCH,
@@ -88,8 +73,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
             visibility: Visibility::Appended,
             compact_after: Some(2),
             ..ASYNCHRONOUS
-        },
-        suspicions(1).with_clients_alike(),
+        }, suspicions(1).with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
@@ -118,8 +102,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         Environment {
             cut: Links::of(&[(1, 2), (2, 1)]),
             ..suspicions(1).suspected_by(&[1]).repeating()
-        },
-        ONE_WRITE;
+        }, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
@@ -143,11 +126,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
             compact_after: Some(2),
             batch: 1,
             ..ASYNCHRONOUS
-        },
-        Environment {
-            faults: FaultBudget { suspicions: 2, losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating(),
+        }, faults(FaultBudget { suspicions: 2, losses: 1, ..FaultBudget::NONE }).repeating(),
         ONE_WRITE;
         claims COMES_ROUND;
 };

@@ -4,8 +4,6 @@ use super::availability::{NO_WRITES, WRITES, down};
 use super::majority::MAJORITY;
 use super::*;
 use crate::Persistence;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Two replicas, and a witness.
 const WITNESSED: SingleLeader = SingleLeader { witnesses: ReplicaSet::of(&[2]), ..MAJORITY };
@@ -50,8 +48,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         Environment {
             spared: ReplicaSet::of(&[0, 1]),
             ..failures(1, 1).suspected_by(&[1]).at_most_once()
-        },
-        ONE_WRITE;
+        }, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;

@@ -2,8 +2,6 @@
 
 use super::majority::MAJORITY;
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Notice, Rejoin};
 
 /// The disk of replica 2 returns to an older copy, and replica 1 suspects the leader.
@@ -119,8 +117,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
             spared: ReplicaSet::of(&[0]),
             down: ReplicaSet::of(&[1]),
             ..Environment::CALM
-        }.repeating(),
-        ONE_WRITE;
+        }.repeating(), ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         unreachable A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Truncation;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Two replicas: both acknowledge, and either may take over.
 const BOTH: SingleLeader = SingleLeader { ack: AckRule::All, ..ASYNCHRONOUS };
@@ -34,8 +32,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
             ack: AckRule::Followers(1),
             election: Election::Never,
             ..truncating(Truncation::HighWatermark, ASYNCHRONOUS)
-        },
-        failures(1, 0), ONE_WRITE;
+        }, failures(1, 0), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
@@ -43,10 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "truncation-to-the-high-watermark" [A46]
         "Does an acknowledged write survive if a restarted follower truncates to its high watermark and takes over?"
         SingleLeader { election: Election::Fenced, ..truncating(Truncation::HighWatermark, BOTH) },
-        Environment {
-            faults: FaultBudget { crashes: 1, suspicions: 1, repeats: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
+        faults(FaultBudget { crashes: 1, suspicions: 1, repeats: 1, ..FaultBudget::NONE }),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -84,10 +78,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "logs-converge" [A45]
         "Do all logs become equal once nothing more happens?"
         SingleLeader::majority(3),
-        Environment {
-            faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().alike(&[1, 2]),
+        faults(FaultBudget { suspicions: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
         ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
@@ -95,10 +86,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "lost-messages-are-repeated" [A45]
         "Do all logs become equal if a message is lost?"
         SingleLeader { election: Election::Never, ..ASYNCHRONOUS },
-        Environment {
-            faults: FaultBudget { losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().with_clients_alike(),
+        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG, QUIET_MEANS_CONVERGED;

@@ -1,8 +1,6 @@
 //! Retries: requests that are sent again.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 const MONOTONIC_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicWrites);
 const EXACTLY_ONCE: Property<SingleLeader> = Property::guarantee(Guarantee::ExactlyOnce);
@@ -28,31 +26,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
             network: NetworkKind::AtMostOnce,
             faults: FaultBudget { retries: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        },
-        COUNT;
+        }, COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated REQUESTS_ARE_APPENDED_ONCE 4, EXACTLY_ONCE 5, LINEARIZABLE 5;
 
     "duplicate-is-recognised" [A62]
         "Is a retried write applied once if the leader keeps a client table?"
-        ALONE,
-        Environment {
-            faults: FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
-        COUNT;
+        ALONE, faults(FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE }), COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, DUPLICATES_HEAR_THE_SAME, REQUESTS_ARE_APPENDED_ONCE,
             EXACTLY_ONCE, LINEARIZABLE;
 
     "client-stops-waiting" [A62]
         "Can a write that its client gave up take effect after a later write?"
-        ALONE,
-        Environment {
-            faults: FaultBudget { give_ups: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
+        ALONE, faults(FaultBudget { give_ups: 1, ..FaultBudget::NONE }),
         &[client(&[write("x", "1", 0), write("x", "2", 0), read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, MONOTONIC_WRITES, EXACTLY_ONCE, LINEARIZABLE;
@@ -63,8 +51,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
         Environment {
             faults: FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        COUNT_ANYWHERE;
+        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_INHERITED_UPDATE_IS_AWAITED,
             A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
@@ -73,10 +60,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
     "duplicate-of-what-the-next-leader-has-shown" [A62]
         "Does a new leader recognise a retry of a write that it showed to readers as a follower?"
         ASYNCHRONOUS,
-        Environment {
-            faults: FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once(),
+        faults(FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE }).at_most_once(),
         COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE;
@@ -96,8 +80,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
         Environment {
             faults: FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        COUNT_ANYWHERE;
+        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         violated REQUESTS_ARE_APPENDED_ONCE 8;
 
@@ -107,9 +90,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
         Environment {
             faults: FaultBudget { suspicions: 2, retries: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        COUNT_ANYWHERE;
+        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "duplicate-arrives-after-the-next-request"
+        "Does a write stay in place if a duplicate of its client's earlier write arrives afterwards?"
+        SingleLeader::majority(1), Environment::CALM,
+        &[client(&[write("x", "1", 0), write("x", "2", 0), read("x", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
+        holds REQUESTS_ARE_APPENDED_ONCE, LINEARIZABLE;
 };

@@ -1,8 +1,6 @@
 //! Keys with deadlines.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::script::{Limited, call};
 
 /// A value for one tick.

@@ -2,8 +2,6 @@
 
 use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Replicas 0 and 2 reach each other through 1 alone, which may take over.
 const GROWING: Environment = Environment {
@@ -55,8 +53,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
         Environment {
             cut: NEW_ONES_HEAR_ONLY_ZERO,
             ..suspicions(1).suspected_by(&[1]).at_most_once()
-        },
-        &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
+        }, &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
         reached AN_UPDATE_IS_APPENDED, AN_UPDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;

@@ -3,8 +3,6 @@
 use super::majority::MAJORITY;
 use super::*;
 use crate::Leaving;
-use crate::properties::*;
-use crate::witnesses::*;
 
 const HANDS_OVER: SingleLeader = SingleLeader { leaving: Leaving::HandsOver, ..MAJORITY };
 

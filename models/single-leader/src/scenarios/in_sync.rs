@@ -1,8 +1,6 @@
 //! In-sync sets: the leader waits for a set that a registry keeps, and a controller appoints leaders from it.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Eviction, Persistence};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -100,8 +98,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             2,
             FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once(),
-        ONE_WRITE;
+        ).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -112,8 +109,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             2,
             FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once(),
-        ONE_WRITE;
+        ).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 13;
@@ -134,8 +130,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             3,
             FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_FOLLOWER_IS_EVICTED,
             A_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
@@ -147,8 +142,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             3,
             FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 12, WHOEVER_MAY_LEAD_IS_COMPLETE 13;
@@ -159,8 +153,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             3,
             FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
-        &[];
+        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), &[];
         reached EVERY_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
@@ -185,8 +178,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             2,
             FaultBudget { crashes: 1, suspicions: 3, ..FaultBudget::NONE },
-        ).at_most_once(),
-        ONE_WRITE;
+        ).at_most_once(), ONE_WRITE;
         claims IN_SYNC_HOLDS;
 
     "unclean-restart-at-length" [A31] thorough
@@ -195,8 +187,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         controlled(
             3,
             FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        ).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;

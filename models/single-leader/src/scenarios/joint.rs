@@ -4,8 +4,6 @@ use super::growth::NEW_ONES_HEAR_ONLY_ZERO;
 use super::membership::{MEMBERSHIP_HOLDS, ZERO_REACHES_ONE, add_replica, remove};
 use super::*;
 use crate::Changing;
-use crate::properties::*;
-use crate::witnesses::*;
 
 const fn jointly(protocol: SingleLeader) -> SingleLeader {
     SingleLeader { changing: Changing::Jointly, ..protocol }

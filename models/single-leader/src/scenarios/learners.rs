@@ -3,8 +3,6 @@
 use super::membership::add_replica;
 use super::*;
 use crate::Joining;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Three members of four replicas.
 const LEARNING: SingleLeader =

@@ -3,8 +3,6 @@
 use super::reads::{WRITE_AND_READ, lease, reading, skewed};
 use super::*;
 use crate::Accepting;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// As long as followers honour a lease, which allows for a skew of one tick.
 const PROMISE: u64 = 3;

@@ -2,8 +2,6 @@
 
 use super::in_sync::{controlled, in_sync};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Eviction, Truncation};
 
 /// An asynchronous leader that compacts its log after every applied entry.
@@ -106,8 +104,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
             read: ReadRule::LeaderLocal,
             eviction: Eviction::Deposed,
             ..SingleLeader::majority(3)
-        },
-        losing(0).retrying(),
+        }, losing(0).retrying(),
         &[
             client(&[write("x", "1", 0)]),
             client(&[Step::Ask(Ask::RemoveReplica(2), At::Replica(0))]),
@@ -162,8 +159,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
         controlled(
             2,
             FaultBudget { losses: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).repeating().retrying(),
-        WRITE_ANYWHERE;
+        ).repeating().retrying(), WRITE_ANYWHERE;
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, CONVERGES, CAN_ALWAYS_RECOVER;
 

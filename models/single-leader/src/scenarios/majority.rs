@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Persistence;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 pub(super) const MAJORITY: SingleLeader = SingleLeader::majority(3);
@@ -13,12 +11,10 @@ const fn persisting(persistence: Persistence) -> SingleLeader {
 }
 
 /// A machine crashes, and a replica suspects the leader.
-const A_MACHINE_CRASHES: Environment = Environment {
-    faults: FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-    ..Environment::CALM
-}
-.at_most_once()
-.alike(&[1, 2]);
+const A_MACHINE_CRASHES: Environment =
+    faults(FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE })
+        .at_most_once()
+        .alike(&[1, 2]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
     "majority-elects" [A34 A60]
@@ -46,8 +42,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
                 (2, 4), (4, 2),
             ]),
             ..suspicions(3).suspected_by(&[1, 3]).at_most_once()
-        },
-        &[];
+        }, &[];
         reached ANOTHER_REPLICA_LEADS, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, STEPS_ARE_PROVED;
 
@@ -126,8 +121,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         Environment {
             faults: FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        TWO_WRITES;
+        }.at_most_once().alike(&[1, 2]), TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LEADER_FORGETS_WHAT_IT_SENT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LOGS_MATCH 7;
@@ -168,8 +162,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         Environment {
             faults: FaultBudget { crashes: 1, ..A_MACHINE_CRASHES.faults },
             ..A_MACHINE_CRASHES
-        },
-        ONE_WRITE;
+        }, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LEADER_FORGETS_WHAT_IT_SENT;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, LOGS_MATCH, LEADERS_ARE_COMPLETE,
             ACKNOWLEDGED_UPDATES_ARE_ON_DISK, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -181,8 +174,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
             faults: FaultBudget { amnesias: 1, suspicions: 1, ..FaultBudget::NONE },
             spared: ReplicaSet::of(&[0]),
             ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        }.at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EPOCHS_NEVER_DECREASE 1, ACKNOWLEDGED_UPDATES_ARE_ON_DISK 6,
@@ -201,6 +193,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, EPOCHS_NEVER_DECREASE, ONE_LEADER_PER_EPOCH;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
+
+    "epochs-votes-and-leases-fence"
+        "Does each replica ignore earlier epochs, vote once in an epoch, and honour the lease that it has promised?"
+        reads::lease(1),
+        faults(FaultBudget { suspicions: 1, ticks: 1, ..FaultBudget::NONE }).at_most_once(), &[];
+        reached A_REPLICA_STANDS, A_LATER_LEADER_ACKNOWLEDGES;
+        holds EARLIER_EPOCHS_ARE_IGNORED, REPLICAS_VOTE_ONCE, PROMISED_LEASES_ARE_HONOURED;
 };
 
 pub(super) const MAJORITY_HOLDS: &[(Property<SingleLeader>, Verdict)] = claims! {

@@ -1,8 +1,6 @@
 //! Membership changes.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Eviction, Visibility};
 
 pub(super) const fn remove(removed: u8, replica: u8) -> Step {
@@ -46,8 +44,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         Environment {
             cut: Links::of(&[(1, 2), (2, 1), (1, 3), (3, 1)]),
             ..suspicions(1).suspected_by(&[2]).at_most_once()
-        },
-        &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
+        }, &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
         claims MEMBERSHIP_HOLDS;
 
     "whoever-joins-acknowledges" [A60]
@@ -145,8 +142,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         Environment {
             cut: Links::of(&[(0, 3), (3, 0), (1, 2), (2, 1), (1, 3), (3, 1)]),
             ..suspicions(1).suspected_by(&[2]).at_most_once()
-        },
-        &[client(&[remove(0, 0)]), client(&[write("x", "1", 2), read("x", 0)])];
+        }, &[client(&[remove(0, 0)]), client(&[write("x", "1", 2), read("x", 0)])];
         reached MEMBERS_CHANGE, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 

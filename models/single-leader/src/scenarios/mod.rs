@@ -36,6 +36,8 @@ mod waiting;
 mod dataless;
 
 use super::{AckRule, Election, ReadRule, Safeguard, SingleLeader};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write, write_anywhere};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,
@@ -115,17 +117,19 @@ const fn without(safeguard: Safeguard, protocol: SingleLeader) -> SingleLeader {
     SingleLeader { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
+/// These faults, and no others.
+const fn faults(faults: FaultBudget) -> Environment {
+    Environment { faults, ..Environment::CALM }
+}
+
 /// Suspicions, and no other faults. Whether a suspicion is right makes no difference to what follows.
 const fn suspicions(suspicions: u8) -> Environment {
-    Environment { faults: FaultBudget { suspicions, ..FaultBudget::NONE }, ..Environment::CALM }
+    faults(FaultBudget { suspicions, ..FaultBudget::NONE })
 }
 
 /// Crashes of processes, and suspicions.
 const fn failures(crashes: u8, suspicions: u8) -> Environment {
-    Environment {
-        faults: FaultBudget { crashes, suspicions, ..FaultBudget::NONE },
-        ..Environment::CALM
-    }
+    faults(FaultBudget { crashes, suspicions, ..FaultBudget::NONE })
 }
 
 /// A client whose requests carry the token of what its session has seen.

@@ -4,8 +4,6 @@ use super::availability::{WRITES, down};
 use super::in_sync::in_sync;
 use super::*;
 use crate::Monitors;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Three replicas, the controller and another monitor.
 const TWO_MONITORS: SingleLeader = SingleLeader { monitors: Monitors::Two, ..in_sync(3, 1) };
@@ -59,8 +57,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Monitors";
         Environment {
             spared: ReplicaSet::of(&[3, 4]),
             ..down(&[0], 2)
-        }.suspected_by(&[4]).at_most_once().alike(&[1, 2]),
-        &[];
+        }.suspected_by(&[4]).at_most_once().alike(&[1, 2]), &[];
         reached ANOTHER_REPLICA_LEADS, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
 

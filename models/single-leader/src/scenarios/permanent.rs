@@ -1,8 +1,6 @@
 //! Crashes for good: who can do without the lost replica.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One of the followers crashes for good.
 const FOLLOWER_NEVER_RETURNS: Environment = Environment {

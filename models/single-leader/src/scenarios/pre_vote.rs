@@ -2,8 +2,6 @@
 
 use super::majority::MAJORITY;
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 const PRE_VOTE: SingleLeader = SingleLeader { election: Election::PreVote, ..MAJORITY };
 

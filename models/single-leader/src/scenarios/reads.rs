@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Visibility;
-use crate::properties::*;
-use crate::witnesses::*;
 
 pub(super) const fn reading(read: ReadRule) -> SingleLeader {
     SingleLeader { read, ..SingleLeader::majority(3) }
@@ -103,8 +101,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
             clock_skew: 0,
             spared: ReplicaSet::of(&[0, 1]),
             ..skewed(2)
-        },
-        WRITE_AND_READ;
+        }, WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 

@@ -2,8 +2,6 @@
 
 use super::in_sync::{controlled, in_sync, lazy};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
     "announcement-is-lost" [A28]
@@ -58,8 +56,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         controlled(
             2,
             FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0, 2]).repeating(),
-        &[];
+        ).suspected_by(&[0, 2]).repeating(), &[];
         reached A_FOLLOWER_IS_ELIGIBLE, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_WAITED_FOR;
 
@@ -69,8 +66,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         controlled(
             2,
             FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once(),
-        ONE_WRITE;
+        ).suspected_by(&[0]).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_ELIGIBLE;
         holds REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 

@@ -1,8 +1,6 @@
 //! Restarts: how a replica continues from its durable state.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{AckMeans, Persistence};
 use holdfast_cluster::CrashPoints;
 
@@ -23,8 +21,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
             cut: Links::of(&[(2, 1)]),
             spared: ReplicaSet::of(&[0, 2]),
             ..failures(1, 1).suspected_by(&[1])
-        },
-        ONE_WRITE;
+        }, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_STANDS;
         unreachable ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -41,8 +38,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
             cut: Links::of(&[(1, 2)]),
             spared: ReplicaSet::of(&[0, 2]),
             ..failures(1, 3).suspected_by(&[1, 2])
-        }.at_most_once(),
-        &[];
+        }.at_most_once(), &[];
         reached A_REPLICA_STANDS, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, ONE_LEADER_PER_EPOCH;
 
@@ -53,8 +49,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
             faults: FaultBudget { unclean_crashes: 1, losses: 1, ..FaultBudget::NONE },
             spared: ReplicaSet::of(&[0]),
             ..Environment::CALM
-        }.repeating(),
-        ONE_WRITE;
+        }.repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED;
         violated FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 6;
@@ -67,8 +62,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
             faults: FaultBudget { unclean_crashes: 1, losses: 1, ..FaultBudget::NONE },
             spared: ReplicaSet::of(&[0]),
             ..Environment::CALM
-        }.repeating(),
-        ONE_WRITE;
+        }.repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
 

@@ -3,8 +3,6 @@
 use super::majority::MAJORITY;
 use super::*;
 use crate::Notice;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::CrashPoints;
 
 /// A leader and a follower that replace two entries at a time by a snapshot.

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::AckMeans;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One follower acknowledges; any follower may take over.
 pub(super) const ONE_FOLLOWER: SingleLeader =
@@ -42,8 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
             members: MEMBERS_3,
             election: Election::BestReachable,
             ..ONE_FOLLOWER
-        },
-        suspicions(1).alike(&[1, 2]), ONE_WRITE;
+        }, suspicions(1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_CANDIDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
@@ -55,8 +52,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
             members: MEMBERS_3,
             election: Election::BestReachable,
             ..ONE_FOLLOWER
-        },
-        Environment { cut: Links::of(&[(1, 2), (2, 1)]), ..suspicions(2) }.alike(&[1, 2]),
+        }, Environment { cut: Links::of(&[(1, 2), (2, 1)]), ..suspicions(2) }.alike(&[1, 2]),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -69,8 +65,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
             members: MEMBERS_3,
             election: Election::Fenced,
             ..ONE_FOLLOWER
-        },
-        failures(1, 1).alike(&[1, 2]), ONE_WRITE;
+        }, failures(1, 1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES,
             A_CANDIDATE_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED,
@@ -95,8 +90,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
                 (4, 0), (4, 1),
             ]),
             ..suspicions(1)
-        }.alike(&[2, 3, 4]),
-        ONE_WRITE;
+        }.alike(&[2, 3, 4]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
@@ -111,18 +105,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
                 (3, 4), (4, 3),
             ]),
             ..suspicions(1).suspected_by(&[2]).at_most_once()
-        },
-        ONE_WRITE;
+        }, ONE_WRITE;
         claims ELECTED_HOLDS;
 
     "follower-acknowledges-from-memory" [A41]
         "Does an acknowledged write survive if the follower acknowledges before it syncs?"
         SingleLeader { ack_means: AckMeans::Received, ..ONE_FOLLOWER },
-        Environment {
-            faults: FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        },
-        ONE_WRITE;
+        faults(FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE }), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;

@@ -1,8 +1,6 @@
 //! Session guarantees, and causality between two clients that talk to each other: the red packet.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{AckMeans, AckTimeout, Visibility};
 
 const CAUSAL_ACROSS_NOTIFICATION: Property<SingleLeader> =
@@ -102,8 +100,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
             read: ReadRule::FollowerWithToken,
             visibility: Visibility::Committed,
             ..FOLLOWER_READS
-        },
-        Environment::CALM, RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
+        }, Environment::CALM, RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;
 

@@ -1,8 +1,6 @@
 //! Synchronous replication: the leader waits for every follower.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{AckMeans, Eviction};
 
 /// Every follower acknowledges, the previous leader included.
@@ -59,8 +57,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
             ack_means: AckMeans::Applied,
             read: ReadRule::FollowerLocal,
             ..ALL
-        },
-        suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
+        }, suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
         violated NO_READ_IS_UNDONE 7;

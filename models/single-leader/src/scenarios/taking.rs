@@ -1,8 +1,6 @@
 //! Taking what is there, and clearing the store.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One leader that never changes.
 const ALONE: SingleLeader = SingleLeader {
@@ -37,8 +35,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
             network: NetworkKind::AtMostOnce,
             faults: FaultBudget { retries: 1, ..FaultBudget::NONE },
             ..Environment::CALM
-        },
-        &[client(&[write("x", "1", 0), take(0)])];
+        }, &[client(&[write("x", "1", 0), take(0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated REQUESTS_ARE_APPENDED_ONCE 4, LINEARIZABLE 8;
@@ -115,11 +112,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "clearing-is-lost"
         "Does a cleared store stay empty after a failover under asynchronous replication?"
-        ASYNCHRONOUS,
-        Environment {
-            faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once(),
+        ASYNCHRONOUS, faults(FaultBudget { suspicions: 1, ..FaultBudget::NONE }).at_most_once(),
         &[client(&[write("x", "1", 0), CLEAR])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;

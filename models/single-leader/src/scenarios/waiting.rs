@@ -2,8 +2,6 @@
 
 use super::semi_synchronous::ONE_FOLLOWER;
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{AckTimeout, Notice, Visibility};
 
 /// One update at the leader, one read at the follower.
@@ -80,8 +78,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
             visibility: Visibility::Appended,
             read: ReadRule::FollowerLocal,
             ..ONE_FOLLOWER
-        },
-        suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
+        }, suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
         reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_READ_IS_UNDONE 7;

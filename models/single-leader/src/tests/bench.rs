@@ -116,9 +116,10 @@ impl Participant {
     /// That everything the participant remembers by now is kept, so safely.
     pub(super) fn kept(&self, sync: SyncPolicy) -> Option<Persist<Remembered>> {
         let durable = match self {
-            Self::Replica(replica) | Self::Witness(replica) => {
-                Remembered::Replica(replica.durable.clone())
-            }
+            Self::Replica(replica) | Self::Witness(replica) => match replica.doubt {
+                Some(nonce) => Remembered::InDoubt { durable: replica.durable.clone(), nonce },
+                None => Remembered::Replica(replica.durable.clone()),
+            },
             Self::Controller(of) => Remembered::Controller(of.registry.clone()),
             Self::Monitor(_) => return None,
         };

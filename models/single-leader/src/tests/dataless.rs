@@ -87,3 +87,9 @@ fn enough_members_with_data_stay() {
     assert_eq!(bench.replica().commit_position, at(1));
     assert_eq!(bench.ask(1, 2, remove(0)).reply, [refused(2, Refusal::ChangeImpossible)]);
 }
+
+/// Nodes keep the entries that a follower does not hold.
+#[test]
+fn a_witness_lacks_no_entry() {
+    assert_eq!(Bench::leader(WITNESSED, 2).leading().followers[&ReplicaId(2)].held, at(2));
+}

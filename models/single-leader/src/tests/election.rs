@@ -256,3 +256,11 @@ fn a_candidate_with_a_compacted_log_sends_the_mark_of_its_last_entry() {
     let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
     assert_eq!(bench.fire(Timer::Suspect).send[0], to(0, request_vote(3, mark(2, 2))));
 }
+
+/// If it takes over next, it does not wait for that leader.
+#[test]
+fn a_voter_remembers_the_deposed_leader() {
+    let mut bench = Bench::start(MAJORITY, 1);
+    bench.receive(2, request_vote(2, mark(0, 0)));
+    assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
+}

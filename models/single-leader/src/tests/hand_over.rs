@@ -3,7 +3,7 @@
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{mark, refused, request_vote, to, write};
 use crate::{Election, Leaving, Message, ReadRule, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Epoch, LogMark, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, LogMark, Operation, Refusal, ReplicaId};
 
 const HANDS_OVER: SingleLeader =
     SingleLeader { leaving: Leaving::HandsOver, ..SingleLeader::majority(3) };
@@ -55,4 +55,18 @@ fn a_leader_stays_where_no_majority_elects() {
     let election = Election::Anyone;
     let mut bench = Bench::start(SingleLeader { election, ..HANDS_OVER }, 0);
     assert_eq!(bench.fire(Timer::HandOver(ReplicaId(1))), Effects::none());
+}
+
+#[test]
+fn a_leader_may_hand_over_to_each_member_also_to_a_new_one() {
+    let mut bench = Bench::start(SingleLeader { replicas: 4, ..HANDS_OVER }, 0);
+    let may_succeed = |bench: &Bench, id| bench.armed.contains(&Timer::HandOver(ReplicaId(id)));
+    assert_eq!([1, 2, 3].map(|id| may_succeed(&bench, id)), [true, true, false]);
+    bench.ask(1, 1, Operation::AddReplica(ReplicaId(3)));
+    assert!(may_succeed(&bench, 3));
+}
+
+#[test]
+fn a_follower_has_nothing_to_hand_over() {
+    assert_eq!(Bench::start(HANDS_OVER, 1).fire(Timer::HandOver(ReplicaId(2))), Effects::none());
 }

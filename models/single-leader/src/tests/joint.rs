@@ -1,7 +1,7 @@
 //! Joint consensus.
 
 use super::bench::{Bench, Roles};
-use super::messages::{append, appended, asked, at, mark};
+use super::messages::{append, appended, asked, at, mark, opened};
 use crate::{Changing, Message, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, Operation, ReplicaId, ReplicaSet};
 
@@ -95,4 +95,22 @@ fn a_new_leader_ends_a_joint_change_once_it_has_committed_an_entry_of_its_own() 
 fn a_log_is_not_compacted_up_to_an_entry_in_a_joint_change() {
     let bench = informed(SingleLeader { compact_after: Some(1), ..JOINTLY });
     assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
+}
+
+#[test]
+fn the_outgoing_members_of_a_second_change_are_the_result_of_the_first() {
+    let mut bench = Bench::start(JOINTLY, 1);
+    let added = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
+    let removed = asked(1, 1, 2, Operation::RemoveReplica(ReplicaId(2)));
+    bench.receive(0, append(1, mark(0, 0), &[added, opened(1), removed], 2));
+    assert_eq!(JOINTLY.outgoing(&bench.replica().durable), ReplicaSet::first(4));
+}
+
+#[test]
+fn the_first_entry_of_a_new_leader_does_not_prove_that_a_change_is_committed() {
+    let policy = SingleLeader { changing: Changing::JointlyOnceCommitted, ..JOINTLY };
+    let mut bench = Bench::start(policy, 1);
+    let added = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
+    bench.receive(2, append(2, mark(0, 0), &[added, opened(2)], 0));
+    assert_eq!(policy.voters(bench.replica()), JOINTLY.members);
 }

@@ -14,6 +14,7 @@ mod acknowledgement;
 mod catch_up;
 mod coalesce;
 mod dataless;
+mod doubt;
 mod election;
 mod following;
 mod hand_over;

@@ -1,10 +1,11 @@
 //! The second monitor.
 
 use super::bench::Bench;
+use super::messages::{read, refused};
 use crate::{
     AckRule, Election, Eviction, Message, Monitors, Participant, Registry, SingleLeader, Timer,
 };
-use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, Refusal, ReplicaId, ReplicaSet};
 
 const TWO: SingleLeader = SingleLeader {
     ack: AckRule::InSync { at_least: 1 },
@@ -41,4 +42,24 @@ fn a_monitor_that_has_seen_an_older_registry_is_refused_and_looks_again() {
     let Participant::Controller(of) = &controller.replica else { panic!("it is the controller") };
     assert_eq!((of.registry.epoch, of.registry.leader), (Epoch(3), Some(ReplicaId(2))));
     assert_eq!(of.registry.in_sync, ReplicaSet::of(&[2]));
+}
+
+#[test]
+fn a_monitor_keeps_the_latest_registry_and_proposes_only_changes() {
+    let mut controller = Bench::start(TWO, CONTROLLER);
+    let mut monitor = Bench::start(TWO, MONITOR);
+    let first = announced(&controller.fire(Timer::Heartbeat), MONITOR);
+    let second = announced(&controller.fire(Timer::Appoint(ReplicaId(1))), MONITOR);
+    for registry in [second, first].into_iter().flatten() {
+        monitor.receive(CONTROLLER, Message::Announce(registry));
+    }
+    assert_eq!(monitor.fire(Timer::Appoint(ReplicaId(1))).send, [], "it leads already");
+}
+
+#[test]
+fn the_controller_and_the_monitor_refer_clients_to_the_leader() {
+    let refusal = Refusal::NotLeader { leader: Some(ReplicaId(0)) };
+    for me in [CONTROLLER, MONITOR] {
+        assert_eq!(Bench::start(TWO, me).ask(1, 5, read()).reply, [refused(5, refusal)]);
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{appended, done};
-use crate::{Persistence, Remembered, SingleLeader, Timer};
+use crate::{AckRule, AckTimeout, Persistence, Remembered, SingleLeader, Timer};
 use holdfast_contract::protocol::{Protocol, SyncPolicy};
 
 const IN_PARALLEL: SingleLeader =
@@ -72,4 +72,15 @@ fn other_leaders_are_told_nothing_by_their_disks() {
     let bench = Bench::leader(SingleLeader::majority(3), 1);
     let durable = Remembered::Replica(bench.replica().durable.clone());
     assert_eq!(bench.protocol.synced(&durable), None);
+}
+
+#[test]
+fn a_degraded_leader_waits_for_followers_again_once_its_disk_has_caught_up_too() {
+    let (ack, ack_timeout) = (AckRule::Followers(1), AckTimeout::Degrade);
+    let mut bench = Bench::leader(SingleLeader { ack, ack_timeout, ..IN_PARALLEL }, 1);
+    bench.fire(Timer::AckTimeout);
+    bench.receive(1, appended(1, 1));
+    assert!(bench.leading().degraded);
+    bench.receive(0, appended(1, 1));
+    assert!(!bench.leading().degraded);
 }

@@ -96,3 +96,25 @@ fn a_leader_stays_while_a_majority_answers_between_two_checks() {
     assert_eq!(bench.replica().durable.vote, Some(ReplicaId(0)));
     assert_eq!(bench.replica().commit_position, at(1));
 }
+
+#[test]
+fn a_replica_without_pre_votes_agrees_although_it_hears_the_leader() {
+    let mut bench = Bench::start(SingleLeader::majority(3), 1);
+    assert_eq!(bench.receive(2, pre_vote(1, 0)).send, [to(2, pre_voted(1))]);
+}
+
+#[test]
+fn an_agreement_of_an_earlier_epoch_starts_no_election() {
+    let mut bench = Bench::follower(PRE_VOTE, &[1, 2]);
+    bench.fire(Timer::Suspect);
+    assert_eq!(bench.receive(2, pre_voted(1)), Effects::none());
+}
+
+#[test]
+fn a_replica_alone_needs_no_agreement() {
+    let election = Election::PreVote;
+    let mut bench = Bench::start(SingleLeader { election, ..SingleLeader::majority(1) }, 0);
+    bench.restart();
+    bench.fire(Timer::Suspect);
+    assert!(matches!(bench.replica().role, Role::Leader(_)));
+}

@@ -267,3 +267,13 @@ fn a_leader_that_was_deposed_hears_no_confirmation() {
     bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
     assert_eq!(bench.receive(1, confirmed(2, 1, 0)), Effects::none());
 }
+
+#[test]
+fn a_duplicate_of_a_waiting_read_does_not_wait_again() {
+    let mut bench = leader(READ_INDEX);
+    let waiting = [1, 1, 2].map(|request| {
+        bench.ask(2, request, read());
+        bench.leading().reads.len()
+    });
+    assert_eq!(waiting, [1, 1, 2]);
+}

@@ -1,8 +1,9 @@
 //! Whether a leader can serve: what it says of itself is what its clients find.
 
-use super::bench::{Bench, Effects, Roles};
+use super::bench::{Bench, Roles};
 use super::messages::read;
-use crate::{AckRule, Participant, ReadRule, SingleLeader};
+use crate::{AckRule, AckTimeout, Eviction, ReadRule, SingleLeader, Timer};
+use holdfast_contract::bench::Network;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 const RULES: [AckRule; 6] = [
@@ -21,36 +22,10 @@ const READS: [ReadRule; 4] = [
     ReadRule::FollowerLocal,
 ];
 
-/// The first leader and its followers, of which only those in `heard` get messages.
-struct Cluster {
-    replicas: Vec<Bench>,
-    heard: ReplicaSet,
-}
-
-impl Cluster {
-    fn new(policy: SingleLeader, heard: ReplicaSet) -> Self {
-        let replicas = (0..policy.replicas).map(|id| Bench::start(policy, id)).collect();
-        Self { replicas, heard }
-    }
-
-    /// Whether a client is answered once all messages have arrived.
-    fn answers(&mut self, effects: Effects) -> bool {
-        let mut is_answered = !effects.reply.is_empty();
-        let mut sent: Vec<_> = effects.send.into_iter().map(|(to, of)| (0, to, of)).collect();
-        while let Some((from, to, message)) = sent.pop() {
-            if self.heard.contains(to) {
-                let effects = self.replicas[usize::from(to.0)].receive(from, message);
-                is_answered |= !effects.reply.is_empty();
-                sent.extend(effects.send.into_iter().map(|(next, of)| (to.0, next, of)));
-            }
-        }
-        is_answered
-    }
-
-    fn is_said_to_serve(&self) -> bool {
-        let Participant::Replica(leader) = &self.replicas[0].replica else { return false };
-        self.replicas[0].protocol.can_serve(leader, self.heard)
-    }
+/// Whether a client is answered once all messages to the replicas in `heard` have arrived.
+fn answers(network: &mut Network<SingleLeader>, heard: ReplicaSet) -> bool {
+    network.deliver_if(|_, to, _| heard.contains(ReplicaId(to)));
+    !network.heard().is_empty()
 }
 
 #[test]
@@ -66,16 +41,35 @@ fn a_leader_can_serve_exactly_if_it_answers_updates_and_reads() {
                 all.fold(ReplicaSet::of(&[0]), |some, id| some.with(ReplicaId(id)))
             });
             for heard in followers.filter(|_| policy.validate().is_ok()) {
-                let mut cluster = Cluster::new(policy, heard);
-                let is_said = cluster.is_said_to_serve();
-                let update = cluster.replicas[0].write(1);
-                let acknowledges = cluster.answers(update);
-                let asked = cluster.replicas[0].ask(2, 1, read());
-                let is_served = acknowledges && cluster.answers(asked);
+                let mut network = Network::start(policy);
+                let is_said = policy.can_serve(network.replicas[0].replica(), heard);
+                network.at(0, |leader| leader.write(1));
+                let acknowledges = answers(&mut network, heard);
+                network.ask(0, 2, 1, read());
+                let is_served = acknowledges && answers(&mut network, heard);
                 assert_eq!(is_said, is_served, "{policy:?} with {heard:?}");
                 served[usize::from(is_served)] += 1;
             }
         }
     }
     assert!(served.iter().all(|count| *count > 100), "{served:?}");
+}
+
+const TWO: SingleLeader = SingleLeader { read: ReadRule::LeaderLocal, ..SingleLeader::majority(2) };
+
+const ALONE: ReplicaSet = ReplicaSet::first(1);
+
+#[test]
+fn a_leader_that_stops_waiting_can_serve_alone() {
+    let policy = SingleLeader { ack: AckRule::All, ack_timeout: AckTimeout::Degrade, ..TWO };
+    assert!(policy.can_serve(Bench::start(policy, 0).replica(), ALONE));
+}
+
+#[test]
+fn a_leader_cannot_serve_with_too_few_in_sync() {
+    let ack = AckRule::InSync { at_least: 2 };
+    let policy = SingleLeader { ack, eviction: Eviction::Local, ..TWO };
+    let mut bench = Bench::start(policy, 0);
+    bench.fire(Timer::Evict(ReplicaId(1)));
+    assert!(!policy.can_serve(bench.replica(), ALONE));
 }

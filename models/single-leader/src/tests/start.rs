@@ -304,3 +304,18 @@ fn a_restarted_replica_has_replayed_its_log_before_it_leads() {
     bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0));
     assert_eq!(replayed(&bench), None, "it has replayed entries that are truncated");
 }
+
+/// The registry then knows every epoch that a replica has answered in.
+#[test]
+fn under_a_controller_a_new_epoch_is_synced_also_on_a_lazy_disk() {
+    let mut bench = Bench::start(SingleLeader { persistence: Persistence::Lazy, ..APPOINTED }, 1);
+    assert_eq!(bench.receive(2, append(2, mark(0, 0), &[], 0)).persist, bench.synced());
+}
+
+#[test]
+fn restarts_are_counted_where_only_the_epoch_is_kept() {
+    let mut bench = Bench::start(persisting(Persistence::EpochOnly), 1);
+    bench.restart();
+    bench.restart();
+    assert_eq!(bench.replica().durable.incarnation, 2);
+}

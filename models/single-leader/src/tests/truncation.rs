@@ -170,3 +170,21 @@ fn the_acknowledgement_policy_decides_whether_a_truncation_is_synced() {
     assert_eq!(sync(AckMeans::Received), Some(SyncPolicy::Lazy));
     assert_eq!(sync(AckMeans::Flushed), Some(SyncPolicy::BeforeRelease));
 }
+
+#[test]
+fn a_truncation_shows_readers_no_uncommitted_entry() {
+    let mut bench = Bench::start(SingleLeader::majority(3), 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 0));
+    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
+    assert_eq!((bench.epochs(), bench.positions()), (vec![1, 2], (0, 0)));
+}
+
+#[test]
+fn a_truncation_hides_from_readers_only_the_dropped_entries() {
+    let visibility = Visibility::Appended;
+    let policy = SingleLeader { visibility, ..truncating(Truncation::HighWatermark) };
+    let mut bench = Bench::start(policy, 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 1));
+    bench.receive(2, append(2, mark(2, 2), &[], 0));
+    assert_eq!((bench.epochs(), bench.positions()), (vec![1], (1, 1)));
+}

@@ -1,8 +1,6 @@
 //! Conflicts: which of two concurrent transactions commits.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Two doctors are on call. Each goes off if the other stays on: write skew.
 const ON_CALL: &[Client] = &[
@@ -187,4 +185,14 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         ];
         reached EVERY_CLIENT_IS_DONE;
         holds LINEARIZABLE;
+
+    "second-of-two-writes-conflicts"
+        "Is one of two transactions aborted that have only their second written register in common?"
+        write_sets(2), QUIET,
+        &[
+            client(&[transact(&["z"], &[("x", "1"), ("z", "1")], 0)]),
+            client(&[transact(&["z"], &[("y", "2"), ("z", "2")], 1)]),
+        ];
+        reached A_TRANSACTION_IS_ABORTED, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds SNAPSHOT_ISOLATION;
 };

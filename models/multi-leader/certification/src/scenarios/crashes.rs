@@ -1,8 +1,6 @@
 //! Crashes: which transactions the log still holds afterwards.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::CrashPoints;
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Persistence, Rejoin};
@@ -102,8 +100,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
                 retries: FaultBudget::UNLIMITED,
                 ..FaultBudget::NONE
             }).repeating()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END,
             EVERY_REQUEST_IS_ANSWERED;
@@ -157,8 +154,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
                 retries: FaultBudget::UNLIMITED,
                 ..FaultBudget::NONE
             }).repeating()
-        },
-        ONE_WRITER;
+        }, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 };

@@ -1,8 +1,6 @@
 //! Failover: another leader continues the log.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Eviction, Persistence};
 
@@ -65,8 +63,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         Environment {
             faults: FaultBudget { crashes: 1, suspicions: 1, repeats: 1, ..FaultBudget::NONE },
             ..suspected(1, 1)
-        },
-        &[client(&[add("n", 1, 1)])];
+        }, &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
@@ -82,8 +79,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
                 ..FaultBudget::NONE
             },
             ..suspected(1, 1)
-        },
-        &[client(&[add("n", 1, 1)])];
+        }, &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
@@ -95,8 +91,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
             suspecting: ReplicaSet::of(&[2]),
             down: ReplicaSet::of(&[0]),
             ..suspected(1, 1)
-        },
-        &[client(&[add("n", 1, 1)])];
+        }, &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
@@ -124,8 +119,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         Certification {
             log: SingleLeader { election: Election::Anyone, ..write_sets(2).log },
             ..write_sets(2)
-        },
-        suspected(1, 1), TWO_COUNT;
+        }, suspected(1, 1), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         violated ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED 5, SNAPSHOT_ISOLATION 7,
             DECISIONS_AGREE 5;

@@ -12,6 +12,8 @@ mod order;
 mod reads;
 
 use super::{Certificate, Certification, Safeguard, SnapshotRule};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,

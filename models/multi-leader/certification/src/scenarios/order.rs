@@ -1,8 +1,6 @@
 //! Total order: every replica applies the same log, and readers see no transaction before its place in it.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Two clients write different keys, and one client reads at each replica.
@@ -83,8 +81,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
         Environment {
             network: NetworkKind::Datagram,
             ..faults(FaultBudget { losses: 1, ..FaultBudget::NONE })
-        },
-        ONE_ADDITION;
+        }, ONE_ADDITION;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DECISIONS_AGREE;
         violated QUIET_MEANS_AGREED 4, REPLICAS_AGREE_IN_THE_END 4, QUIET_MEANS_REMEMBERED 2,
@@ -109,8 +106,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
         Environment {
             partition: Links::of(&[(0, 1), (1, 0)]),
             ..faults(FaultBudget { partitions: 1, give_ups: 1, ..FaultBudget::NONE })
-        },
-        TWO_COUNT;
+        }, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
         holds DECISIONS_AGREE, FIRST_COMMITTER_WINS, SNAPSHOT_ISOLATION,
             ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
@@ -129,8 +125,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
             network: NetworkKind::Datagram,
             down: ReplicaSet::of(&[0]),
             ..QUIET.repeating()
-        },
-        &[client(&[read("n", 1), add("n", 1, 1)])];
+        }, &[client(&[read("n", 1), add("n", 1, 1)])];
         reached A_READ_IS_ANSWERED;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 5;

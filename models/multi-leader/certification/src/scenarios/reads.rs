@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::properties::EVERY_REQUEST_IS_ANSWERED;
-use crate::witnesses::*;
 
 const READ_YOUR_WRITES: Property<Certification> = Property::guarantee(Guarantee::ReadYourWrites);
 const MONOTONIC_READS: Property<Certification> = Property::guarantee(Guarantee::MonotonicReads);

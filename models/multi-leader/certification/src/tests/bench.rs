@@ -1,12 +1,10 @@
 //! Test benches of a few replicas: their messages arrive when a test says so, in order.
 
-use std::collections::VecDeque;
-
-use crate::{Certification, Message, Timer};
+use crate::{Certification, Timer};
 use holdfast_contract::bench::{self, Invariants};
-use holdfast_contract::protocol::{Effects, Protocol};
+use holdfast_contract::protocol::Effects;
 use holdfast_contract::vocabulary::{
-    Key, LogPosition, Operation, Outcome, Request, RequestId, Token, Value,
+    Key, LogPosition, Operation, Request, RequestId, Token, Value,
 };
 use holdfast_single_leader::{
     self as single_leader, AckRule, Election, ReadRule, Remembered, SingleLeader,
@@ -22,12 +20,7 @@ impl Invariants for Certification {
     }
 }
 
-pub(super) struct Bench {
-    pub(super) replicas: Vec<bench::Bench<Certification>>,
-    /// Sender, receiver and message.
-    pub(super) on_its_way: VecDeque<(u8, u8, Message)>,
-    answers: Vec<(u64, Outcome)>,
-}
+pub(super) type Bench = bench::Network<Certification>;
 
 /// Over an asynchronous log whose first leader stays.
 pub(super) const fn over_one_leader(replicas: u8) -> Certification {
@@ -39,83 +32,25 @@ pub(super) const fn over_one_leader(replicas: u8) -> Certification {
     })
 }
 
-impl Bench {
-    pub(super) fn start(policy: Certification) -> Self {
-        let (on_its_way, answers) = Default::default();
-        let mut bench = Self { replicas: Vec::new(), on_its_way, answers };
-        for me in 0..policy.replicas() {
-            let (replica, effects) = bench::Bench::boot(policy, me, None, 0);
-            bench.replicas.push(replica);
-            bench.carry_out(me, effects);
-        }
-        bench
-    }
-
-    /// Replica `me` after a crash of its process.
-    pub(super) fn restart(&mut self, me: u8) {
-        let effects = self.replicas[usize::from(me)].restart();
-        self.carry_out(me, effects);
-    }
-
-    /// A client that has seen nothing asks replica `me`. Messages to other replicas are not delivered
-    /// yet.
-    pub(super) fn ask(&mut self, me: u8, client: u64, request: u64, operation: Operation) {
-        self.ask_after(0, me, client, request, operation);
-    }
-
-    /// A client that has seen the log up to `seen` asks.
-    pub(super) fn ask_after(
-        &mut self,
-        seen: u64,
-        me: u8,
-        client: u64,
-        request: u64,
-        operation: Operation,
-    ) {
-        let token = Token(LogPosition(seen));
-        let request = Request { token, ..Request::new(RequestId(request), operation) };
-        let effects = self.replicas[usize::from(me)].request(client, request);
-        self.carry_out(me, effects);
-    }
-
-    pub(super) fn fire(&mut self, me: u8, timer: Timer) {
-        let effects = self.replicas[usize::from(me)].fire(timer);
-        self.carry_out(me, effects);
-    }
-
-    /// Another replica sends a message.
-    pub(super) fn receive(&mut self, from: u8, me: u8, message: Message) {
-        let effects = self.replicas[usize::from(me)].receive(from, message);
-        self.carry_out(me, effects);
-    }
-
-    /// Delivers all messages, and those that follow from them.
-    pub(super) fn deliver(&mut self) {
-        while let Some((from, to, message)) = self.on_its_way.pop_front() {
-            self.receive(from, to, message);
-        }
-    }
-
-    fn carry_out(&mut self, me: u8, effects: Effects<Certification>) {
-        let sent = effects.send.into_iter();
-        self.on_its_way.extend(sent.map(|(to, message)| (me, to.0, message)));
-        let answers = effects.reply.into_iter();
-        self.answers.extend(answers.map(|(client, reply)| (client.0, reply.outcome)));
-    }
-
-    /// The replies to clients since the last call.
-    pub(super) fn heard(&mut self) -> Vec<(u64, Outcome)> {
-        std::mem::take(&mut self.answers)
-    }
+/// The log's copies at the replicas.
+pub(super) trait Copies {
+    fn copy(&self, me: u8) -> &single_leader::Replica;
 
     /// The value that readers of replica `me` see.
-    pub(super) fn value(&self, me: u8, key: &str) -> Option<Value> {
+    fn value(&self, me: u8, key: &str) -> Option<Value> {
         self.copy(me).exposed.read(&Key::from(key)).cloned()
     }
+}
 
-    pub(super) fn copy(&self, me: u8) -> &single_leader::Replica {
+impl Copies for Bench {
+    fn copy(&self, me: u8) -> &single_leader::Replica {
         self.replicas[usize::from(me)].copy().expect("it keeps a log")
     }
+}
+
+/// The request of a client that has seen the log up to `seen`.
+pub(super) fn after(seen: u64, request: u64, operation: Operation) -> Request {
+    Request { token: Token(LogPosition(seen)), ..Request::new(RequestId(request), operation) }
 }
 
 pub(super) fn add(amount: i64) -> Operation {

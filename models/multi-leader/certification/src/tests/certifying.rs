@@ -1,6 +1,6 @@
 //! Certification: which of several concurrent transactions commit.
 
-use super::bench::{Bench, over_one_leader, transact, transact_unless, write};
+use super::bench::{Bench, Copies, over_one_leader, transact, transact_unless, write};
 use crate::{Certificate, Certification, Safeguard};
 use holdfast_contract::vocabulary::{Outcome, Refusal, Value};
 
@@ -72,7 +72,7 @@ fn a_read_only_transaction_is_aborted_at_once_if_a_required_register_has_changed
     bench.ask(1, 5, 2, transact_unless(&["x"], &[], &[("x", 1), ("x", 0)]));
     let found = Outcome::Transacted(vec![Some(Value::from("1"))]);
     assert_eq!(bench.heard(), [(5, found), (5, ABORTED)], "the earlier place counts");
-    assert!(bench.on_its_way.is_empty());
+    assert!(bench.in_flight.is_empty());
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn start(certificate: Certificate) -> Bench {
 /// The transaction that replica 1 submits for `operation`.
 fn handed_in(bench: &mut Bench, operation: Operation) -> Executed {
     bench.ask(1, 5, 1, operation);
-    match bench.on_its_way.pop_front() {
+    match bench.in_flight.pop_front() {
         Some((1, 0, Message::Submit(_, executed))) => executed,
         other => panic!("not handed in: {other:?}"),
     }
@@ -32,7 +32,7 @@ fn a_read_only_transaction_is_answered_at_once_and_not_submitted() {
     let one = || Some(Value::from("1"));
     let found = [Outcome::Transacted(vec![one(), None]), Outcome::Found(one())];
     assert_eq!(bench.heard(), found.map(|outcome| (5, outcome)));
-    assert!(bench.on_its_way.is_empty());
+    assert!(bench.in_flight.is_empty());
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn clearing_and_membership_changes_are_refused() {
         let mut bench = start(Certificate::Writes);
         bench.ask(1, 5, 1, operation);
         assert_eq!(bench.heard(), [(5, Outcome::Refused(refusal))]);
-        assert!(bench.on_its_way.is_empty());
+        assert!(bench.in_flight.is_empty());
     }
 }
 

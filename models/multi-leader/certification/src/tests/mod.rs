@@ -6,5 +6,6 @@ mod bench;
 
 mod certifying;
 mod executing;
+mod expiry;
 mod requests;
 mod totality;

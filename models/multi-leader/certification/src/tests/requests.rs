@@ -1,16 +1,17 @@
 //! Requests that wait, are repeated, or are given up; and changes of leader.
 
-use super::bench::{Bench, add, over_one_leader, read, write};
+use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use crate::{Certification, Message, SnapshotRule, Timer};
-use holdfast_contract::vocabulary::{Outcome, Value};
-use holdfast_single_leader as single_leader;
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{Author, ClientId, Outcome, RequestId, Value};
+use holdfast_single_leader::{self as single_leader, Persistence, SingleLeader};
 
 #[test]
 fn a_session_waits_at_a_replica_that_lacks_what_it_has_seen() {
     let mut bench = Bench::start(over_one_leader(2));
     bench.ask(0, 1, 1, write("x", "1"));
     bench.heard();
-    bench.ask_after(1, 1, 5, 1, read("x"));
+    bench.at(1, |replica| replica.request(5, after(1, 1, read("x"))));
     assert!(bench.heard().is_empty());
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Found(Some(Value::from("1"))))]);
@@ -25,7 +26,7 @@ fn behind_a_barrier_a_transaction_begins_with_all_that_was_acknowledged() {
     assert_eq!(bench.heard(), [(1, Outcome::Done)]);
     bench.ask(2, 5, 1, read("x"));
     assert!(bench.heard().is_empty(), "it does not know how much there is");
-    bench.on_its_way.clear();
+    bench.in_flight.clear();
     bench.fire(2, Timer::Repeat);
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Found(Some(Value::from("1"))))]);
@@ -36,16 +37,17 @@ fn behind_a_barrier_a_transaction_begins_with_all_that_was_acknowledged() {
 fn a_lost_transaction_is_submitted_again_and_counts_once() {
     let mut bench = Bench::start(over_one_leader(2));
     bench.ask(1, 5, 1, add(1));
+    bench.ask(1, 5, 1, add(1));
     bench.fire(1, Timer::Repeat);
     let is_submission =
         |(_, _, message): &(u8, u8, Message)| matches!(message, Message::Submit(..));
-    assert_eq!(bench.on_its_way.iter().filter(|sent| is_submission(sent)).count(), 2);
+    assert_eq!(bench.in_flight.iter().filter(|sent| is_submission(sent)).count(), 2);
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
     bench.ask(0, 5, 1, add(1));
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))], "at any replica");
-    bench.restart(1);
+    bench.at(1, |replica| replica.restart());
     bench.fire(0, Timer::Log(single_leader::Timer::Heartbeat));
     bench.deliver();
     bench.ask(1, 5, 1, add(1));
@@ -57,10 +59,11 @@ fn a_client_that_sends_a_new_request_gives_up_the_earlier_one() {
     let mut bench = Bench::start(over_one_leader(2));
     bench.ask(1, 5, 1, add(1));
     bench.ask(1, 6, 1, add(1));
-    bench.ask_after(9, 1, 5, 2, add(2));
-    bench.on_its_way.clear();
+    bench.at(1, |replica| replica.request(5, after(9, 2, add(2))));
+    bench.in_flight.clear();
     bench.ask(1, 5, 1, add(1));
-    assert!(bench.on_its_way.is_empty(), "its client has gone on");
+    assert!(bench.in_flight.is_empty(), "its client has gone on");
+    bench.at(1, |replica| replica.request(5, after(9, 3, add(3))));
     let waiting = &bench.replicas[1];
     let handed_in: Vec<_> = waiting.pending.keys().map(|author| author.client.0).collect();
     assert_eq!((handed_in, waiting.asked.len()), (vec![6], 1));
@@ -70,8 +73,8 @@ fn a_client_that_sends_a_new_request_gives_up_the_earlier_one() {
 fn a_client_is_answered_once_a_majority_has_the_transaction_and_its_replica_shows_it() {
     let mut bench = Bench::start(Certification::write_sets(3));
     bench.ask(2, 5, 1, add(1));
-    let (_, _, submitted) = bench.on_its_way.pop_front().expect("it is handed in");
-    bench.receive(2, 0, submitted);
+    let (_, _, submitted) = bench.in_flight.pop_front().expect("it is handed in");
+    bench.at(0, |replica| replica.receive(2, submitted));
     assert_eq!(bench.value(0, "n"), None, "no other replica has it");
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
@@ -82,7 +85,7 @@ fn a_client_is_answered_once_a_majority_has_the_transaction_and_its_replica_show
 fn a_transaction_lost_with_the_old_leader_is_submitted_to_the_next() {
     let mut bench = Bench::start(Certification::write_sets(3));
     bench.ask(2, 5, 1, add(1));
-    bench.on_its_way.clear();
+    bench.in_flight.clear();
     bench.fire(1, Timer::Log(single_leader::Timer::Suspect));
     bench.deliver();
     assert!(bench.replicas[1].leads());
@@ -90,4 +93,28 @@ fn a_transaction_lost_with_the_old_leader_is_submitted_to_the_next() {
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
     assert_eq!(bench.copy(0).exposed, bench.copy(1).exposed);
+}
+
+#[test]
+fn the_leader_remembers_who_asks_where_the_log_ends_for_the_latest_request_of_each_client() {
+    let mut bench = Bench::start(Certification::write_sets(3));
+    for (from, client, request) in [(1, 5, 1), (1, 5, 2), (2, 6, 1), (2, 5, 2)] {
+        let author = Author { client: ClientId(client), request: RequestId(request) };
+        bench.at(0, |leader| leader.receive(from, Message::End(author)));
+    }
+    let ends = bench.replicas[0].ends.iter();
+    let asking: Vec<_> = ends.map(|(of, by)| (of.client.0, of.request.0, by.len())).collect();
+    assert_eq!(asking, [(5, 2, 2), (6, 1, 1)]);
+}
+
+#[test]
+fn the_log_hears_from_its_own_disk() {
+    let log = SingleLeader { persistence: Persistence::InParallel, ..SingleLeader::majority(1) };
+    let mut bench = Bench::start(Certification::over(log));
+    bench.ask(0, 5, 1, add(1));
+    assert_eq!(bench.heard(), []);
+    let alone = &bench.replicas[0];
+    let synced = alone.disk.as_ref().and_then(|disk| alone.protocol.synced(disk));
+    bench.at(0, |alone| alone.receive(0, synced.expect("the leader waits for it")));
+    assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
 }

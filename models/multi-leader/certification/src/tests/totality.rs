@@ -7,7 +7,7 @@ use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::bench::Bench;
+use super::bench::{Bench, after};
 use crate::{Certification, Message, Timer};
 use holdfast_contract::vocabulary::Operation;
 use holdfast_single_leader::{self as single_leader, Election, SingleLeader};
@@ -88,13 +88,13 @@ proptest! {
         for act in acts {
             match act {
                 Act::Ask(seen, me, client, request, operation) => {
-                    bench.ask_after(seen, me % all, client, request, operation);
+                    bench.at(me % all, |it| it.request(client, after(seen, request, operation)));
                 }
-                Act::Receive(from, to, message) => bench.receive(from, to % all, message),
+                Act::Receive(from, to, message) => bench.at(to % all, |it| it.receive(from, message)),
                 Act::Fire(me, timer) => bench.fire(me % all, timer),
-                Act::Restart(me) => bench.restart(me % all),
+                Act::Restart(me) => bench.at(me % all, |it| it.restart()),
                 Act::Deliver => bench.deliver(),
-                Act::Lose => bench.on_its_way.clear(),
+                Act::Lose => bench.in_flight.clear(),
             }
         }
         bench.deliver();

@@ -2,8 +2,6 @@
 
 use super::contexts::knowing;
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 const fn compare_and_set(
     key: &'static str,

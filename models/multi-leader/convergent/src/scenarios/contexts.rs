@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Propagation;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::Session;
 use holdfast_cluster::script::{erase, insert};
 

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Propagation;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One addition at each of two replicas.
 const TWO_ADDITIONS: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 1, 1)])];
@@ -161,4 +159,11 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, Property::EVERY_REQUEST_IS_ANSWERED;
+
+    "counter-recovers-although-a-message-is-lost"
+        "Does a convergent replica in doubt ask again if its question or the answer is lost?"
+        Convergent::keeping_all(2),
+        faults(FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE }).repeating(), &[];
+        reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
+        holds DOUBTS_END;
 };

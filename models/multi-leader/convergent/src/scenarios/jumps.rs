@@ -1,8 +1,6 @@
 //! Registers whose timestamps come from a clock that is set back.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// Clocks that agree and tick once, until one of them is set back.
 const SET_BACK: FaultBudget = FaultBudget { ticks: 1, clock_jumps: 1, ..FaultBudget::NONE };

@@ -18,6 +18,8 @@ mod tombstones;
 mod typing;
 
 use super::{Clock, Convergent, CounterRule, Delivery, RegisterRule, Safeguard, Ties};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write, write_anywhere};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Step, scenarios,

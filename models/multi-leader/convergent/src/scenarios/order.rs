@@ -1,8 +1,6 @@
 //! Delivery order and topologies.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Propagation, Topology};
 use holdfast_cluster::Links;
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -107,8 +105,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         Environment {
             partition: Links::of(&[(0, 1), (1, 0)]),
             ..faults(FaultBudget { partitions: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 1)])];
+        }, &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_UPDATES_ARE_CONCURRENT, ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 

@@ -1,8 +1,6 @@
 //! Consistency of reads.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::script::{erase, exclude, include, insert};
 
 const CAUSAL: Property<Convergent> = Property::guarantee(Guarantee::Causal);

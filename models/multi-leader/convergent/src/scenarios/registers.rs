@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Propagation;
-use crate::properties::*;
-use crate::witnesses::*;
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
     "last-arrival-wins" [B18]
@@ -110,8 +108,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
         Convergent {
             propagation: Propagation::States,
             ..last_writer(Clock::Lamport, Ties::HigherReplica)
-        },
-        Environment::CALM, THREE_WRITES;
+        }, Environment::CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
         violated NO_WRITE_GIVES_WAY_UNSEEN 5;

@@ -1,8 +1,6 @@
 //! Sets: whether replicas agree on the elements, and whether removed ones stay removed.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Propagation, SetRule};
 use holdfast_cluster::script::{exclude, include};
 
@@ -58,8 +56,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
             set: SetRule::Additions,
             delivery: Delivery::Fifo,
             ..Convergent::keeping_all(3)
-        },
-        Environment::CALM, OUT_ELSEWHERE;
+        }, Environment::CALM, OUT_ELSEWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 

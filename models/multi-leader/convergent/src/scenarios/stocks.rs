@@ -3,8 +3,6 @@
 use super::counters::by_states;
 use super::*;
 use crate::Limit;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::Links;
 
 /// A stock of one, and two clients that want it, each at another replica, once all replicas know of it.

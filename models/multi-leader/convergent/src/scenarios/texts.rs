@@ -1,8 +1,6 @@
 //! Texts: whether replicas show the same text, with every character where it was inserted.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Propagation, TextRule};
 use holdfast_cluster::script::{erase, insert};
 
@@ -117,8 +115,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
             propagation: Propagation::States,
             delivery: Delivery::Any,
             ..texts(TextRule::RunsTogether, 2)
-        },
-        Environment::CALM, TYPED_AND_ERASED;
+        }, Environment::CALM, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, AN_ELEMENT_IS_ERASED, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, QUIET_MEANS_AGREED;

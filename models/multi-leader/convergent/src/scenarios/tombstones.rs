@@ -2,8 +2,6 @@
 
 use super::sets::{IN_AND_OUT, IN_AND_OUT_AND_IN, by_states};
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use crate::{Collection, Propagation, SetRule};
 use holdfast_cluster::script::{exclude, include};
 

@@ -3,8 +3,6 @@
 use super::texts::{THREE_PEOPLE, TYPED_AND_ERASED, texts};
 use super::*;
 use crate::TextRule;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_cluster::script::{erase, insert};
 
 /// Two clients type a word each, forwards.

@@ -1,7 +1,7 @@
 //! Counters, their limits, and escrow.
 
 use super::bench::{Bench, Updates, add, key, made, receivers};
-use crate::{Change, Convergent, CounterRule, Limit, Message, Sum};
+use crate::{Change, Convergent, CounterRule, Limit, Message, Propagation, Sum};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value};
 
 fn limited(limit: Limit) -> Convergent {
@@ -132,4 +132,17 @@ fn a_register_is_no_counter_and_a_counter_no_register() {
     assert_eq!(one.outcome(1, 1, add(1)), Outcome::Counted(1));
     assert_eq!(one.outcome(1, 2, write()), refused);
     assert_eq!(one.outcome(1, 3, Operation::Delete { key: key() }), refused);
+}
+
+#[test]
+fn only_a_larger_total_replaces_a_counter_where_the_larger_wins() {
+    let (counter, propagation) = (CounterRule::LargerTotal, Propagation::States);
+    let policy = Convergent { counter, propagation, ..Convergent::keeping_all(2) };
+    for (theirs, own_part) in [(1, 2), (2, 2), (3, 0)] {
+        let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+        zero.ask(1, 1, add(2));
+        one.ask(2, 1, add(theirs));
+        zero.receive(1, one.state());
+        assert_eq!(zero.cell().counter.of(ReplicaId(0)).plus, own_part);
+    }
 }

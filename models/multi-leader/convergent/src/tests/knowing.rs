@@ -241,3 +241,31 @@ fn contexts_do_not_grow_with_the_number_of_writes() {
         assert!(!one.context.has_gaps(), "it knows all of the text: {}", one.context);
     }
 }
+
+#[test]
+fn only_a_client_with_a_context_is_shown_siblings_in_order_and_once() {
+    let policy = Convergent::keeping_all(3);
+    let [mut zero, mut one, mut two] = [0, 1, 2].map(|me| Bench::start(policy, me));
+    zero.write(1, 20);
+    zero.hear(1, &[&one.write(2, 10)]);
+    zero.hear(2, &[&two.write(3, 20)]);
+    let (read, values) = (Operation::Read { key: key() }, [10, 20].map(Value::from));
+    assert_eq!(Knowing::new(4).outcome(&mut zero, read.clone()), Outcome::Siblings(values.into()));
+    let effects = zero.ask(5, 1, read);
+    let [(_, Reply { outcome, context, .. })] = &effects.reply[..] else { panic!("{effects:?}") };
+    assert_eq!((outcome, context), (&Outcome::Found(Some(Value::from(20))), &None));
+}
+
+#[test]
+fn a_take_that_finds_nothing_makes_no_update() {
+    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
+    let (outcome, effects) = Knowing::new(1).ask(&mut zero, Operation::Take { key: key() });
+    assert_eq!((outcome, effects.send), (Outcome::Found(None), vec![]));
+}
+
+#[test]
+fn the_right_neighbour_of_an_insertion_is_one_that_its_client_has_seen() {
+    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
+    zero.ask(1, 1, insert(0, "a"));
+    assert_eq!(zero.cell().text.between(0, Some(&Context::default())).right, None);
+}

@@ -7,6 +7,7 @@ mod carrying;
 
 mod counters;
 mod delivery;
+mod doubt;
 mod gossip;
 mod knowing;
 mod laws;

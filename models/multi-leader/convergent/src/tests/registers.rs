@@ -131,3 +131,10 @@ fn a_deletion_removes_no_value_that_it_had_not_seen() {
         Operation::CompareAndSet { key: key(), expected: None, value: Value::from(20) };
     assert_eq!(one.outcome(2, 2, from_nothing), Outcome::Swapped(false));
 }
+
+#[test]
+fn arrival_decides_only_between_writes_of_one_time() {
+    let rule = latest(Clock::Wall, Ties::LaterArrival);
+    let [later, earlier] = concurrent(rule);
+    assert_eq!(shown(rule, [&later, &earlier]), [Some(10); 2]);
+}

@@ -179,3 +179,15 @@ fn a_tombstone_is_kept_until_its_addition_has_arrived() {
     one.hear(0, &[&first]);
     assert_eq!(one.text(), "", "it was applied once");
 }
+
+/// It is no tombstone: without it, the addition would stay.
+#[test]
+fn a_removal_that_comes_before_its_addition_is_never_collected() {
+    let [included, excluded, _] = in_and_out_and_in(SetRule::Context);
+    let collection = Collection::AfterAWhile;
+    let mut one = Bench::start(Convergent { collection, ..ruled(SetRule::Context) }, 1);
+    one.hear(0, &[&excluded]);
+    one.fire(Timer::Gossip);
+    one.hear(0, &[&included]);
+    assert_eq!(one.text(), "");
+}

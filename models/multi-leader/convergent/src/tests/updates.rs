@@ -114,3 +114,10 @@ fn membership_changes_are_refused() {
     }
     assert_eq!(zero.data(), before);
 }
+
+#[test]
+fn a_replica_alone_keeps_no_update_for_others() {
+    let mut alone = Bench::start(Convergent::keeping_all(1), 0);
+    alone.ask(1, 1, add(2));
+    assert_eq!(alone.applied(), []);
+}

@@ -2,8 +2,6 @@
 
 use super::reads::MONOTONIC_READS;
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// The disk of one region returns to an older copy.
 const FORGETFUL: Environment = in_order(FORGETS);

@@ -1,8 +1,6 @@
 //! Homes that stay where they are.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// A request that may be retried once, at any region.
@@ -106,8 +104,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
             crashes: 1,
             retries: FaultBudget::UNLIMITED,
             ..FaultBudget::NONE
-        }).repeating(),
-        &[client(&[add("n", 1, 0)])];
+        }).repeating(), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, QUIET_MEANS_AGREED,
             REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
@@ -144,8 +141,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
                 retries: FaultBudget::UNLIMITED,
                 ..FaultBudget::NONE
             }).repeating()
-        },
-        ONE_ADDITION;
+        }, ONE_ADDITION;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 
@@ -161,4 +157,10 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         WRITE_TWICE_AND_READ;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 9, EQUAL_UPDATES_MEAN_EQUAL_STORES 9;
+
+    "duplicates-arrive-at-the-home"
+        "Does a home count each addition once if the network duplicates requests?"
+        HomeRegion::fixed(1), Environment::CALM, &[client(&[add("n", 1, 0), add("n", 2, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 };

@@ -14,6 +14,8 @@ mod reads;
 mod silence;
 
 use super::{Disaster, HomeRegion, Homing, ReadRule, Safeguard};
+use crate::properties::*;
+use crate::witnesses::*;
 use holdfast_cluster::script::{add, client, read, write};
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,

@@ -2,7 +2,6 @@
 
 use super::reads::{CAUSAL, MONOTONIC_READS, READ_YOUR_WRITES, repeats, session};
 use super::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// One key is written in each region, and a client reads one of them in both.

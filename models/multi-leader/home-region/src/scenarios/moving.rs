@@ -1,8 +1,6 @@
 //! Homes that move to where their writers are.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 
 /// One client counts at the first home, and another in another region, to which the key moves.
 const TWO_COUNT: &[Client] =
@@ -89,8 +87,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
             losses: 1,
             retries: FaultBudget::UNLIMITED,
             ..FaultBudget::NONE
-        }).repeating(),
-        &[client(&[add("n", 1, 0)])];
+        }).repeating(), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST, A_KEY_HAS_MOVED, A_KEY_IS_ON_THE_MOVE;
         holds REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::properties::{SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT};
-use crate::witnesses::*;
 
 const NOTIFIED: Property<HomeRegion> = Property::guarantee(Guarantee::CausalAcrossNotification);
 pub(super) const CAUSAL: Property<HomeRegion> = Property::guarantee(Guarantee::Causal);

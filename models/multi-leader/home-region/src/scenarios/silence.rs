@@ -1,8 +1,6 @@
 //! Takeover from homes that do not answer.
 
 use super::*;
-use crate::properties::*;
-use crate::witnesses::*;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// So many suspicions, right or wrong.
@@ -26,8 +24,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         Environment {
             partition: Links::of(&[(0, 1), (1, 0)]),
             ..faults(FaultBudget { partitions: 1, give_ups: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0), add("n", 4, 0)])];
+        }, &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0), add("n", 4, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds ONE_HOME_AT_A_TIME, QUIET_MEANS_AGREED, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
 
@@ -44,8 +41,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         Environment {
             down: ReplicaSet::of(&[1]),
             ..faults(FaultBudget { crashes: 1, suspicions: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[add("n", 2, 0)])];
+        }, &[client(&[add("n", 2, 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds PARTS_FIT_TOGETHER;
 
@@ -93,8 +89,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         once(Environment {
             suspecting: ReplicaSet::of(&[0]),
             ..faults(FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE })
-        }),
-        &[client(&[write("packet", "1", 0)])];
+        }), &[client(&[write("packet", "1", 0)])];
         reached A_REGION_IS_SUSPECTED;
         holds WHAT_SOMEBODY_LACKS_IS_KEPT;
 
@@ -122,8 +117,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
             cut: Links::of(&[(2, 1), (1, 2)]),
             suspecting: ReplicaSet::of(&[0, 1]),
             ..faults(FaultBudget { suspicions: 2, retries: 1, ..FaultBudget::NONE })
-        },
-        &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)]), client(&[add("n", 2, 0)])];
+        }, &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)]), client(&[add("n", 2, 0)])];
         reached A_KEY_HAS_MOVED, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 };

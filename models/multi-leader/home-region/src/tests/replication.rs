@@ -1,7 +1,8 @@
 //! Log replication between regions.
 
 use super::bench::{Bench, add, number, replicated};
-use crate::{HomeRegion, Message, Timer};
+use crate::{Durable, HomeRegion, Message, Timer};
+use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -111,4 +112,24 @@ fn only_entries_that_were_applied_are_obsolete() {
     };
     assert!(is_obsolete(&entries[..2]));
     assert!(!is_obsolete(&entries));
+}
+
+#[test]
+fn a_region_in_doubt_asks_again() {
+    let mut network = Network::start(HomeRegion::fixed(2));
+    network.forget(0, &Durable::default(), 7);
+    network.in_flight.clear();
+    network.fire(0, Timer::Gossip);
+    network.deliver();
+    assert_eq!(network.replicas[0].durable.doubt, None);
+}
+
+#[test]
+fn a_region_alone_keeps_no_entries_and_no_replaced_versions() {
+    let mut alone = Bench::start(HomeRegion::fixed(1), 0);
+    for request in 1..=3 {
+        alone.ask(1, request, add("y", 1));
+    }
+    let versions = alone.durable.records.iter().map(|(_, record)| record.versions.len());
+    assert_eq!((alone.durable.entries.len(), versions.sum()), (0, 1));
 }

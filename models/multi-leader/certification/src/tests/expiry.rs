@@ -1,0 +1,46 @@
+//! Keys with deadlines: which keys the log compares before it accepts what a replica has decided.
+
+use super::bench::{Bench, over_one_leader, transact_unless};
+use crate::{Certificate, Certification};
+use holdfast_contract::vocabulary::{
+    Executed, Key, LogPosition, Only, Operation, Timed, Timestamp, Until, Value,
+};
+
+/// Sets the deadline of `key`, and its value if there is one.
+fn limit(key: &str, value: Option<&str>, ticks: u64) -> Operation {
+    let (key, value) = (Key::from(key), value.map(Value::from));
+    Timed { key, value, until: Until::After(ticks), only: Only::Always, tells: false }.operation()
+}
+
+/// What replica 1 submits for `operation` at time `now`. The key `x` expires at time 5.
+fn submitted(certificate: Certificate, now: u64, operation: Operation) -> Executed {
+    let mut bench = Bench::start(Certification { certificate, ..over_one_leader(2) });
+    bench.ask(0, 1, 1, limit("x", Some("1"), 5));
+    bench.deliver();
+    bench.replicas[1].now = Timestamp(now);
+    bench.ask(1, 2, 1, operation);
+    bench.replicas[1].pending.values().next().expect("it is submitted").clone()
+}
+
+#[test]
+fn a_written_key_is_compared_and_its_deadline_if_it_had_one() {
+    let new = submitted(Certificate::Writes, 0, limit("y", Some("1"), 9));
+    assert_eq!(new.compared, [Key::from("y")]);
+    let extended = submitted(Certificate::Writes, 0, limit("x", None, 9));
+    assert!(extended.compared.contains(&Key::from("x").deadline()), "{extended:?}");
+}
+
+#[test]
+fn keys_that_are_only_read_are_compared_where_the_certificate_has_reads() {
+    let y = Key::from("y");
+    for (certificate, is_compared) in
+        [(Certificate::Writes, false), (Certificate::ReadsAndWrites, true)]
+    {
+        let finds_x_expired = transact_unless(&["x", "y"], &[("z", "1")], &[("w", 9)]);
+        let executed = submitted(certificate, 6, finds_x_expired);
+        assert_eq!(executed.compared.contains(&y), is_compared, "{executed:?}");
+        assert_eq!(executed.unchanged, [(Key::from("w"), LogPosition(9))]);
+        let finds_no_y = submitted(certificate, 0, limit("y", None, 9));
+        assert_eq!(finds_no_y.compared.contains(&y), is_compared, "{finds_no_y:?}");
+    }
+}

@@ -1,0 +1,81 @@
+//! Recovery of a replica whose disk has forgotten updates.
+
+use super::bench::{Bench, Updates, add, made};
+use crate::{Convergent, CounterRule, Durable, Message, Timer};
+use holdfast_contract::bench::Network;
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
+
+const NONCE: u64 = 7;
+
+const THREE: Convergent = Convergent::keeping_all(3);
+
+/// Replica 0 has forgotten its addition, and only replica 1 has it.
+fn forgotten() -> Network<Convergent> {
+    let mut network = Network::start(THREE);
+    network.ask(0, 1, 1, add(5));
+    network.deliver_if(|_, to, _| to == 1);
+    network.in_flight.clear();
+    network.heard();
+    network.forget(0, &Durable::default(), NONCE);
+    network
+}
+
+#[test]
+fn a_replica_merges_the_states_of_all_others_and_shares_the_result() {
+    let mut network = forgotten();
+    network.deliver();
+    assert!(network.replicas.iter().all(|replica| replica.value() == Some(5)));
+    assert_eq!(made(&network.replicas[0].ask(1, 2, add(1))).dot.counter, 2, "no name is reused");
+}
+
+#[test]
+fn a_replica_in_doubt_refuses_requests_and_asks_again() {
+    let mut network = forgotten();
+    network.in_flight.clear();
+    network.ask(0, 2, 1, add(1));
+    assert_eq!(network.heard(), [(2, Outcome::Refused(Refusal::Behind))]);
+    network.fire(0, Timer::Gossip);
+    network.deliver();
+    assert_eq!(network.replicas[0].durable.doubt, None);
+}
+
+#[test]
+fn a_whole_disk_is_not_doubted() {
+    assert_eq!(THREE.doubting(&Durable::default(), false, NONCE), None);
+}
+
+#[test]
+fn an_update_is_kept_for_a_replica_that_may_have_forgotten_it() {
+    let mut one = Bench::start(THREE, 1);
+    let event = one.write(1, 1);
+    let have = || Message::Have([event.dot].into_iter().collect());
+    one.receive(0, have());
+    one.receive(0, Message::Recover { nonce: NONCE, told: None });
+    assert!(!one.known.contains_key(&ReplicaId(0)));
+    one.receive(2, have());
+    assert_eq!(one.applied(), [event.dot]);
+}
+
+#[test]
+fn a_waiting_update_counts_once_if_a_shared_state_brings_its_predecessor() {
+    let policy = Convergent { counter: CounterRule::Additions, ..THREE };
+    let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    zero.ask(1, 1, add(1));
+    let told = Some(zero.durable.told());
+    let second = made(&zero.ask(1, 2, add(2)));
+    one.hear(0, &[&second]);
+    one.receive(2, Message::Recover { nonce: NONCE, told });
+    one.hear(0, &[&second]);
+    assert_eq!(one.value(), Some(3));
+}
+
+#[test]
+fn a_duplicate_of_a_state_does_not_say_that_its_sender_has_the_shared_one() {
+    let mut network = forgotten();
+    network.deliver_if(|_, to, _| to != 0);
+    let states = network.in_flight.clone();
+    network.in_flight.extend(states);
+    network.deliver_if(|_, to, _| to == 0);
+    assert_eq!(network.replicas[0].durable.doubt, Some(NONCE));
+}

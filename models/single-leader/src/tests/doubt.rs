@@ -1,0 +1,63 @@
+//! Replicas in doubt: they copy the log and promise nothing, until their return is committed.
+
+use super::bench::{Bench, Effects, Roles, remembered};
+use super::messages::{append, appended_after, asked, at, mark, to, write, written};
+use crate::{Message, Rejoin, Remembered, SingleLeader, Timer, Visibility};
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId};
+
+const IN_DOUBT: SingleLeader =
+    SingleLeader { rejoin: Rejoin::InDoubt, batch: 1, ..SingleLeader::majority(3) };
+
+const NONCE: u64 = 7;
+
+/// Replica 1, whose disk has forgotten its whole log.
+fn forgetful(policy: SingleLeader) -> Bench {
+    let disk = Remembered::Replica(remembered(&policy, &[]));
+    Bench::boot(policy, 1, policy.doubting(&disk, true, NONCE), 0).0
+}
+
+fn holds(position: u64) -> Message {
+    let (epoch, position) = (Epoch(1), at(position));
+    Message::AppendedInDoubt { epoch, position, incarnation: NONCE, nonce: NONCE }
+}
+
+/// The position before the entries of each message to replica 1.
+fn continued(effects: &Effects) -> Vec<u64> {
+    let appends = effects.send.iter().filter_map(|(to, message)| {
+        let Message::Append { previous, .. } = message else { return None };
+        (to.0 == 1).then_some(previous.position.0)
+    });
+    appends.collect()
+}
+
+/// The leader then believes no acknowledgement from before the disk forgot.
+#[test]
+fn a_replica_in_doubt_answers_in_a_later_incarnation() {
+    let mut bench = forgetful(IN_DOUBT);
+    let effects = bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
+    assert_eq!(effects.send, [to(0, holds(1))]);
+}
+
+#[test]
+fn a_doubt_ends_when_the_return_is_committed() {
+    let mut bench = forgetful(SingleLeader { visibility: Visibility::Appended, ..IN_DOUBT });
+    let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
+    let effects = bench.receive(0, append(1, mark(0, 0), &[returned], 0));
+    assert_eq!(effects.send, [to(0, holds(1))], "it is visible, and not committed");
+    let effects = bench.receive(0, append(1, mark(1, 1), &[], 1));
+    assert_eq!(effects.send, [to(0, appended_after(1, 1, NONCE))]);
+}
+
+#[test]
+fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
+    let mut bench = Bench::leader(IN_DOUBT, 3);
+    assert_eq!(continued(&bench.fire(Timer::Heartbeat)), [0]);
+    assert_eq!(continued(&bench.receive(1, holds(1))), [1, 2]);
+    assert_eq!(bench.epochs().len(), 4);
+    assert_eq!(bench.receive(1, holds(1)), Effects::none());
+    assert_eq!(continued(&bench.fire(Timer::Heartbeat)), [1]);
+    assert_eq!(continued(&bench.receive(1, holds(3))), [3]);
+    assert_eq!(bench.receive(1, holds(4)), Effects::none());
+    assert_eq!(bench.positions(), (0, 0), "none of it is an acknowledgement");
+}
