@@ -15,8 +15,17 @@ impl Changed {
     /// # Errors
     /// If git cannot be started, or the folder is in no repository.
     pub fn below(folder: &Path) -> Result<Self, String> {
+        Self::since("HEAD", folder)
+    }
+
+    /// The same for another commit.
+    ///
+    /// # Errors
+    /// Also if git does not know the commit.
+    pub fn since(commit: &str, folder: &Path) -> Result<Self, String> {
         let mut command = Command::new("git");
-        command.args(["diff", "--unified=0", "--no-color", "--no-ext-diff", "--relative", "HEAD"]);
+        command.args(["diff", "--unified=0", "--no-color", "--no-ext-diff", "--relative"]);
+        command.args(["--end-of-options", commit, "--"]);
         let told = command.current_dir(folder).output().map_err(|error| format!("git: {error}"))?;
         if !told.status.success() {
             return Err(format!("git diff: {}", String::from_utf8_lossy(&told.stderr).trim()));

@@ -23,10 +23,21 @@ pub struct Tally {
     pub tried: usize,
     /// Those that a scenario notices.
     pub noticed: usize,
+    /// Those that only a unit test notices.
+    #[serde(default)]
+    pub unit_tested: usize,
     /// Those that make no difference in any state of any scenario.
     pub idle: usize,
     /// Those that survive and are known to do no harm.
     pub harmless: usize,
+}
+
+impl Tally {
+    /// The number of faults that survive without a known reason.
+    #[must_use]
+    pub const fn unexplained(&self) -> usize {
+        self.tried.saturating_sub(self.noticed + self.unit_tested + self.idle + self.harmless)
+    }
 }
 
 impl Seeded {
@@ -67,12 +78,13 @@ impl Seeded {
         let (idle, harmless) = (sum(|tally| tally.idle), sum(|tally| tally.harmless));
         format!(
             "- Of {} [mistakes](spec-docs/testing.md#mistakes-in-the-protocols) put into the handlers one at a time, the \
-             scenarios notice {}.\n  {} make no difference in any explored state, {} do no harm, and {} are not explained.\n",
+             scenarios notice {}\n  and unit tests {} more. {} make no difference in any explored state, {} do no harm, and {} are not explained.\n",
             thousands(tried),
             thousands(noticed),
+            thousands(sum(|tally| tally.unit_tested)),
             thousands(idle),
             thousands(harmless),
-            thousands(tried.saturating_sub(noticed + idle + harmless))
+            thousands(sum(Tally::unexplained))
         )
     }
 }

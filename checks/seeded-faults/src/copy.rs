@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output};
 
 use holdfast_check::faults::{Fate as Untried, Fault as Listed, about};
 use serde_json::Value;
 
-use crate::protocols::Scope;
+use crate::protocols::{SHARED, Scope};
 use crate::sources::{Refused, Sources};
 
 /// The files and folders that the build needs.
@@ -81,6 +81,41 @@ pub(crate) fn build_with(
     Ok((!is_built).then(|| format!("it does not compile: {said}")))
 }
 
+/// Builds the unit tests of `protocols` in the copy. Returns the program of each.
+///
+/// # Errors
+/// If cargo cannot be started, or the tests do not compile.
+pub(crate) fn build_unit_tests(
+    root: &Path,
+    protocols: impl Iterator<Item = &'static str>,
+) -> Result<Vec<(&'static str, PathBuf)>, String> {
+    let package = |protocol| if protocol == SHARED { "contract" } else { protocol };
+    let packages: Vec<_> = protocols.map(|of| (of, format!("holdfast-{}", package(of)))).collect();
+    if packages.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut command = cargo(&root.join(COPY), "test");
+    command.args(["--lib", "--no-run"]);
+    for (_, package) in &packages {
+        command.args(["--package", package]);
+    }
+    let built = command.output().map_err(|error| format!("cargo: {error}"))?;
+    let program = |package: &str| {
+        let of_package = |message: &Value| message["target"]["name"] == package.replace('-', "_");
+        let mut artifacts = messages(&built).filter(of_package);
+        artifacts.find_map(|message| message["executable"].as_str().map(PathBuf::from))
+    };
+    let failed = |package: &str| {
+        let said = messages(&built).find_map(|message| error(&message["message"]));
+        let said = said.map_or_else(|| String::from_utf8_lossy(&built.stderr).into(), |of| of.said);
+        format!("the unit tests of {package} do not compile:\n{said}")
+    };
+    let programs = packages.iter().map(|(protocol, package)| {
+        program(package).map(|program| (*protocol, program)).ok_or_else(|| failed(package))
+    });
+    programs.collect()
+}
+
 /// Writes the copy. Files that stay the same are left alone, so that little is compiled again.
 fn write(root: &Path, copy: &Path, sources: &Sources) -> Result<(), String> {
     let mut texts = sources.texts();
@@ -142,26 +177,32 @@ struct Error {
 }
 
 fn compile(copy: &Path, scope: &Scope) -> Result<(bool, Vec<Error>), String> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let mut command = Command::new(cargo);
-    command.args(["build", "--quiet", "--keep-going", "--message-format", "json"]);
+    let mut command = cargo(copy, "build");
+    command.arg("--keep-going");
     command.args(["--package", "holdfast-seeded-faults", "--bin", "seed-faults"]);
     command.args(["--no-default-features", "--features", &scope.features().join(",")]);
-    let built = command
-        .current_dir(copy)
-        .env("CARGO_TARGET_DIR", copy.join("target"))
-        // Thousands of trials take longer than one build.
-        .env("CARGO_PROFILE_DEV_OPT_LEVEL", "1")
-        .stderr(Stdio::piped())
-        .output()
-        .map_err(|error| format!("cargo: {error}"))?;
-    let messages = built.stdout.split(|byte| *byte == b'\n');
-    let messages = messages.filter_map(|line| serde_json::from_slice::<Value>(line).ok());
-    let errors: Vec<_> = messages.filter_map(|message| error(&message["message"])).collect();
+    let built = command.output().map_err(|error| format!("cargo: {error}"))?;
+    let errors: Vec<_> =
+        messages(&built).filter_map(|message| error(&message["message"])).collect();
     if !built.status.success() && errors.is_empty() {
         return Err(String::from_utf8_lossy(&built.stderr).into_owned());
     }
     Ok((built.status.success(), errors))
+}
+
+/// A command of cargo in the copy, which answers with [`messages`].
+fn cargo(copy: &Path, subcommand: &str) -> Command {
+    let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    command.args([subcommand, "--quiet", "--message-format", "json"]).current_dir(copy);
+    command.env("CARGO_TARGET_DIR", copy.join("target"));
+    // Thousands of trials take longer than one build.
+    command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "1").env("CARGO_PROFILE_DEV_DEBUG", "0");
+    command
+}
+
+fn messages(built: &Output) -> impl Iterator<Item = Value> {
+    let lines = built.stdout.split(|byte| *byte == b'\n');
+    lines.filter_map(|line| serde_json::from_slice(line).ok())
 }
 
 /// What a message of the compiler is about, if it is an error with a place.

@@ -23,6 +23,11 @@ pub(crate) struct Fault {
 }
 
 impl Fault {
+    /// The text that lists know it by. It stays the same if its lines move.
+    pub(crate) fn description(&self) -> String {
+        if self.is_derived { format!("{}: {}", self.function, self.what) } else { self.id.clone() }
+    }
+
     /// Whether `name` is that of the fault, its function or its file. `m15` is also every `m15-…`.
     pub(crate) fn is(&self, name: &str) -> bool {
         let rest = self.id.strip_prefix(name);

@@ -27,7 +27,7 @@ struct Explained {
     protocol: String,
     /// Why they do no harm.
     why: String,
-    /// Each as its function and what is wrong there: `on_repeat: left out: self.send();`.
+    /// Each as its function and what is wrong there: `on_repeat: left out: self.send();`. Those written by hand, by name.
     faults: Vec<String>,
 }
 
@@ -42,7 +42,7 @@ impl Harmless {
 
     /// Why `fault` does no harm, if that is known.
     pub(crate) fn why(&self, fault: &Fault) -> Option<&str> {
-        let name = format!("{}: {}", fault.function, fault.what);
+        let name = fault.description();
         let of_protocol =
             self.harmless.iter().filter(|explained| explained.protocol == protocol(&fault.file));
         let mut known = of_protocol.filter(|explained| explained.faults.contains(&name));

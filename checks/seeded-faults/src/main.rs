@@ -16,6 +16,7 @@ mod report;
 mod selection;
 mod sources;
 mod trial;
+mod unit_tests;
 mod worker;
 mod written;
 
@@ -29,6 +30,7 @@ use holdfast_check::faults::about;
 use holdfast_check::seeded::Seeded;
 use holdfast_check::units::duration;
 
+use fault::Fault;
 use harmless::Harmless;
 use process::WORK;
 use reached::Reached;
@@ -36,12 +38,10 @@ use report::{Results, Told};
 use selection::Selection;
 use sources::{Refused, Sources};
 use trial::{Effort, try_all, try_alone};
+use unit_tests::Findings;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
-/// The default of `--steps`: some tenths of a second.
-const USUAL_STEPS: usize = 1_000_000;
 
 const EXAMPLES: &str = "Examples:
   seed-faults                              the faults that were written by hand
@@ -68,10 +68,13 @@ struct CommandLine {
     /// The time limit of each scenario.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]
     time: Duration,
-    /// The number of steps that the scenarios for one fault may have together, in each of two rounds. More finds more, and
-    /// takes longer [default: 1000000; no limit for faults that were written by hand].
-    #[arg(long, value_name = "N")]
-    steps: Option<usize>,
+    /// The number of steps that the scenarios for one fault may have together, in each of two rounds. A million take some
+    /// tenths of a second.
+    #[arg(long, value_name = "N", default_value_t = 1_000_000)]
+    steps: usize,
+    /// Tries a fault that survives without a known reason in all quick scenarios that reach it, as those written by hand are.
+    #[arg(long)]
+    exhaustive: bool,
     /// The number of processes [default: the number of cores].
     #[arg(long, value_name = "N")]
     threads: Option<usize>,
@@ -81,8 +84,9 @@ struct CommandLine {
     /// Prints only the faults that survived, and the summary.
     #[arg(long)]
     survivors: bool,
-    /// Records the number of results by protocol in checks/seeded.json, for the documents.
-    #[arg(long, requires = "derived", conflicts_with = "faults")]
+    /// Runs the unit tests with each fault that survives, and records which notice it. With all derived faults of a
+    /// protocol, also records the number of results in checks/seeded.json, for the documents.
+    #[arg(long)]
     record: bool,
 }
 
@@ -108,9 +112,9 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let selection = &command_line.selection;
     let listed = selection::listed(&root)?;
     let scope = selection.scope()?;
-    if command_line.list {
-        let sources = Sources::of(&root, &listed, &scope, &Refused::default())?;
-        let faults: Vec<_> = selection.select(&root, &sources)?.all().collect();
+    let unbuilt = Sources::of(&root, &listed, &scope, &Refused::default())?;
+    let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
+    if command_line.list || faults.is_empty() {
         return report::list(&faults, &mut io::stdout().lock()).map_err(|error| error.to_string());
     }
     let (sources, program) = copy::build(&root, &listed, &scope)?;
@@ -119,16 +123,26 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();
     let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let threads = command_line.threads.unwrap_or_else(cores);
-    let usual = if selection.is_written() { usize::MAX } else { USUAL_STEPS };
-    let steps = command_line.steps.unwrap_or(usual);
-    let effort = Effort { threads, time: command_line.time, steps };
+    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
     let reached = Reached::of(&program, &scenarios, threads, effort.time)?;
-    let fates =
-        try_all(&program, &reached, &scenarios, (&faults.switched, &sources.faults), effort)?;
+    let (harmless, mut unit_tests) = (Harmless::read(&root)?, Findings::read(&root)?);
+    let needs_all = |fault: &Fault| {
+        let is_explained = harmless.why(fault).or_else(|| unit_tests.test(fault)).is_some();
+        !is_explained && (command_line.exhaustive || selection.is_written())
+    };
+    let switched = (&faults.switched[..], &sources.faults);
+    let fates = try_all(&program, &reached, &scenarios, switched, effort, needs_all)?;
+    if command_line.record {
+        let tried = faults.switched.iter().zip(&fates);
+        let survivors = tried.filter(|(_, fate)| fate.is_survival()).map(|(fault, _)| *fault);
+        unit_tests.renew(&root, faults.all(), &survivors.collect::<Vec<_>>(), threads)?;
+        unit_tests.write(&root)?;
+    }
     let mut results = Results {
+        unit_tests: &unit_tests,
         tried: faults.switched.iter().map(|(_, fault)| *fault).zip(fates).collect(),
         unusable: Vec::new(),
-        harmless: &Harmless::read(&root)?,
+        harmless: &harmless,
     };
     for (fault, listed) in &faults.alone {
         eprintln!("{}: a build of its own", fault.id);
@@ -139,7 +153,7 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
         let scenarios = selection::scenarios(&scope, [fault]);
         results.tried.push((fault, try_alone(&program, &reached, &scenarios, effort)?));
     }
-    if command_line.record {
+    if command_line.record && selection.is_all_derived() {
         let new = Seeded(results.tallies());
         Seeded::record(&root, new).map_err(|failure| failure.to_string())?;
     }

@@ -101,19 +101,20 @@ impl Drop for Running {
     }
 }
 
-/// Does `work` on each item with several processes. The results are in the order of the items.
-pub(crate) fn in_parallel<T: Sync, R: Send>(
-    program: &Path,
+/// Does `work` on each item with several threads, each with a `worker` of its own. The results are in the order of the
+/// items.
+pub(crate) fn in_parallel<T: Sync, W, R: Send>(
     threads: usize,
     items: &[T],
-    work: impl Fn(&mut Worker, &T) -> Result<R, String> + Sync,
+    worker: impl Fn() -> W + Sync,
+    work: impl Fn(&mut W, &T) -> Result<R, String> + Sync,
 ) -> Result<Vec<R>, String> {
     let next = AtomicUsize::new(0);
     let results: Mutex<BTreeMap<usize, Result<R, String>>> = Mutex::default();
     thread::scope(|scope| {
         for _ in 0..threads.min(items.len()) {
             scope.spawn(|| {
-                let mut worker = Worker::new(program);
+                let mut worker = worker();
                 loop {
                     let at = next.fetch_add(1, Ordering::Relaxed);
                     let Some(item) = items.get(at) else { return };

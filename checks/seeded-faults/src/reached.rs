@@ -8,7 +8,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use holdfast_check::faults::about;
 use serde::{Deserialize, Serialize};
 
-use crate::process::{Heard, in_parallel};
+use crate::process::{Heard, Worker, in_parallel};
 use crate::worker::{Answer, Asked, Reach};
 
 /// How many times more states a scenario may have with a fault. Some faults multiply them.
@@ -47,7 +47,8 @@ impl Reached {
         let mut reached = known.unwrap_or(Self { build, scenarios: BTreeMap::new() });
         let missing: Vec<_> =
             wanted.iter().filter(|name| !reached.scenarios.contains_key(**name)).collect();
-        let found = in_parallel(program, threads, &missing, |worker, name| {
+        let worker = || Worker::new(program);
+        let found = in_parallel(threads, &missing, worker, |worker, name| {
             let scenario = (**name).to_owned();
             let asked = Asked { scenario, fault: None, states: usize::MAX, time };
             match worker.ask(&asked)? {

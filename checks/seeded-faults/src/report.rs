@@ -9,6 +9,7 @@ use crate::fault::Fault;
 use crate::harmless::Harmless;
 use crate::protocols::protocol;
 use crate::trial::Fate;
+use crate::unit_tests::Findings;
 use crate::worker::By;
 
 /// What is printed.
@@ -38,6 +39,7 @@ pub(crate) struct Results<'a> {
     /// Listed faults that do not apply or do not compile, with the reason.
     pub(crate) unusable: Vec<(&'a Fault, String)>,
     pub(crate) harmless: &'a Harmless,
+    pub(crate) unit_tests: &'a Findings,
 }
 
 impl Results<'_> {
@@ -50,6 +52,11 @@ impl Results<'_> {
             match fate {
                 Fate::Noticed { .. } => tally.noticed += 1,
                 Fate::Idle => tally.idle += 1,
+                Fate::Unreached | Fate::Survived { .. }
+                    if self.unit_tests.test(fault).is_some() =>
+                {
+                    tally.unit_tested += 1;
+                }
                 Fate::Unreached | Fate::Survived { .. } => {
                     tally.harmless += usize::from(self.harmless.why(fault).is_some());
                 }
@@ -78,21 +85,23 @@ impl Results<'_> {
         }
         writeln!(out)?;
         let tallies = self.tallies();
-        for (name, Tally { tried, noticed, idle, harmless }) in &tallies {
+        for (name, tally) in &tallies {
+            let Tally { tried, noticed, unit_tested, idle, harmless } = tally;
             writeln!(
                 out,
-                "{name:15} {tried:5} faults: {noticed} noticed, {idle} without a difference in any state, \
-                 {harmless} harmless, {} survived",
-                tried - noticed - idle - harmless
+                "{name:15} {tried:5} faults: {noticed} noticed, {unit_tested} only by unit tests, {idle} without a \
+                 difference in any state, {harmless} harmless, {} survived",
+                tally.unexplained()
             )?;
         }
-        let has_survivors =
-            tallies.values().any(|all| all.noticed + all.idle + all.harmless < all.tried);
+        let has_survivors = tallies.values().any(|tally| tally.unexplained() > 0);
         Ok(if !self.unusable.is_empty() { 2 } else { u8::from(has_survivors) })
     }
 
     fn tell_one(&self, fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<()> {
-        let (word, said) = match (fate, self.harmless.why(fault)) {
+        let by_test = self.unit_tests.test(fault).map(|test| ("unit test", test));
+        let harmless = || self.harmless.why(fault).map(|why| ("harmless", why));
+        let (word, said) = match (fate, by_test.or_else(harmless)) {
             (Fate::Noticed { scenario, noticed }, _) => {
                 let word = match noticed.by {
                     By::Verdict | By::Panic => "noticed",
@@ -104,7 +113,7 @@ impl Results<'_> {
             (Fate::Idle, _) => {
                 ("idle", "it makes no difference in any state of any scenario".to_owned())
             }
-            (Fate::Unreached | Fate::Survived { .. }, Some(why)) => ("harmless", why.to_owned()),
+            (Fate::Unreached | Fate::Survived { .. }, Some((word, why))) => (word, why.to_owned()),
             (Fate::Unreached, None) => ("UNREACHED", "no scenario gets there".to_owned()),
             (Fate::Survived { tried, unfinished, left }, None) => {
                 let tried = tried - unfinished;

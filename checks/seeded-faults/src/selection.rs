@@ -25,6 +25,9 @@ pub(crate) struct Selection {
     /// Tries both, in the functions that differ from the last commit.
     #[arg(long, conflicts_with = "derived")]
     changed: bool,
+    /// The commit that `--changed` compares with.
+    #[arg(long, value_name = "COMMIT", default_value = "HEAD", requires = "changed")]
+    since: String,
     /// Tries the faults of these protocols only, which is faster to build. `shared` means what all of them use.
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     protocol: Vec<String>,
@@ -71,6 +74,11 @@ impl Selection {
         !self.derived && !self.changed
     }
 
+    /// Whether all derived faults of its protocols are selected, and no others.
+    pub(crate) const fn is_all_derived(&self) -> bool {
+        self.derived && self.faults.is_empty()
+    }
+
     /// The selected faults.
     ///
     /// # Errors
@@ -80,7 +88,7 @@ impl Selection {
         root: &Path,
         sources: &'a Sources,
     ) -> Result<Selected<'a>, String> {
-        let changed = if self.changed { Some(Changed::below(root)?) } else { None };
+        let changed = self.changed.then(|| Changed::since(&self.since, root)).transpose()?;
         let is_wanted = |fault: &Fault| {
             let is_kind = self.changed || self.derived == fault.is_derived;
             let is_changed =

@@ -30,6 +30,11 @@ pub(crate) enum Fate {
 }
 
 impl Fate {
+    /// Whether the fault needs an explanation.
+    pub(crate) const fn is_survival(&self) -> bool {
+        matches!(self, Self::Unreached | Self::Survived { .. })
+    }
+
     /// The same after so many other scenarios, which did not notice the fault.
     fn after(self, others: usize, too_large: usize) -> Self {
         let Self::Survived { tried, unfinished, left } = self else { return self };
@@ -58,7 +63,7 @@ fn function(fault: &Fault) -> Function<'_> {
 /// Tries `faults` in the `wanted` scenarios. `all` are the faults of the program.
 ///
 /// Each is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
-/// function.
+/// function. The second time, a fault that `needs_all` scenarios has no limit on steps.
 ///
 /// # Errors
 /// If the program cannot be started.
@@ -68,11 +73,13 @@ pub(crate) fn try_all(
     wanted: &[&str],
     (faults, all): (&[(u32, &Fault)], &BTreeMap<u32, Fault>),
     effort: Effort,
+    needs_all: impl Fn(&Fault) -> bool + Sync,
 ) -> Result<Vec<Fate>, String> {
     // The scenarios that have noticed a fault in a function: probably they notice others there.
     let telling: Mutex<BTreeMap<Function<'_>, Vec<String>>> = Mutex::default();
     let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
-    in_parallel(program, effort.threads, faults, |worker, (number, fault)| {
+    let worker = || Worker::new(program);
+    in_parallel(effort.threads, faults, worker, |worker, (number, fault)| {
         let mut scenarios = reached.by(*number, wanted);
         if scenarios.is_empty() {
             let is_passed = reached.passes(*number, wanted);
@@ -88,7 +95,15 @@ pub(crate) fn try_all(
             let rarity = reached.rarity(near.map(|(number, _)| *number), wanted);
             let rest = &mut scenarios[tried..];
             rest.sort_by_key(|(name, cost)| cost.steps.saturating_mul(rarity[name].pow(2)));
-            fate = try_one(worker, *number, rest, effort)?.after(tried, unfinished);
+            let steps = if needs_all(fault) { usize::MAX } else { effort.steps };
+            fate = try_one(worker, *number, rest, Effort { steps, ..effort })?
+                .after(tried, unfinished);
+        }
+        if matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by > By::Panic)
+            && !fault.is_derived
+        {
+            // People make this mistake, so it deserves a verdict.
+            fate = try_one(worker, *number, &scenarios, Effort { steps: usize::MAX, ..effort })?;
         }
         if let Fate::Noticed { scenario, .. } = &fate
             && !known.contains(scenario)

@@ -3,7 +3,15 @@
 //! `seed-faults` writes calls of these functions into a copy of the protocols. Each names its faults by number, from 1.
 //! One fault acts at a time, in the whole process. While reached faults are recorded, none acts.
 
+use std::io::{self, Write};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+
+/// The environment variable for programs that do not call [`act`], such as unit tests: the number of the fault that
+/// acts, or [`RECORD`].
+pub const VARIABLE: &str = "HOLDFAST_FAULT";
+
+/// The value of [`VARIABLE`] that prints each fault that makes a difference, as a line on standard error.
+pub const RECORD: &str = "record";
 
 /// The number of faults that there is room for.
 pub const MOST: u32 = 1 << 16;
@@ -12,11 +20,13 @@ pub const MOST: u32 = 1 << 16;
 const NONE: u32 = 0;
 /// No fault acts, and those that would make a difference are recorded.
 const RECORDING: u32 = u32::MAX;
+/// [`VARIABLE`] decides.
+const UNREAD: u32 = u32::MAX - 1;
 
 /// A bit for each fault.
 type Bits = [AtomicU64; (MOST / 64) as usize];
 
-static ACTING: AtomicU32 = AtomicU32::new(NONE);
+static ACTING: AtomicU32 = AtomicU32::new(UNREAD);
 /// The faults whose place was reached.
 static PASSED: Bits = [const { AtomicU64::new(0) }; _];
 /// Those among them that would have made a difference there.
@@ -57,15 +67,33 @@ fn listed(bits: &Bits) -> Vec<u32> {
 fn record(fault: u32, matters: bool) {
     let (word, bit) = ((fault / 64) as usize, 1 << (fault % 64));
     PASSED[word].fetch_or(bit, Ordering::Relaxed);
-    if matters {
-        MATTERS[word].fetch_or(bit, Ordering::Relaxed);
+    let is_new = matters && MATTERS[word].fetch_or(bit, Ordering::Relaxed) & bit == 0;
+    if is_new && std::env::var_os(VARIABLE).is_some() {
+        // Not `eprintln!`, which tests capture.
+        let _ = io::stderr().write_all(format!("{fault}\n").as_bytes());
     }
+}
+
+#[inline]
+fn acting() -> u32 {
+    match ACTING.load(Ordering::Relaxed) {
+        UNREAD => read_variable(),
+        acting => acting,
+    }
+}
+
+#[cold]
+fn read_variable() -> u32 {
+    let value = std::env::var(VARIABLE).unwrap_or_default();
+    let acting = if value == RECORD { RECORDING } else { value.parse().unwrap_or(NONE) };
+    act(acting);
+    acting
 }
 
 /// Whether `fault` acts, where it makes a difference if `matters`.
 #[inline]
 fn acts(fault: u32, matters: impl FnOnce() -> bool) -> bool {
-    let acting = ACTING.load(Ordering::Relaxed);
+    let acting = acting();
     if acting == RECORDING {
         record(fault, matters());
     }
@@ -82,7 +110,7 @@ pub fn is(fault: u32) -> bool {
 /// `right`, or the value of the acting fault: the first of `wrong` belongs to the fault `first`, and so on.
 #[inline]
 pub fn among<const N: usize>(first: u32, right: bool, wrong: [bool; N]) -> bool {
-    let acting = ACTING.load(Ordering::Relaxed);
+    let acting = acting();
     if acting == NONE {
         return right;
     }

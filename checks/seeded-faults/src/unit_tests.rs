@@ -1,0 +1,164 @@
+//! Unit tests of the protocols, as a second trial for faults that no scenario notices.
+//!
+//! They read private fields, and call code that only nodes use. Building them takes minutes, so their findings are
+//! recorded in a file.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use holdfast_check::faults::about;
+use holdfast_switch::{RECORD, VARIABLE};
+
+use crate::copy;
+use crate::fault::Fault;
+use crate::process::in_parallel;
+use crate::protocols::protocol;
+
+const FILE: &str = "checks/seeded-faults/unit-tests.tsv";
+
+const HEADING: &str = "\
+# Faults that a unit test notices, and no scenario. `seed-faults --record` writes this file.
+# protocol\tfault\ttest
+";
+
+/// A test that takes this much longer with a fault does not end.
+const SLOWDOWN: u32 = 20;
+
+/// The unit test that notices each fault, by protocol and [description](Fault::description).
+#[derive(Debug, Default)]
+pub(crate) struct Findings(BTreeMap<(String, String), String>);
+
+/// A unit test, and the faults that make a difference in it.
+struct Test {
+    name: String,
+    time: Duration,
+    matters: Vec<u32>,
+}
+
+impl Findings {
+    /// The recorded findings.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or a line has no three columns.
+    pub(crate) fn read(root: &Path) -> Result<Self, String> {
+        let file = root.join(FILE);
+        let text = fs::read_to_string(&file).map_err(about(&file))?;
+        let lines = text.lines().zip(1..).filter(|(line, _)| !line.starts_with('#'));
+        let findings = lines.map(|(line, number)| match line.split('\t').collect::<Vec<_>>()[..] {
+            [protocol, fault, test] => Ok(((protocol.into(), fault.into()), test.into())),
+            _ => Err(format!("{FILE}:{number}: expected a protocol, a fault and a test")),
+        });
+        findings.collect::<Result<_, _>>().map(Self)
+    }
+
+    /// # Errors
+    /// If the file cannot be written.
+    pub(crate) fn write(&self, root: &Path) -> Result<(), String> {
+        let rows = self.0.iter().map(|((of, fault), test)| format!("{of}\t{fault}\t{test}\n"));
+        let file = root.join(FILE);
+        fs::write(&file, HEADING.to_owned() + &rows.collect::<String>()).map_err(about(&file))
+    }
+
+    /// The test that notices `fault`.
+    pub(crate) fn test(&self, fault: &Fault) -> Option<&str> {
+        self.0.get(&key(fault)).map(|test| &**test)
+    }
+
+    /// Replaces the findings about the `tried` faults by those of the tests themselves about the `survivors`.
+    ///
+    /// # Errors
+    /// If the tests do not compile, or fail without a fault.
+    pub(crate) fn renew<'a>(
+        &mut self,
+        root: &Path,
+        tried: impl Iterator<Item = &'a Fault>,
+        survivors: &[(u32, &Fault)],
+        threads: usize,
+    ) -> Result<(), String> {
+        for fault in tried {
+            self.0.remove(&key(fault));
+        }
+        let mut by_protocol: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (number, fault) in survivors {
+            by_protocol.entry(protocol(&fault.file)).or_default().push((*number, *fault));
+        }
+        for (protocol, program) in copy::build_unit_tests(root, by_protocol.keys().copied())? {
+            let (tests, faults) = (coverage(&program, threads)?, &by_protocol[protocol]);
+            let found = in_parallel(
+                threads,
+                faults,
+                || (),
+                |(), (number, _)| noticing(&program, &tests, *number),
+            )?;
+            // Faults may share a description. It is recorded only if tests notice all of them.
+            let found: Vec<_> = faults.iter().map(|(_, fault)| key(fault)).zip(found).collect();
+            for (key, test) in &found {
+                let are_all_noticed = found.iter().all(|(other, by)| other != key || by.is_some());
+                if let (Some(test), true) = (test, are_all_noticed) {
+                    self.0.insert(key.clone(), test.clone());
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn key(fault: &Fault) -> (String, String) {
+    (protocol(&fault.file).to_owned(), fault.description())
+}
+
+/// Runs each test of `program` without a fault. Returns the tests, the fastest first.
+fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
+    let list = Command::new(program).arg("--list").output().map_err(about(program))?;
+    let list = String::from_utf8_lossy(&list.stdout).into_owned();
+    let names: Vec<_> = list.lines().filter_map(|line| line.strip_suffix(": test")).collect();
+    let mut tests = in_parallel(
+        threads,
+        &names,
+        || (),
+        |(), name| {
+            let start = Instant::now();
+            let run = command(program, name, RECORD).output().map_err(about(program))?;
+            if !run.status.success() {
+                return Err(format!("the unit test {name} fails without a fault"));
+            }
+            let told = String::from_utf8_lossy(&run.stderr).into_owned();
+            let matters = told.lines().filter_map(|line| line.parse().ok()).collect();
+            Ok(Test { name: (*name).to_owned(), time: start.elapsed(), matters })
+        },
+    )?;
+    tests.sort_by_key(|test| test.time);
+    Ok(tests)
+}
+
+/// The first of `tests` that fails with `fault`, or does not end.
+fn noticing(program: &Path, tests: &[Test], fault: u32) -> Result<Option<String>, String> {
+    const OFTEN: Duration = Duration::from_millis(2);
+    for test in tests.iter().filter(|test| test.matters.contains(&fault)) {
+        let mut command = command(program, &test.name, &fault.to_string());
+        let mut child = command.stderr(Stdio::null()).spawn().map_err(about(program))?;
+        let limit = Instant::now() + (test.time * SLOWDOWN).max(Duration::from_secs(2));
+        while child.try_wait().map_err(about(program))?.is_none() && Instant::now() < limit {
+            thread::sleep(OFTEN);
+        }
+        // It has usually ended by itself.
+        let _ = child.kill();
+        if !child.wait().map_err(about(program))?.success() {
+            return Ok(Some(test.name.clone()));
+        }
+    }
+    Ok(None)
+}
+
+/// The command that runs one test, with the same random inputs each time.
+fn command(program: &Path, test: &str, switch: &str) -> Command {
+    let mut command = Command::new(program);
+    command.args(["--exact", test]).env(VARIABLE, switch).stdout(Stdio::null());
+    command.env("PROPTEST_RNG_SEED", "1").env("PROPTEST_MAX_SHRINK_ITERS", "0");
+    command.env("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1").env("RUST_BACKTRACE", "0");
+    command
+}
