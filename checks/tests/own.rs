@@ -123,21 +123,35 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = folder.path().join("suggested");
     assert_eq!(check(&["new", package.to_str().expect("a path in UTF-8")]).code, 0);
-    let fault = "[[fault]]\nid = \"same-number\"\nwhat = \"all writes have one number\"\n\
-        file = \"src/protocol.rs\"\nfind = \"replica.latest += 1;\"\nreplace = \"\"\n";
-    fs::write(package.join("faults.toml"), fault).expect("a new file");
+    // They take one more write, one more replica, a crash, a request at a backup, and a lost message.
+    let faults = [
+        ("same-number", "replica.latest += 1;", ""),
+        ("one-backup", "if !entry.missing.is_empty()", "if false"),
+        ("lazy", "SyncPolicy::BeforeRelease", "SyncPolicy::Lazy"),
+        ("backup-writes", "if me != PRIMARY", "if me != PRIMARY && false"),
+        ("no-timer", "if !effects.send.is_empty()", "if false"),
+    ];
+    let listed = faults.map(|(id, find, replace)| {
+        format!(
+            "[[fault]]\nid = {id:?}\nwhat = {id:?}\nfile = \"src/protocol.rs\"\n\
+             find = {find:?}\nreplace = {replace:?}\n"
+        )
+    });
+    fs::write(package.join("faults.toml"), listed.concat()).expect("a new file");
     let survives = run(&package, &["faults", "faults.toml"]);
     assert_eq!(survives.code, 1, "{}{}", survives.out, survives.err);
-    let (_, suggested) = survives.out.split_once("would detect it:").expect("a scenario");
-    let end = suggested.rfind(";\n").expect("its end") + 1;
+    assert!(survives.out.contains("would catch 5 more"), "{}", survives.out);
+    let told = survives.out.split("would detect it:").skip(1);
+    let suggested: String =
+        told.map(|text| &text[..=text.rfind(";\n").expect("its end")]).collect();
 
     let table = package.join("src/scenarios.rs");
     let text = fs::read_to_string(&table).expect("the scenarios");
     let last = "violated READ_YOUR_WRITES 6;";
     assert!(text.contains(last), "{text}");
-    let text = text.replace(last, &format!("{last}\n{}", &suggested[..end]));
+    let text = text.replace(last, &format!("{last}\n{suggested}"));
     fs::write(&table, text).expect("it can be changed");
-    assert_as_claimed(&package, 3);
+    assert_as_claimed(&package, 7);
     let caught = run(&package, &["faults", "faults.toml"]);
     assert_eq!(caught.code, 0, "{}{}", caught.out, caught.err);
 }

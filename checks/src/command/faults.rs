@@ -20,6 +20,7 @@ use crate::verdict::Status;
 
 mod missing;
 mod nearby;
+mod scripts;
 
 use missing::{Place, Questions, seek};
 
@@ -111,19 +112,23 @@ impl Faults {
         let time = (begun.elapsed() * SLOWDOWN).max(LEAST_TIME).min(limit);
         let time = format!("{}ms", time.as_millis());
         let mut questions = Questions::new(&package.folder)?;
-        let (mut caught, mut worst) = (0, 0);
+        let (mut caught, mut suggested, mut worst) = (0, 0, 0);
         for fault in &faults {
             let (fate, program) = package.seed(fault, &time).map_err(Failure::Usage)?;
             let code = tell(fault, &fate, out)?;
             if let Fate::Survived(_) = fate {
                 let missing =
                     questions.missing(&program, &named(&fault.id)).map_err(Failure::Usage)?;
+                suggested += usize::from(missing.is_some());
                 writeln!(out, "{}", advice(missing))?;
             }
             caught += usize::from(code == 0);
             worst = worst.max(code);
         }
         writeln!(out, "\n{caught} of {} faults caught", faults.len())?;
+        if suggested > 0 {
+            writeln!(out, "The scenarios above would catch {suggested} more")?;
+        }
         match worst {
             0 => Ok(Status::Fine),
             1 => Ok(Status::Differs),

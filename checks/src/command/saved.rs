@@ -5,6 +5,7 @@ use std::time::Duration;
 use holdfast_cluster::{Client, Environment, FaultBudget, Verdict};
 use holdfast_contract::consistency::Guarantee;
 
+use crate::ask::Workload;
 use crate::catalog::{self, Case, Configuration};
 use crate::explore::{Shrunk, Trace};
 use crate::family::Setting;
@@ -60,6 +61,18 @@ impl Saved {
             }
             world = smaller;
         }
+    }
+
+    /// The scenario of `world` as it is, with the claims of a correct protocol.
+    pub(super) fn whole(&self, world: &Workload, is_told: impl Fn(&Statement) -> bool) -> String {
+        let told = world.statements.iter().filter(|statement| is_told(statement));
+        let judged = told.map(|statement| {
+            let is_witness = statement.kind == Kind::Witness;
+            let verdict = if is_witness { Verdict::Reached } else { Verdict::Holds };
+            let finding = Finding::Decided(verdict);
+            Judged { statement: *statement, claimed: None, finding, trace: None }
+        });
+        self.scenario(&world.environment, world.clients, judged.collect::<Vec<_>>().iter())
     }
 
     /// The scenario with its findings as claims.

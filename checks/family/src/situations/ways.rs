@@ -91,7 +91,9 @@ fn changes_members(clients: &[Client]) -> bool {
 /// All properties of a protocol, with the guarantees of clients.
 fn properties<P: Protocols>() -> Vec<Property<P>> {
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
-    P::properties().into_iter().chain(guarantees.copied().map(Property::guarantee)).collect()
+    let of_clients = guarantees.copied().map(Property::guarantee);
+    let all = P::properties().into_iter().chain(of_clients);
+    all.chain([Property::EVERY_REQUEST_IS_ANSWERED]).collect()
 }
 
 impl<P: Protocols> Tried<P> {

@@ -1,4 +1,4 @@
-//! Worlds near those of the scenarios: one more kind of fault, or two leaders in turn.
+//! Worlds near those of the scenarios: one more kind of fault, write or replica, or two leaders in turn.
 //!
 //! A mistake often needs just one fault that the scenario about it lacks, such as a repeated message. And most mistakes in
 //! elections need two leaders whose logs differ.
@@ -11,20 +11,27 @@ use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Stability, Step, Verdict,
 };
 
+use super::scripts::{anywhere, twice};
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family};
 use crate::command::Limits;
 use crate::command::saved::Saved;
 use crate::error::Failure;
-use crate::explore::{Sought, Supervisor, Trace};
+use crate::explore::{End, Sought, Supervisor, Trace};
 use crate::family::Setting;
 use crate::situations::Way;
-use crate::verdict::Kind;
+use crate::verdict::{Kind, Statement};
 
 /// The time for one world.
 const TIME: Duration = Duration::from_secs(15);
 /// The time for all worlds of a configuration.
 const ALL: Duration = Duration::from_secs(90);
+
+/// The liveness that every protocol is asked for.
+const ANSWERED: &str = "every-request-is-answered";
+
+/// A world with the name of the scenario that it is near.
+type World = (&'static str, Environment, &'static [Client]);
 
 type Count = fn(&mut FaultBudget) -> &mut u8;
 
@@ -57,18 +64,19 @@ pub(super) struct Nearby {
     worlds: Vec<Workload>,
 }
 
-/// A property that a world violates.
+/// A property that a world violates, or cannot judge because of a panic.
 pub(super) struct Broken {
     /// The index of the world.
     pub world: usize,
     pub property: &'static str,
-    trace: Trace,
+    /// Nothing if a handler panics instead.
+    trace: Option<Trace>,
 }
 
 impl Nearby {
     /// Those of each configuration in the table.
     pub(super) fn each(families: &[Family]) -> Result<Vec<Self>, Failure> {
-        let mut found = Vec::new();
+        let (mut found, mut larger) = (Vec::new(), Vec::new());
         for family in families {
             let mut alike: BTreeMap<Vec<String>, Vec<&Entry>> = BTreeMap::new();
             for entry in family.entries() {
@@ -76,23 +84,42 @@ impl Nearby {
                 alike.entry(words).or_default().push(entry);
             }
             for entries in alike.values() {
-                found.push(Self::new(family, entries)?);
+                let nearby = Self::new(family, entries)?;
+                larger.extend(nearby.with_one_more_replica(entries));
+                found.push(nearby);
             }
         }
+        found.extend(larger);
         Ok(found)
     }
 
     /// Those near `entries`, which share a configuration.
     fn new(family: &Family, entries: &[&Entry]) -> Result<Self, Failure> {
-        let mut faults = entries
-            .iter()
-            .fold(FaultBudget::NONE, |all, entry| all.or(entry.environment.faults.at_most(1)));
+        // Whatever a scenario is about, timers repeat messages and machines crash.
+        let usual = FaultBudget { repeats: 1, unclean_crashes: 1, ..FaultBudget::NONE };
+        let mut faults =
+            entries.iter().fold(usual, |all, entry| all.or(entry.environment.faults.at_most(1)));
         let settings = entries.iter().take(1).flat_map(|entry| &entry.settings);
         let settings = settings.map(|Setting { flag, value }| (*flag, value.clone()));
         let allowed = ASKED_FOR.map(|(flag, count)| (flag, count(&mut faults).to_string()));
         let configuration = family.configured(settings.chain(allowed))?;
-        let worlds = configuration.tried(&ways(entries, faults))?;
+        let mut worlds = configuration.tried(&ways(entries, near(entries, faults)))?;
+        let lossy = configuration.with("retries", &FaultBudget::UNLIMITED.to_string());
+        worlds.extend(lossy.and_then(|lossy| lossy.tried(&losses(entries))).unwrap_or_default());
         Ok(Self { configuration, worlds })
+    }
+
+    /// The worlds of `entries` with one more replica, if that is a setting.
+    fn with_one_more_replica(&self, entries: &[&Entry]) -> Option<Self> {
+        let mut settings = self.configuration.settings().into_iter();
+        let replicas: u8 =
+            settings.find(|setting| setting.flag == "replicas")?.value.parse().ok()?;
+        let configuration =
+            self.configuration.with("replicas", &(replicas + 1).to_string()).ok()?;
+        let same =
+            entries.iter().map(|entry| (entry.name, finite(entry.environment), entry.clients));
+        let worlds = configuration.tried(&ways(entries, same.collect())).ok()?;
+        Some(Self { configuration, worlds })
     }
 
     /// The first violation of a property that is not among `known`, as far as the time goes.
@@ -120,7 +147,9 @@ impl Nearby {
     ) -> Option<Broken> {
         let case = &self.worlds.get(world)?.case;
         let judged = case.statements.iter().enumerate();
-        let sought = judged.filter(|(_, one)| can_break(one.kind) && is_sought(one.name));
+        let sought = judged.filter(|(_, one)| {
+            (can_break(one.kind) || one.name == ANSWERED) && is_sought(one.name)
+        });
         let sought: Vec<_> = sought.map(|(index, _)| index).collect();
         if sought.is_empty() || time.is_zero() {
             return None;
@@ -128,8 +157,9 @@ impl Nearby {
         let resources = Limits::default().of_a_question();
         let ticket = Supervisor::new(resources.memory).watch(time);
         let found = case.cluster.explore(&Sought::Any(sought.clone()), resources.threads, &ticket);
+        let panics = matches!(found.end, End::Panicked { .. });
         sought.into_iter().find_map(|index| {
-            let trace = found.traces.get(index)?.clone()?;
+            let trace = if panics { None } else { Some(found.traces.get(index)?.clone()?) };
             Some(Broken { world, property: case.statements[index].name, trace })
         })
     }
@@ -138,10 +168,15 @@ impl Nearby {
     pub(super) fn scenario(&self, name: &str, broken: &Broken) -> Option<String> {
         let saved = Saved::new(name, &self.configuration);
         let resources = Limits::default().of_a_question();
-        let case = &self.worlds[broken.world].case;
-        saved.smallest(case, (broken.property, &broken.trace), &resources, |one| {
-            one.kind == Kind::Witness || one.name == broken.property
-        })
+        let world = &self.worlds[broken.world];
+        let is_told = |one: &Statement| one.kind == Kind::Witness || one.name == broken.property;
+        match &broken.trace {
+            Some(trace) if broken.property != ANSWERED => {
+                saved.smallest(&world.case, (broken.property, trace), &resources, is_told)
+            }
+            // No protocol answers without the repetitions that such a trace has no use for.
+            Some(_) | None => Some(saved.whole(world, is_told)),
+        }
     }
 }
 
@@ -149,12 +184,9 @@ const fn can_break(kind: Kind) -> bool {
     matches!(kind, Kind::Guarantee | Kind::Invariant)
 }
 
-/// The worlds near `entries`, those with the fewest requests first, for each property that holds in a scenario. `faults`
-/// has the kinds that occur in some.
-fn ways(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Way> {
-    // Whatever a scenario is about, timers may repeat messages.
-    faults.repeats = 1;
-    let mut worlds: Vec<(&'static str, Environment, &'static [Client])> = Vec::new();
+/// The worlds near `entries`, those with the fewest requests first. `faults` has the kinds that may be added.
+fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<World> {
+    let mut worlds: Vec<World> = Vec::new();
     for entry in entries {
         let there = finite(entry.environment);
         for count in KINDS {
@@ -164,6 +196,7 @@ fn ways(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Way> {
                 worlds.push((entry.name, Environment { faults: more, ..there }, entry.clients));
             }
         }
+        worlds.extend([anywhere, twice].map(|edit| (entry.name, there, edit(entry.clients))));
     }
     let requests = |clients: &[Client]| clients.iter().map(|client| client.script.len()).sum();
     worlds.sort_by_key(|(_, environment, clients)| -> (usize, u32) {
@@ -172,6 +205,11 @@ fn ways(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Way> {
     if faults.suspicions > 0 {
         worlds.splice(..0, two_leaders(entries));
     }
+    worlds
+}
+
+/// The ways through `worlds` for each property that holds in one of `entries`.
+fn ways(entries: &[&Entry], worlds: Vec<World>) -> Vec<Way> {
     let claims = entries.iter().flat_map(|entry| &entry.claims);
     let kept = claims.filter(|(one, verdict)| can_break(one.kind) && *verdict == Verdict::Holds);
     let mut kept: Vec<_> = kept.map(|(one, _)| one.name).collect();
@@ -181,6 +219,18 @@ fn ways(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Way> {
         kept.iter().map(move |property| Way { scenario, property, environment, clients })
     };
     worlds.into_iter().flat_map(of_world).collect()
+}
+
+/// The clients of `entries`, also at any replica, where a message is lost, and all repeat theirs until they are answered.
+fn losses(entries: &[&Entry]) -> Vec<Way> {
+    let faults = FaultBudget { losses: 1, ..FaultBudget::NONE };
+    let environment = Environment { faults, ..Environment::CALM }.repeating().retrying();
+    let ways = entries.iter().flat_map(|entry| {
+        let (scenario, property) = (entry.name, ANSWERED);
+        let clients = [entry.clients, anywhere(entry.clients)];
+        clients.map(|clients| Way { scenario, property, environment, clients })
+    });
+    ways.collect()
 }
 
 /// The same environment, in which nothing happens without end.
@@ -197,7 +247,7 @@ fn finite(environment: Environment) -> Environment {
 
 /// A world with two leaders in turn that cannot hear each other. The first has two updates that nobody commits, the second
 /// has one. Then a third replica has to choose.
-fn two_leaders(entries: &[&Entry]) -> Option<(&'static str, Environment, &'static [Client])> {
+fn two_leaders(entries: &[&Entry]) -> Option<World> {
     let steps = entries.iter().flat_map(|entry| entry.clients).flat_map(|client| client.script);
     let mut updates = Vec::new();
     for step in steps {
@@ -234,21 +284,23 @@ mod tests {
     use crate::catalog::families;
 
     #[test]
-    fn each_world_has_one_more_kind_of_fault_than_a_scenario() {
+    fn each_world_has_one_more_kind_of_fault_than_a_scenario_or_other_clients() {
         let families = families();
         let entries: Vec<_> = families.iter().take(1).flat_map(Family::entries).collect();
         let known = entries
             .iter()
             .fold(FaultBudget::NONE, |all, entry| all.or(entry.environment.faults.at_most(1)));
-        let ways = ways(&entries, known);
+        let ways = ways(&entries, near(&entries, known));
         let kinds = |faults: FaultBudget| faults.each().into_iter().filter(|one| *one > 0).count();
         let (leaders, others): (Vec<_>, Vec<_>) =
             ways.iter().partition(|way| way.scenario == "two-leaders");
         assert!(!leaders.is_empty() && !others.is_empty(), "{ways:?}");
         for way in others {
             let near = entries.iter().find(|entry| entry.name == way.scenario);
-            let near = near.expect("each has the name of its scenario").environment.faults;
-            assert_eq!(kinds(way.environment.faults), kinds(near) + 1, "{way:?}");
+            let near = near.expect("each has the name of its scenario");
+            let more = usize::from(std::ptr::eq(way.clients, near.clients));
+            let expected = kinds(near.environment.faults) + more;
+            assert!(way.clients.is_empty() || kinds(way.environment.faults) == expected, "{way:?}");
             assert!(!way.environment.faults.each().contains(&FaultBudget::UNLIMITED), "{way:?}");
         }
     }

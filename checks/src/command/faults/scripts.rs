@@ -1,0 +1,48 @@
+//! Clients near those of a scenario: they ask other replicas, or write once more.
+
+use holdfast_cluster::{Ask, At, Client, Step};
+
+/// The same requests, each at any replica.
+pub(super) fn anywhere(clients: &[Client]) -> &'static [Client] {
+    edited(clients, |step| match step {
+        Step::Ask(ask, _) => vec![Step::Ask(ask, At::Any)],
+        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => vec![step],
+    })
+}
+
+/// The same, and each update is followed by another one. A write then has another value.
+pub(super) fn twice(clients: &[Client]) -> &'static [Client] {
+    edited(clients, |step| match step {
+        Step::Ask(Ask::Write(key, value), at) => {
+            vec![step, Step::Ask(Ask::Write(key, format!("{value}0").leak()), at)]
+        }
+        Step::Ask(ask, _) if ask.operation().is_update() => vec![step, step],
+        Step::Ask(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => vec![step],
+    })
+}
+
+/// Leaked: there are a few for each scenario.
+fn edited(clients: &[Client], edit: fn(Step) -> Vec<Step>) -> &'static [Client] {
+    let edited = clients.iter().map(|client| {
+        let script: Vec<_> = client.script.iter().copied().flat_map(edit).collect();
+        Client { script: script.leak(), ..*client }
+    });
+    edited.collect::<Vec<_>>().leak()
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_cluster::script::{client, read, write, write_anywhere};
+
+    use super::*;
+
+    const WRITE_THEN_READ: &[Client] = &[client(&[write("x", "1", 0), read("x", 1)])];
+
+    #[test]
+    fn only_updates_are_repeated_and_all_requests_may_go_anywhere() {
+        let repeated = [write("x", "1", 0), write("x", "10", 0), read("x", 1)];
+        assert_eq!(twice(WRITE_THEN_READ)[0].script, repeated);
+        let moved = [write_anywhere("x", "1"), Step::Ask(Ask::Read("x"), At::Any)];
+        assert_eq!(anywhere(WRITE_THEN_READ)[0].script, moved);
+    }
+}
