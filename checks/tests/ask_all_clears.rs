@@ -122,6 +122,7 @@ fn verdict(question: &str, property: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn corrected_answers_stay_correct() {
     for (question, property, is_violated) in some(CORRECTED, USUALLY_ASKED) {
         let found = verdict(question, property);
@@ -202,6 +203,7 @@ fn a_cluster_that_rests_without_a_leader_is_no_violation() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_message_that_lets_the_leader_compact_is_not_dropped() {
     let question = "single-leader --replicas 2 --compact-after 1 --compact-keeping 1 --writers 2 \
                     --readers 0 --anywhere --only-small --all --threads 1 --memory 2G";

@@ -90,6 +90,7 @@ name = 'shop'\nprotocol = 'single-leader'\nkey = 'shop.key'\n\
 [[replicas]]\nid = 2\npeers = 'c:1'\n";
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_file_of_a_node_is_a_question() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("shop.toml");

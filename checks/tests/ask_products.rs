@@ -57,6 +57,7 @@ fn found(known: &Known, time: Duration) -> String {
 
 /// Within the time limit a property may stay undecided, but most are decided.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn what_is_known_of_a_product_is_not_contradicted() {
     let asked = some(answers::all(), USUALLY_ASKED);
     let (mut wrong, mut found_violated) = (Vec::new(), 0);

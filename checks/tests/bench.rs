@@ -93,6 +93,7 @@ fn a_search_without_time_is_truncated() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn measurements_are_recorded_and_written_between_markers() {
     let root = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bench");
     let _ = fs::remove_dir_all(&root);

@@ -58,6 +58,7 @@ fn kill_after(heads: usize, folder: &Path, arguments: &[&str]) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_repeatedly_killed_and_resumed_search_has_the_same_result() {
     let folder = tempfile::tempdir().expect("there is a folder for such");
     let path = folder.path().to_str().expect("its name is text");
@@ -72,6 +73,7 @@ fn a_repeatedly_killed_and_resumed_search_has_the_same_result() {
 
 #[cfg(unix)]
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn ctrl_c_reports_the_explored_states_and_keeps_them() {
     let folder = tempfile::tempdir().expect("there is a folder for such");
     let path = folder.path().to_str().expect("its name is text");
@@ -89,6 +91,7 @@ fn ctrl_c_reports_the_explored_states_and_keeps_them() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_search_that_timed_out_can_be_resumed() {
     let folder = tempfile::tempdir().expect("there is a folder for such");
     let path = folder.path().to_str().expect("its name is text");
@@ -113,6 +116,7 @@ fn a_checkpoint_is_locked_by_one_process() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn invalid_checkpoints_are_refused_with_the_file() {
     let folder = tempfile::tempdir().expect("there is a folder for such");
     let path = folder.path().to_str().expect("its name is text");

@@ -117,7 +117,7 @@ fn a_term_of_the_field_finds_the_scenarios_that_show_it() {
 #[test]
 fn several_scenarios_get_a_summary_unless_all_is_given() {
     let summed_up = check(&["run", "Queues"]).out;
-    assert!(summed_up.contains("2 scenarios are as claimed"), "{summed_up}");
+    assert!(summed_up.contains("3 scenarios are as claimed"), "{summed_up}");
     assert!(!summed_up.contains("only-the-older-wait"), "{summed_up}");
     for flags in [&["--all"][..], &["--format", "table"]] {
         let table = check(&[&["run", "Queues"], flags].concat()).out;
@@ -163,11 +163,18 @@ fn the_json_report_has_every_property_with_the_path_to_its_violation() {
 fn the_junit_report_has_a_case_for_each_property() {
     let properties = |format| check(&["run", FAILOVER, "--format", format]).out;
     let json: Value = serde_json::from_str(&properties("json")).expect("the report is JSON");
-    let report = quick_junit::Report::deserialize_from_str(&properties("junit"))
-        .expect("the report is JUnit's XML");
-    let expected = json["scenarios"][0]["properties"].as_array().map(Vec::len);
-    assert_eq!(Some(report.tests), expected);
-    assert_eq!((report.failures, report.errors), (0, 0));
+    let expected = json["scenarios"][0]["properties"].as_array().map_or(0, Vec::len);
+    assert_eq!(junit_counts(&properties("junit")), [expected, 0, 0]);
+}
+
+/// The number of cases, failures and errors in a JUnit report. Its head says the same.
+fn junit_counts(xml: &str) -> [usize; 3] {
+    let report = roxmltree::Document::parse(xml).expect("the report is XML");
+    [("tests", "testcase"), ("failures", "failure"), ("errors", "error")].map(|(total, name)| {
+        let count = report.descendants().filter(|node| node.has_tag_name(name)).count();
+        assert_eq!(report.root_element().attribute(total), Some(&*count.to_string()), "{xml}");
+        count
+    })
 }
 
 #[test]
@@ -192,9 +199,8 @@ fn a_search_without_time_or_memory_is_truncated_and_never_passes() {
         assert!(run("table").contains("0 of 1 scenario as expected, 1 truncated"));
         let json: Value = serde_json::from_str(&run("json")).expect("the report is JSON");
         assert_eq!(json["status"], "truncated");
-        let junit = quick_junit::Report::deserialize_from_str(&run("junit"));
-        let junit = junit.expect("the report is JUnit's XML");
-        assert_eq!((junit.errors, junit.failures), (junit.tests, 0));
+        let [tests, failures, errors] = junit_counts(&run("junit"));
+        assert!(tests > 0 && (errors, failures) == (tests, 0));
         run("markdown");
         assert_eq!(check(&["explain", FAILOVER, limit[0], limit[1]]).code, 3, "{limit:?}");
     }

@@ -39,6 +39,7 @@ fn the_shortest_counterexample_has_numbered_steps_and_a_diagram() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_liveness_violation_is_explained_with_its_cycle_or_end() {
     let explained = check(&["explain", "deaf-leader-is-asked-again", "every-request-is-answered"]);
     assert_eq!((explained.code, explained.err.as_str()), (0, ""));

@@ -62,7 +62,7 @@ fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
         let proof = theorem.prove(None, 2);
         let open: Vec<_> = proof.open().map(|of| (of.action, of.statement)).collect();
         assert!(open.is_empty(), "{}: {open:?}", theorem.name);
-        for safeguard in some(theorem.safeguards(), 3) {
+        for safeguard in some(theorem.safeguards(), 1) {
             assert!(theorem.needs(safeguard), "{} does not need {safeguard}", theorem.name);
         }
     }

@@ -44,6 +44,7 @@ fn quorums_that_do_not_overlap_guarantee_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn overlapping_quorums_are_regular_and_no_more() {
     for (w, r) in some([("2", "2"), ("3", "1"), ("3", "2")], 1) {
         assert_eq!(one_writer(w, r, "nobody"), (Some("regular"), false), "w = {w}, r = {r}");
@@ -59,6 +60,7 @@ fn reading_from_all_is_linearizable() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn read_repair_of_answering_replicas_is_linearizable_if_read_quorums_overlap() {
     let cases = [("2", "2", (Some("linearizable"), true)), ("3", "1", (Some("regular"), false))];
     for (w, r, expected) in some(cases, 1) {
@@ -84,6 +86,7 @@ fn write_back_to_a_write_quorum_is_linearizable() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn several_writers_need_versions_in_order() {
     let clocks_agree = "--suspicions 0 --ticks 2 --repeats 1 --versions commit-wait=0";
     let no_write_back = |ordered, writers| {
@@ -107,6 +110,7 @@ fn several_writers_need_versions_in_order() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn quorums_have_to_overlap_without_lost_disks() {
     for (w, expected) in some([("2", None), ("3", Some("regular"))], 1) {
         let one_disk = "--suspicions 0 --amnesias 1 --write-back nobody --r 2";
@@ -115,6 +119,7 @@ fn quorums_have_to_overlap_without_lost_disks() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn sloppy_quorums_do_not_overlap() {
     for counted in ["counts-for-writes --suspecting 0", "counts-for-reads --suspecting 1"] {
         let flags = format!("--replicas 4 --suspicions 1 --fallback {counted}");

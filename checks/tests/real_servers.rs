@@ -33,6 +33,7 @@ const LOSSES: [(&[&str], &str); 11] = [
 ];
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn usual_settings_and_valid_values_are_those_of_the_installed_server() {
     for name in names() {
         match differences(name).unwrap_or_else(|error| panic!("{name}: {error}")) {
@@ -46,6 +47,7 @@ fn usual_settings_and_valid_values_are_those_of_the_installed_server() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn what_settings_lose_is_lost_on_real_servers_and_nothing_outlives_it() {
     let folder = std::env::temp_dir().join(format!("holdfast-real-servers-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("a temporary folder");
@@ -65,6 +67,7 @@ fn what_settings_lose_is_lost_on_real_servers_and_nothing_outlives_it() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_manual_shows_what_postgresql_does() {
     let ran = check(&["reenact", "postgresql", "--time", "10m"]);
     if ran.err.contains(" is installed here: ") {

@@ -173,6 +173,7 @@ const HISTORY: &str = r#"{"client": 0, "op": "write", "key": "x", "value": "old"
 "#;
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_run_that_loses_a_write_becomes_a_scenario_that_loses_it() {
     let nodes = lossy_run();
     let save = |history: &str| {

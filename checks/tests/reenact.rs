@@ -21,6 +21,7 @@ fn reenact(scenario: &str) -> Ran {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_request_that_waits_for_the_end_of_the_faults_is_seen_by_a_redis_client() {
     let ran = reenact("one-home-is-down");
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
@@ -29,6 +30,7 @@ fn a_request_that_waits_for_the_end_of_the_faults_is_seen_by_a_redis_client() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_command_that_nodes_do_not_offer_is_no_run_without_a_violation() {
     let ran = reenact("two-take-one-name");
     assert_eq!(ran.code, 2, "{}{}", ran.out, ran.err);
@@ -36,6 +38,7 @@ fn a_command_that_nodes_do_not_offer_is_no_run_without_a_violation() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_stale_read_at_a_follower_is_seen_by_a_redis_client() {
     let ran = reenact("follower-reads");
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);

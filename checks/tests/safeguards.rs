@@ -51,7 +51,7 @@ fn each_safeguard_is_off_in_a_quick_scenario() {
 #[test]
 fn violations_disappear_when_the_safeguard_is_on() {
     let families = families();
-    let safeguarded: Vec<_> = some(families.iter().flat_map(quick), 60);
+    let safeguarded: Vec<_> = some(families.iter().flat_map(quick), 10);
     let jobs: Vec<_> = safeguarded
         .iter()
         .map(|(_, with)| with.job(Some(Verdict::Holds), Allowance::Own(TIME)))

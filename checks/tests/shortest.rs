@@ -2,8 +2,8 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use crate::support::quick::{FAMILIES, of_size};
-use crate::support::sample::{is_taken, least};
+use crate::support::quick::{FAMILIES, ONE_IN, of_size};
+use crate::support::sample::least;
 use crate::support::supervised::supervised;
 use holdfast_check::catalog::{Entry, find};
 use holdfast_check::explore::{Exploration, Sought};
@@ -15,9 +15,6 @@ use holdfast_models::single_leader::{SingleLeader, scenarios};
 const SMALL: usize = 1_500;
 /// except for these scenarios, which are large enough for several threads.
 const LARGER: [&str; 2] = ["lease-is-not-honoured", "acknowledgement-from-before-a-restart"];
-
-/// The part of the small ones that a usual run compares.
-const ONE_IN: usize = 6;
 
 /// The result of the naive search.
 struct Found {
@@ -73,8 +70,7 @@ fn a_naive_search_finds_as_many_states_and_no_shorter_trace() {
     let mut violations = 0;
     let small: Vec<_> = of_size(0..SMALL).map(|(entry, _)| entry.name).collect();
     let all = scenarios::SECTIONS.iter().flat_map(|section| section.scenarios);
-    let small = all.filter(|one| small.contains(&one.name)).enumerate();
-    let taken = small.filter(|(at, _)| is_taken(*at, ONE_IN)).map(|(_, scenario)| scenario);
+    let taken = all.filter(|one| small.contains(&one.name));
     let larger = scenarios::SECTIONS.iter().flat_map(|section| section.scenarios);
     for scenario in taken.chain(larger.filter(|one| LARGER.contains(&one.name))) {
         let cluster = cluster(scenario);

@@ -23,6 +23,7 @@ fn a_run_without_violations_is_no_proof() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn configurations_have_the_flags_of_ask() {
     let words = "simulate --time 5s single-leader --replicas 5 --ack k=1 --election best-reachable";
     let walked = check(&words.split(' ').collect::<Vec<_>>());
@@ -32,6 +33,7 @@ fn configurations_have_the_flags_of_ask() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_violation_becomes_a_scenario_without_faults_that_it_does_not_need() {
     let walked = check(&["simulate", "--time", "5s", "--save", "found", "longest-log-wins"]);
     assert_eq!((walked.code, walked.err.as_str()), (1, ""), "{}", walked.out);

@@ -23,6 +23,7 @@ fn explored(entry: &Entry, threads: usize) -> Exploration {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn reports_of_several_threads_equal_those_of_one() {
     let families = families();
     for name in SCENARIOS {

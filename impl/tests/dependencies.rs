@@ -2,15 +2,31 @@
 
 use std::process::Command;
 
-/// The names of all packages that `package` depends on, with its default features.
-fn dependencies(package: &str) -> Vec<String> {
+/// The lines of `cargo tree`, one for each package.
+fn tree(flags: &[&str]) -> Vec<String> {
     let output = Command::new(env!("CARGO"))
-        .args(["tree", "--offline", "--edges", "normal", "--prefix", "none", "--package", package])
+        .args(["tree", "--offline", "--prefix", "none"])
+        .args(flags)
         .output()
         .expect("cargo runs, since it runs this test");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout).expect("cargo prints UTF-8");
-    text.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+    text.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+}
+
+/// The names of all packages that `package` depends on, with its default features.
+fn dependencies(package: &str) -> Vec<String> {
+    let lines = tree(&["--edges", "normal", "--package", package]);
+    lines.iter().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+}
+
+/// Otherwise `cargo test` compiles that library again, and all that `cargo run --bin check` has built on it.
+#[test]
+fn tests_need_no_other_features_of_a_library_than_programs() {
+    let [programs, tests] = ["normal,build", "normal,build,dev"]
+        .map(|edges| tree(&["--workspace", "--format", "{p} {f}", "--edges", edges]));
+    let changed: Vec<_> = programs.iter().filter(|library| !tests.contains(library)).collect();
+    assert!(programs.len() > 100 && changed.is_empty(), "{changed:?}");
 }
 
 #[test]

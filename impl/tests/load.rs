@@ -17,6 +17,7 @@ fn write(client: u64, index: u64) -> Operation {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn acknowledged_updates_survive_a_restart_of_all_replicas() {
     let mut cluster = Threads::start("restart", 3, "compact-after = 100");
     let started = Instant::now();

@@ -192,6 +192,7 @@ fn connections_above_the_limit_are_refused() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn idle_connections_are_closed_and_waiting_ones_are_not() {
     let mut cluster = Cluster::start(SingleLeader::majority(1));
     let gateway = cluster.gateway(0, |config| {

@@ -1,6 +1,6 @@
 //! Parallel work with a common end.
 
-use rayon::{ThreadPool, ThreadPoolBuilder};
+use rayon_core::{ThreadPool, ThreadPoolBuilder};
 
 /// The calling thread with a pool of helpers.
 pub(crate) struct Threads {

@@ -1,12 +1,11 @@
 //! The report of measurements as text, for the terminal and the documents.
 
 use std::io::{self, Write};
-
-use comfy_table::{Cell, CellAlignment, Table, presets};
+use std::iter::once;
 
 use super::bar::{Bar, Verdict};
 use super::report::{Compared, FEW_STATES, Report, Row, Verdicts};
-use crate::report::{Tone, cell, markdown_row, styled};
+use crate::report::{Tone, cell, columns, markdown_row, styled};
 use crate::units::thousands;
 
 const HEADS: [&str; 7] = [
@@ -27,7 +26,7 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{}", styled(Tone::Quiet, &machine(report)))?;
     for compared in &report.compared {
         writeln!(out, "\n{}", styled(Tone::Loud, &heading(compared)))?;
-        writeln!(out, "{}", lined_up(HEADS, compared.rows.iter().map(cells), 1).trim_fmt())?;
+        writeln!(out, "{}", lined_up(HEADS, compared.rows.iter().map(cells), 1))?;
         for sentence in sentences(compared) {
             writeln!(out, " {sentence}")?;
         }
@@ -51,7 +50,7 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
             };
             [what, asked, found, styled(tone, &bar.verdict.to_string())]
         });
-        writeln!(out, "\n{}", lined_up(["asked of it", "bar", "found", ""], rows, 1).trim_fmt())?;
+        writeln!(out, "\n{}", lined_up(["asked of it", "bar", "found", ""], rows, 1))?;
     }
     writeln!(out, "\n{}", styled(Tone::Quiet, &noise(report)))
 }
@@ -193,18 +192,9 @@ fn lined_up<const COLUMNS: usize>(
     heads: [&str; COLUMNS],
     rows: impl Iterator<Item = [String; COLUMNS]>,
     numbers: usize,
-) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING);
-    let aligned = |(column, cell): (usize, Cell)| {
-        if column < numbers { cell } else { cell.set_alignment(CellAlignment::Right) }
-    };
-    let heads = heads.map(|head| Cell::new(styled(Tone::Quiet, head)));
-    table.set_header(heads.into_iter().enumerate().map(aligned));
-    for row in rows {
-        table.add_row(row.map(Cell::new).into_iter().enumerate().map(aligned));
-    }
-    table
+) -> String {
+    let rows = once(heads.map(|head| styled(Tone::Quiet, head))).chain(rows);
+    columns(&rows.map(Vec::from).collect::<Vec<_>>(), |_, column| column >= numbers)
 }
 
 fn ruled<const COLUMNS: usize>(

@@ -2,10 +2,9 @@
 
 use std::io::{self, Write};
 
-use comfy_table::{Cell, CellAlignment, Table, presets};
 use holdfast_cluster::Kind;
 
-use super::{Outcome, Tone, styled};
+use super::{Outcome, Tone, columns, styled};
 use crate::units::thousands;
 
 /// The coverage of one kind of step, in several scenarios of a family.
@@ -49,28 +48,20 @@ pub fn coverage(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()>
         let Some(first) = family.first() else { continue };
         let heading = format!("{}: what was exercised", first.entry.family);
         writeln!(out, "\n{}", styled(Tone::Loud, &heading))?;
-        writeln!(out, "{}", table(&covered(family)).trim_fmt())?;
+        writeln!(out, "{}", table(&covered(family)))?;
     }
     Ok(())
 }
 
-fn table(all: &[Covered<'_>]) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING);
+fn table(all: &[Covered<'_>]) -> String {
     let heads = ["kind of step", "steps", "scenarios", "for example"];
-    table.set_header(heads.map(|head| Cell::new(styled(Tone::Quiet, head))));
+    let mut rows = vec![heads.map(|head| styled(Tone::Quiet, head)).to_vec()];
     for Covered { kind, steps, scenarios } in all {
-        let right = |text| Cell::new(text).set_alignment(CellAlignment::Right);
         let example = match scenarios.first() {
             Some(name) => (*name).to_owned(),
             None => styled(Tone::Open, "never"),
         };
-        table.add_row([
-            Cell::new(kind),
-            right(thousands(*steps)),
-            right(thousands(scenarios.len())),
-            Cell::new(example),
-        ]);
+        rows.push(vec![kind.to_string(), thousands(*steps), thousands(scenarios.len()), example]);
     }
-    table
+    columns(&rows, |row, column| row > 0 && matches!(column, 1 | 2))
 }

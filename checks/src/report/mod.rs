@@ -1,6 +1,7 @@
 //! Reports of results in several formats.
 
 mod causes;
+mod columns;
 mod coverage;
 mod diagram;
 mod finding;
@@ -19,6 +20,7 @@ use std::io::{self, Write};
 
 use clap::ValueEnum;
 
+pub(crate) use columns::columns;
 pub use coverage::{Covered, coverage, covered};
 pub use diagram::draw;
 pub use finding::{happened, marked, rule};

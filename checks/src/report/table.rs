@@ -3,9 +3,8 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
-use comfy_table::{Cell, CellAlignment, Table, presets};
 
-use super::{Outcome, by_section, rule, status, terminal_width, trace};
+use super::{Outcome, by_section, columns, rule, status, terminal_width, trace};
 use crate::explore::{End, Exploration, Kept, Trace};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, words};
@@ -42,7 +41,7 @@ pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result
     for (first, chunk) in by_section(outcomes) {
         let heading = format!("{}: {}", first.family, first.section);
         writeln!(out, "{}", styled(Tone::Loud, &heading))?;
-        let table = section(chunk).trim_fmt();
+        let table = section(chunk);
         match terminal_width().filter(|width| *width < widest(&table)) {
             Some(width) => stacked(chunk, width, out)?,
             None => writeln!(out, "{table}\n")?,
@@ -84,30 +83,27 @@ fn stacked(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::R
     writeln!(out)
 }
 
-fn section(outcomes: &[Outcome<'_>]) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING);
+fn section(outcomes: &[Outcome<'_>]) -> String {
     let heads =
         ["scenario and property", "expected", "found", "states", "depth", "bytes a state", "time"];
-    table.set_header(heads.map(|head| Cell::new(styled(Tone::Quiet, head))));
+    let mut rows = vec![heads.map(|head| styled(Tone::Quiet, head)).to_vec()];
     for Outcome { entry, judgement } in outcomes {
         let exploration = &judgement.exploration;
-        table.add_row([
-            Cell::new(entry.name),
-            Cell::new(""),
-            Cell::new(ending(judgement)),
-            number(states(exploration)),
-            number(exploration.depth.map_or_else(|| "-".to_owned(), thousands)),
-            number(bytes(exploration)),
-            number(seconds(exploration.time)),
+        rows.push(vec![
+            entry.name.to_owned(),
+            String::new(),
+            ending(judgement),
+            states(exploration),
+            exploration.depth.map_or_else(|| "-".to_owned(), thousands),
+            bytes(exploration),
+            seconds(exploration.time),
         ]);
         for judged in judgement.told() {
             let expected = judged.claimed.map(words).unwrap_or_default();
-            let name = format!("  {}", judged.statement.name);
-            table.add_row([name, expected, found(judged)]);
+            rows.push(vec![format!("  {}", judged.statement.name), expected, found(judged)]);
         }
     }
-    table
+    columns(&rows, |row, column| row > 0 && column >= 3)
 }
 
 /// The number of states, and of those that symmetry reduction has left.
@@ -117,10 +113,6 @@ fn states(exploration: &Exploration) -> String {
         Some(orbits) => format!("{states} in {} orbits", thousands(orbits)),
         None => states,
     }
-}
-
-fn number(text: String) -> Cell {
-    Cell::new(text).set_alignment(CellAlignment::Right)
 }
 
 /// The number of bytes for a state, and its storage if that is not the default.

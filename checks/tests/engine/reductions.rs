@@ -10,15 +10,12 @@ use holdfast_models::cluster::{
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
 
-use crate::support::quick::of_size;
-use crate::support::sample::{is_taken, least};
+use crate::support::quick::{ONE_IN, of_size};
+use crate::support::sample::least;
 use crate::support::supervised::supervised;
 
 /// Without reductions, larger scenarios have millions of states.
 const SMALL: usize = 2_000;
-
-/// The part of the scenarios that a usual run compares.
-const ONE_IN: usize = 6;
 
 /// With crashes inside steps, states multiply even more.
 const VERY_SMALL: usize = 700;
@@ -47,8 +44,7 @@ fn compare<P: Narrate>(
         let reduced = SMALL_ONES.get(scenario.name).filter(|reduced| reduced.states < size)?;
         Some((scenario, reduced))
     };
-    let taken = scenarios.filter_map(known).enumerate().filter(|(at, _)| is_taken(*at, ONE_IN));
-    for (_, (scenario, reduced)) in taken {
+    for (scenario, reduced) in scenarios.filter_map(known) {
         let mut cluster = Cluster::new(scenario);
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
         if !in_full(&mut cluster) {

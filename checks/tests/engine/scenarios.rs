@@ -5,7 +5,8 @@ use std::num::NonZero;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-use crate::support::quick::of_size;
+use crate::support::quick::{ONE_IN, of_size};
+use crate::support::sample::least;
 use crate::support::supervised::supervised;
 use holdfast_check::catalog::Entry;
 use holdfast_check::explore::{End, Exploration, Sought};
@@ -58,7 +59,7 @@ fn larger_scenarios_are_explored_as_stateright_explores_them() {
 }
 
 fn compare_all(scenarios: Vec<&Entry>) {
-    assert!(scenarios.len() > 30, "only {} scenarios", scenarios.len());
+    assert!(scenarios.len() > least(30, ONE_IN), "only {} scenarios", scenarios.len());
     let next = AtomicUsize::new(0);
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     thread::scope(|scope| {
@@ -73,6 +74,7 @@ fn compare_all(scenarios: Vec<&Entry>) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_number_of_threads_changes_nothing() {
     // Smaller scenarios have no level that several threads would share.
     let mut compared = 0;

@@ -6,7 +6,8 @@ use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::explore::{Cause, End, Exploration, Sought, Storage, Supervisor};
 use holdfast_check::verdict::Kind;
 
-use crate::support::quick::of_size;
+use crate::support::quick::{ONE_IN, of_size};
+use crate::support::sample::least;
 
 const TIME: Duration = Duration::from_mins(5);
 const MEMORY: u64 = 8 << 30;
@@ -39,10 +40,11 @@ fn compressed_searches_have_the_same_results() {
         assert_same(entry, &found, &expected);
         compared += 1;
     }
-    assert!(compared > 70, "only {compared} scenarios are small");
+    assert!(compared > least(70, ONE_IN), "only {compared} scenarios are small");
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn searches_on_disk_have_the_same_results() {
     let mut compared = 0;
     for (index, (entry, expected)) in of_size(0..LARGE).skip(EACH / 2).step_by(EACH).enumerate() {
@@ -59,7 +61,7 @@ fn searches_on_disk_have_the_same_results() {
         assert_same(entry, &found, &expected);
         compared += 1;
     }
-    assert!(compared > 60, "only {compared} scenarios are small");
+    assert!(compared > least(60, ONE_IN), "only {compared} scenarios are small");
 }
 
 #[test]

@@ -81,6 +81,7 @@ fn compare(entry: &Entry, reduced: &Exploration) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
     let families = families();
     let declaring = declaring(Tier::Quick, &families);
@@ -106,6 +107,7 @@ fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_number_of_threads_changes_neither_orbits_nor_traces() {
     let mut compared = 0;
     for (entry, alone) in
@@ -256,6 +258,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: part(100) as u32, max_global_rejects: 20_000, ..ProptestConfig::default() })]
 
     #[test]
+    #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
     fn random_symmetric_protocols_are_explored_as_a_naive_search_explores_them(
         cluster in clusters(true)
     ) {
@@ -268,6 +271,7 @@ proptest! {
 
 /// With so few states all are checked. A wrong symmetry is either reported, or makes no difference.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_wrong_symmetry_is_reported_or_harmless() {
     let mut runner = TestRunner::new(ProptestConfig {
         max_global_rejects: 20_000,

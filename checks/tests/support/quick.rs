@@ -1,4 +1,4 @@
-//! One search of all quick scenarios, which many tests share.
+//! One search of the quick scenarios, or of a sample, which many tests share.
 
 use std::sync::LazyLock;
 
@@ -9,11 +9,17 @@ use holdfast_check::explore::Exploration;
 use holdfast_check::report::Outcome;
 use holdfast_models::cluster::Tier;
 
+use super::sample::is_taken;
+
+/// The part of the scenarios that a usual run explores.
+pub(crate) const ONE_IN: usize = 7;
+
 pub(crate) static FAMILIES: LazyLock<Vec<Family>> = LazyLock::new(families);
 
 pub(crate) static OUTCOMES: LazyLock<Vec<Outcome<'static>>> = LazyLock::new(|| {
-    let quick = entries(&FAMILIES).filter(|entry| entry.tier == Tier::Quick).collect();
-    explore(quick, &Limits::default(), false)
+    let quick = entries(&FAMILIES).filter(|entry| entry.tier == Tier::Quick);
+    let taken = quick.enumerate().filter(|(index, _)| is_taken(*index, ONE_IN));
+    explore(taken.map(|(_, entry)| entry).collect(), &Limits::default(), false)
 });
 
 /// The scenarios in a range of sizes, each with the result of one thread.

@@ -1,5 +1,5 @@
-//! Samples for tests that compare much. A usual run takes some cases of each kind, another run others; with the variable
-//! `EVERYTHING`, as in `.ci/run`, a run takes all. `SAMPLE` repeats a run.
+//! Samples for tests that compare much. A usual run takes some cases of each kind, another run others; with the feature
+//! `long-tests`, as in `.ci/run`, a run takes all. `SAMPLE` repeats a run.
 
 use std::hash::BuildHasher;
 use std::sync::LazyLock;
@@ -7,7 +7,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use rustc_hash::FxBuildHasher;
 
-static IS_WHOLE: LazyLock<bool> = LazyLock::new(|| std::env::var_os("EVERYTHING").is_some());
+const IS_WHOLE: bool = cfg!(feature = "long-tests");
 
 static SEED: LazyLock<u64> = LazyLock::new(|| {
     let said = std::env::var("SAMPLE").ok().and_then(|seed| seed.parse().ok());
@@ -21,18 +21,18 @@ fn now() -> u64 {
 
 /// Whether this run takes case `index`: one in `of`, or all.
 pub(crate) fn is_taken(index: usize, of: usize) -> bool {
-    *IS_WHOLE || (index as u64).wrapping_add(*SEED).is_multiple_of(of as u64)
+    IS_WHOLE || (index as u64).wrapping_add(*SEED).is_multiple_of(of as u64)
 }
 
 /// The least number of cases that a run has to have taken, if there are more than `all` and it takes one in `of`.
 pub(crate) fn least(all: usize, of: usize) -> usize {
-    if *IS_WHOLE { all } else { all / of / 4 }
+    if IS_WHOLE { all } else { all / of / 4 }
 }
 
 /// `count` of these cases, or all. Failures show the seed.
 pub(crate) fn some<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
     let mut all: Vec<_> = all.into_iter().enumerate().collect();
-    if !*IS_WHOLE {
+    if !IS_WHOLE {
         println!("SAMPLE={}", *SEED);
         all.sort_by_key(|(index, _)| FxBuildHasher.hash_one((*SEED, index)));
         all.truncate(count);
@@ -46,7 +46,7 @@ pub(crate) fn turn(of: u64) -> usize {
     (today % of) as usize
 }
 
-/// The part of `all` that this run takes: at least a quarter.
+/// The part of `all` that this run takes: at least a tenth.
 pub(crate) fn part(all: usize) -> usize {
-    if *IS_WHOLE { all } else { all.div_ceil(4) }
+    if IS_WHOLE { all } else { all.div_ceil(10) }
 }

@@ -209,6 +209,7 @@ mod tests {
     use crate::submission::Status;
 
     #[test]
+    #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
     fn a_slow_client_blocks_no_other_and_is_disconnected() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         let address = listener.local_addr().expect("it is bound");

@@ -247,6 +247,7 @@ fn reads_of_a_connection_are_monotonic_at_a_follower() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn session_tokens_survive_refusals_and_resets() {
     let policy = SingleLeader { read: ReadRule::FollowerWithToken, ..SingleLeader::majority(3) };
     let three = Three::with_deadline(policy, Duration::from_secs(5));
@@ -261,6 +262,7 @@ fn session_tokens_survive_refusals_and_resets() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn operations_beyond_the_number_of_client_ids_are_all_answered() {
     let three = Three::with_deadline(SingleLeader::majority(3), Duration::from_secs(5));
     (0..3).for_each(|replica| three.cluster.silence(replica));

@@ -25,6 +25,7 @@ pub(super) fn restored(processes: &Processes, replica: usize, from: &Path) -> Re
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn copies_made_while_all_nodes_are_paused_fit_together() {
     for (protocol, policies) in [
         ("single-leader", "rejoin = \"trusted\""),
@@ -59,6 +60,7 @@ fn copies_made_while_all_nodes_are_paused_fit_together() {
 
 /// Clients write all the time, and the log is compacted often.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_new_cluster_begins_with_the_copy_of_a_leader_that_runs() {
     const KEYS: usize = 40;
     let often = "compact-after = 20\ncompact-keeping = 10";

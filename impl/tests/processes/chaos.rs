@@ -120,6 +120,7 @@ fn acknowledged_updates_survive_kill_9_and_heavy_packet_loss() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn quorums_keep_their_guarantees_through_kill_9_and_heavy_packet_loss() {
     kept(registers("quorum-chaos"), Guarantee::Linearizable, 3, 1);
     let unrepaired = "write-back = \"nobody\"";
@@ -128,6 +129,7 @@ fn quorums_keep_their_guarantees_through_kill_9_and_heavy_packet_loss() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn certified_updates_survive_kill_9_and_heavy_packet_loss() {
     kept(certified("certified-chaos"), Guarantee::Linearizable, 3, 1);
 }
@@ -138,12 +140,14 @@ fn decisions_of_home_regions_survive_kill_9_and_heavy_packet_loss() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn locked_updates_survive_kill_9_and_heavy_packet_loss() {
     kept(locks("locked-chaos"), Guarantee::Linearizable, 3, 1);
 }
 
 /// The models predict this loss (`asynchronous-failover`), and the judge of the tests above finds it.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn updates_that_only_the_leader_has_are_lost_when_it_fails() {
     // A long election timeout: the leader stays although the machine is busy.
     let policies = "ack = \"async\"\n[timers]\nsuspect = \"3s\"";

@@ -12,11 +12,13 @@ fn ttl(processes: &Processes, replica: usize, key: &str) -> i64 {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn deadlines_hold_across_a_failover() {
     holds_across_a_failover("single-leader");
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn deadlines_of_certified_transactions_hold_across_a_failover() {
     holds_across_a_failover("multi-leader/certification");
 }

@@ -58,6 +58,7 @@ fn write(processes: &Processes, replica: usize, keys: std::ops::Range<usize>) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_acknowledged_update_is_lost_if_one_log_loses_its_end() {
     assert_no_loss_with_a_forgetful_disk("short-log", |_| (), cut_log);
 }
@@ -72,6 +73,7 @@ fn cut_log(folder: &Path) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_acknowledged_update_is_lost_if_one_folder_is_an_older_copy() {
     let copy = |folder: &Path| copy_files(folder, &folder.with_extension("copy"));
     assert_no_loss_with_a_forgetful_disk("older-copy", copy, |folder| {

@@ -17,6 +17,7 @@ fn grown(protocol: &str, name: &str) -> Processes {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn new_replicas_of_a_single_leader_join_and_outvote_nobody() {
     let mut processes = grown("single-leader", "grown");
     let log = processes.folder.join("log");

@@ -35,6 +35,7 @@ fn is_settled(of: &Processes) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn any_region_forwards_updates_to_the_home_of_the_key() {
     let mut processes = started("homes", "read = \"home\"");
     for (home, asked) in [(0, 1), (1, 2), (2, 0)] {

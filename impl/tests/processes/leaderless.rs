@@ -29,6 +29,7 @@ fn found(value: &str) -> Result<Outcome, Failure> {
 const UNAVAILABLE: Failure = Failure::Refused(Refusal::Unavailable);
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn one_stopped_node_is_tolerated_and_with_two_requests_fail() {
     let mut processes = Processes::of("leaderless", "quorums", 3, "w = 2\nr = 2");
     processes.start_all();
@@ -131,6 +132,7 @@ fn replicas_converge_within_two_passes_of_anti_entropy_after_a_partition() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn writes_for_a_stopped_replica_are_kept_as_hints_and_handed_over() {
     let policies = "n = 3\nw = 2\nr = 2\nfallback = \"keeps-hints\"\n";
     let mut processes = Processes::of("leaderless", "hints", 4, policies);
@@ -222,6 +224,7 @@ impl Connection {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn connections_can_set_quorums_and_read_siblings() {
     let mut processes = Processes::of("leaderless", "quorum-resp", 3, "versions = \"siblings\"");
     processes.start_all();

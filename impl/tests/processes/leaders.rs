@@ -85,6 +85,7 @@ fn a_new_member_holds_the_log_before_it_decides() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_witness_acknowledges_and_elects_no_replica_that_is_behind() {
     let mut processes = Processes::new("witness", 3, "witnesses = [2]");
     processes.start_all();

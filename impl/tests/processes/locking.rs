@@ -14,6 +14,7 @@ fn is_settled(of: &Processes) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn updates_need_all_replicas_and_reads_need_one() {
     let mut processes = Processes::of("multi-leader/locking", "locks", 3, "");
     processes.start_all();

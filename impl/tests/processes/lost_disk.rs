@@ -8,6 +8,7 @@ use crate::processes::cluster::{Processes, node};
 const KEYS: usize = 200;
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_replica_with_a_lost_disk_is_replaced_by_a_new_one_that_catches_up() {
     // Frequent compaction, so that the new replica needs a snapshot.
     let policies = "members = [0, 1, 2]\ncompact-after = 20\ncompact-keeping = 5";
@@ -62,10 +63,12 @@ fn a_replica_with_a_lost_disk_is_not_new() {
         let mut processes = Processes::of(protocol, "not-new", 3, "");
         processes.start_all();
         wait_for_all(&processes);
+        // Without replica 1, no write is acknowledged before replica 0 has heard of replica 2.
+        assert!(processes.stop(1));
         write(&processes, 2, 0);
         lose(&mut processes);
-        // They remember it.
-        (0..2).for_each(|replica| assert!(processes.stop(replica)));
+        // It remembers that.
+        assert!(processes.stop(0));
         (0..2).for_each(|replica| processes.start(replica));
         processes.wait("they run", |of| (0..2).all(|id| of.state(id).is_some()));
         let said = processes.refusal(2, &["--new"]);

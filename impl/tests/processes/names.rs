@@ -67,6 +67,7 @@ fn with_hosts(hosts: &Path, program: &str) -> Command {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn names_that_get_an_address_late_and_change_it_are_followed() {
     let mut processes = Processes::new("late-name", 3, "");
     let hosts = processes.folder.join("hosts");

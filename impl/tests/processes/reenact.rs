@@ -54,6 +54,7 @@ fn reenacted(name: &str, counterexample: &str) -> (bool, String, Vec<Value>) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_acknowledged_write_is_lost_on_real_processes_and_none_of_them_is_left() {
     let (has_ended, said, answers) = reenacted("lost-write", LOST_WRITE);
     assert!(has_ended, "{said}");
@@ -69,6 +70,7 @@ fn an_acknowledged_write_is_lost_on_real_processes_and_none_of_them_is_left() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_message_that_no_node_has_sent_is_said_to_be_missing() {
     let delivered = LOST_WRITE.replace(
         "act.fire = { replica = 1, timer = \"Suspect\", after = 0 }",

@@ -77,6 +77,7 @@ fn datagrams(processes: &Processes) -> Vec<(Vec<u8>, Dropped)> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn invalid_datagrams_are_counted_and_change_nothing() {
     let policies = "ack = \"async\"\nelection = \"never\"\n[limits]\nmessage = 65_536";
     let mut processes = Processes::new("strangers", 2, policies);

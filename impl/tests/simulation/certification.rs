@@ -49,7 +49,7 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn certification_keeps_its_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(0..30);
+    assert_kept(super::sample(30));
 }
 
 /// The models predict write skew (`both-on-call-go`) if only write sets are certified. This judge finds it, too.
@@ -65,6 +65,7 @@ fn certifying_write_sets_only_is_not_serializable() {
 /// The models predict stale reads (`local-read-at-another-replica`) without a barrier. A restarted replica first
 /// catches up with its own log, so only a lagging one shows it, which takes more seeds.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn without_a_barrier_reads_are_not_linearizable() {
     let (_, policy, _) = promised().remove(1);
     let is_broken = |seed: u64| {

@@ -178,7 +178,7 @@ fn missing_typing(history: &History, cell: &Cell) -> Option<String> {
 
 #[test]
 fn replicas_converge_and_keep_acknowledged_updates_through_crashes_and_partitions() {
-    assert_kept(0..40);
+    assert_kept(super::sample(40));
 }
 
 /// The models predict this loss (`clock-behind-loses`): a later write loses because of its slow clock. This judge
@@ -196,6 +196,7 @@ fn clock_skew_loses_acknowledged_writes() {
 
 /// The models predict permanent divergence (`last-arrival-wins`) if the last arrival wins.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn last_arrival_wins_diverges() {
     let policy = Convergent { register: RegisterRule::LastArrived, ..Convergent::keeping_all(3) };
     let differs = |seed| {

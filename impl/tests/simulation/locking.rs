@@ -30,12 +30,13 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn locking_keeps_its_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(0..30);
+    assert_kept(super::sample(30));
 }
 
 /// The models predict stale reads of prepared keys (`reads-do-not-care-about-promises`): one replica has applied a
 /// decision, and another has not. This judge finds them, too.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn reads_that_ignore_prepared_changes_are_stale() {
     let broken = (0..300).find(|seed| {
         let plan =

@@ -29,6 +29,7 @@ mod world;
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::SystemTime;
 
 use holdfast_models::consistency::Guarantee;
 use holdfast_models::single_leader::{
@@ -57,6 +58,12 @@ fn linearizable() -> [(&'static str, SingleLeader); 7] {
 
 fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))
+}
+
+/// The first `all` seeds. A usual run takes one of them, another one each second.
+fn sample(all: u64) -> Range<u64> {
+    let seed = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_secs()) % all;
+    if cfg!(feature = "long-tests") { 0..all } else { seed..seed + 1 }
 }
 
 fn assert_kept(seeds: Range<u64>) {
@@ -97,7 +104,7 @@ fn broken<P: Subject>(seed: u64, name: &str, policy: P, promised: &[Guarantee]) 
 
 #[test]
 fn majority_replication_is_linearizable_through_crashes_partitions_and_packet_loss() {
-    assert_kept(0..40);
+    assert_kept(sample(40));
 }
 
 /// `SEEDS=10000 cargo test --release -p holdfast-node --test tests -- --ignored --nocapture`

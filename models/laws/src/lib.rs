@@ -159,8 +159,9 @@ pub fn obsolete_messages_stay_obsolete<P: Generate>(
 
 /// Tries a law with many values.
 fn check<S: Strategy>(values: &S, law: impl Fn(S::Value)) {
-    let mut runner =
-        TestRunner::new(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() });
+    let usual = ProptestConfig::default();
+    let cases = if cfg!(feature = "long-tests") { usual.cases } else { usual.cases.div_ceil(4) };
+    let mut runner = TestRunner::new(ProptestConfig { cases, failure_persistence: None, ..usual });
     let tried = runner.run(values, |value| {
         law(value);
         Ok(())

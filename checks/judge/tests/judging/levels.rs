@@ -152,7 +152,7 @@ fn transactions() -> impl Strategy<Value = Vec<Transaction>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(crate::cases(3000))]
 
     #[test]
     fn isolation_levels_of_lists_agree_with_the_oracle(all in transactions()) {

@@ -15,6 +15,12 @@ use holdfast_judge::formats::parse;
 use holdfast_judge::guarantee::Guarantee;
 use holdfast_judge::judge;
 use holdfast_judge::judgement::{Judgement, Question, Verdict};
+use proptest::prelude::ProptestConfig;
+
+/// So many random cases, or a tenth of them in a usual run.
+fn cases(all: u32) -> ProptestConfig {
+    ProptestConfig::with_cases(if cfg!(feature = "long-tests") { all } else { all / 10 })
+}
 
 /// The judgement of a history in a file format.
 fn judged(text: &str, question: &Question) -> Judgement {

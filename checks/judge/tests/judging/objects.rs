@@ -90,7 +90,7 @@ fn a_write_can_be_hidden_by_another_one_before_a_swap() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(4000))]
+    #![proptest_config(crate::cases(4000))]
 
     #[test]
     fn registers_agree_with_every_order(

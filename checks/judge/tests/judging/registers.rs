@@ -111,7 +111,7 @@ fn a_write_that_followed_another_is_not_undone_by_it() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(crate::cases(3000))]
 
     #[test]
     fn values_written_once_are_judged_as_defined(steps in steps(), unknown: bool) {

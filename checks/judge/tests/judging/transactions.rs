@@ -58,7 +58,7 @@ fn registers(transactions: &[Accesses]) -> (String, History) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(crate::cases(3000))]
 
     #[test]
     fn registers_are_isolated_as_defined(transactions in accesses()) {

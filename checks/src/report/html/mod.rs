@@ -125,7 +125,7 @@ fn whole(title: &str, body: &str) -> String {
 }
 
 /// Text with escaped HTML characters and quotes.
-fn escaped(words: &str) -> String {
+pub(super) fn escaped(words: &str) -> String {
     let plain = words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     plain.replace('"', "&quot;")
 }

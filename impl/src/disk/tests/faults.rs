@@ -125,6 +125,11 @@ fn recovers<J: Journal>(disk: &FaultyDisk, run: &Run<J>, told: Told) -> Result<b
 #[test]
 fn a_crash_at_any_operation_loses_no_synced_state_and_prevents_no_start() {
     survives_crashes(&recorded());
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn journals_of_the_other_protocols_survive_a_crash_at_any_operation() {
     survives_crashes(&registers());
     survives_crashes(&regions());
     survives_crashes(&locks());
@@ -150,6 +155,11 @@ fn survives_crashes<J: Journal>(run: &Run<J>) {
 #[test]
 fn after_a_failed_operation_synced_states_are_recovered_or_the_start_is_refused() {
     survives_failures(&recorded());
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn journals_of_the_other_protocols_survive_a_failure_of_any_operation() {
     survives_failures(&registers());
     survives_failures(&regions());
     survives_failures(&locks());

@@ -47,6 +47,7 @@ fn differences_of_leaderless_states_are_exact() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn differences_of_convergent_states_are_exact() {
     let usual = Convergent::keeping_all(3);
     let policies = [
@@ -119,6 +120,7 @@ fn all_differences_are_exact<P: Recorded<Durable: Journal>>(policy: P, seed: u64
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn only_appended_entries_of_a_long_log_are_written() {
     let policy = SingleLeader::majority(1);
     let run = runs(policy, 1, 6_000).remove(0);

@@ -198,6 +198,7 @@ fn editors_at_two_nodes_converge_also_after_offline_edits() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn script_errors_are_reported_with_their_line_and_other_types_are_refused() {
     let processes = three("scripts");
     let script = processes.folder.join("script");

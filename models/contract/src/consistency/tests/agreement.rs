@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::enumeration::{
-    Bounds, Letter, counter, each_history, mixed, register, two_locks, two_registers,
+    Bounds, Letter, counter, mixed, register, some_histories, two_locks, two_registers,
 };
 use super::random::{cases, execution, steps};
 use super::{Guarantee, order_oracle, view_oracle};
@@ -38,13 +38,7 @@ fn assert_views_agree(history: &History) {
 
 /// Judges every `stride`-th history.
 fn each_agrees(letters: &[Letter], bounds: Bounds, stride: usize, assert: fn(&History)) {
-    let mut visited = 0;
-    each_history(letters, bounds, &mut |history| {
-        visited += 1;
-        if visited % stride == 0 {
-            assert(history);
-        }
-    });
+    assert!(some_histories(letters, bounds, stride, &assert) > stride);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Every small history over an alphabet of operations and what may be heard of them.
 
+use super::random::ONE_IN;
 use crate::consistency::{History, OperationId};
 use crate::vocabulary::{Key, Operation, Outcome, Value};
 
@@ -92,6 +93,23 @@ pub(crate) struct Bounds {
 pub(crate) fn each_history(letters: &[Letter], bounds: Bounds, visit: &mut dyn FnMut(&History)) {
     let events = Events { letters, open: [None; 2], last: Last::Nothing, bounds };
     events.extend(&History::new(2), visit);
+}
+
+/// The same for every `stride`-th history, or for [a part](ONE_IN) of those. Returns the number of all histories.
+pub(crate) fn some_histories(
+    letters: &[Letter],
+    bounds: Bounds,
+    stride: usize,
+    visit: &dyn Fn(&History),
+) -> usize {
+    let mut count = 0;
+    each_history(letters, bounds, &mut |history| {
+        count += 1;
+        if count % (stride * ONE_IN) == 0 {
+            visit(history);
+        }
+    });
+    count
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::enumeration::{
-    Bounds, Letter, counter, each_history, mixed, register, two_locks, two_registers,
+    Bounds, Letter, counter, each_history, mixed, register, some_histories, two_locks,
+    two_registers,
 };
 use super::random::{cases, execution, steps};
 use super::{Guarantee, history};
@@ -44,11 +45,7 @@ fn assert_agrees(guarantees: &[Guarantee], history: &History) {
 
 fn every_small_history_agrees(letters: &[Letter], bounds: Bounds) {
     let guarantees = guarantees();
-    let mut judged = 0;
-    each_history(letters, bounds, &mut |history| {
-        judged += 1;
-        assert_agrees(&guarantees, history);
-    });
+    let judged = some_histories(letters, bounds, 1, &|history| assert_agrees(&guarantees, history));
     assert!(judged > 10_000, "only {judged} histories");
 }
 
@@ -87,6 +84,7 @@ const EACH_COUNTS_ON_THE_OTHER: &str = "
 ";
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_missing_implication_has_a_counterexample() {
     let guarantees = guarantees();
     let mut seen = BTreeSet::from([verdicts(&guarantees, &history(EACH_COUNTS_ON_THE_OTHER))]);

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::Guarantee;
-use super::enumeration::{Bounds, each_history, mixed};
+use super::enumeration::{Bounds, mixed, some_histories};
 use super::random::{Step, cases, execution, renamed, steps};
 use crate::consistency::{History, OperationId, Phase, Record};
 use crate::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, Value};
@@ -203,7 +203,7 @@ fn guarantees_about_single_registers_are_local() {
             .map(|(operation, outcomes)| (with_keys_swapped(operation), outcomes)),
     );
     let bounds = Bounds { operations: 3, notification: false };
-    each_history(&letters, bounds, &mut |history| {
+    some_histories(&letters, bounds, 1, &|history| {
         let alone = ["x", "y"].map(|key| {
             rebuilt(history, &|_, record| {
                 (record.operation.key() == Some(&Key::from(key))).then(|| unchanged(record))

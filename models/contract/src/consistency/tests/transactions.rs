@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::enumeration::{Bounds, Letter, each_history};
+use super::enumeration::{Bounds, Letter, some_histories};
 use super::random::cases;
 use super::{forbids, history, permits, transaction_oracle as oracle};
 use crate::consistency::{Anomaly, Guarantee, History};
@@ -265,11 +265,8 @@ fn assert_agrees(history: &History) {
 
 #[test]
 fn every_small_history_is_judged_as_by_trying_everything() {
-    let mut judged = 0;
-    each_history(&transactions(), Bounds { operations: 3, notification: false }, &mut |history| {
-        judged += 1;
-        assert_agrees(history);
-    });
+    let bounds = Bounds { operations: 3, notification: false };
+    let judged = some_histories(&transactions(), bounds, 1, &assert_agrees);
     assert!(judged > 10_000, "only {judged} histories");
 }
 
