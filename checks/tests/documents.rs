@@ -100,8 +100,14 @@ fn generated_sections_are_up_to_date() {
 fn every_mentioned_scenario_and_property_exists() {
     let families = families();
     // The foundation of every scenario, features of packages, and a program.
-    let others =
-        ["no-handler-panics", "model-checking", "command-line", "scale-out", "seed-faults"];
+    let others = [
+        "no-handler-panics",
+        "model-checking",
+        "command-line",
+        "scale-out",
+        "long-tests",
+        "seed-faults",
+    ];
     let mut known: BTreeSet<String> = others.map(str::to_owned).into();
     for family in &families {
         known.insert(family.name.to_owned());
