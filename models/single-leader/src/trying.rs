@@ -214,9 +214,22 @@ pub(super) fn copies_faithfully(
         })
 }
 
-/// A trial step: the effects that a replica would have.
+/// Whether `input` at time `now` changes nothing at a replica but timers.
+pub(super) fn changes_nothing(
+    view: &View<'_, SingleLeader>,
+    id: ReplicaId,
+    now: Timestamp,
+    input: Input<SingleLeader>,
+) -> bool {
+    let tried = Attempt::at(now, view, id, [input]);
+    tried.after.as_ref() == view.replica(id) && tried.effects.outward_count() == 0
+}
+
+/// A trial step: the state and the effects that a replica would have.
 struct Attempt {
     happens: bool,
+    /// Nothing if the replica does not run.
+    after: Option<Participant>,
     effects: Effects<SingleLeader>,
 }
 
@@ -226,12 +239,21 @@ impl Attempt {
         id: ReplicaId,
         inputs: impl IntoIterator<Item = Input<SingleLeader>>,
     ) -> Self {
-        let mut attempt = Self { happens: false, effects: Effects::none() };
-        let Some(mut participant) = view.replica(id).cloned() else { return attempt };
+        Self::at(Timestamp::default(), view, id, inputs)
+    }
+
+    fn at(
+        now: Timestamp,
+        view: &View<'_, SingleLeader>,
+        id: ReplicaId,
+        inputs: impl IntoIterator<Item = Input<SingleLeader>>,
+    ) -> Self {
+        let after = view.replica(id).cloned();
+        let mut attempt = Self { happens: false, after, effects: Effects::none() };
+        let Some(participant) = &mut attempt.after else { return attempt };
         for input in inputs {
             attempt.happens = true;
-            let now = Timestamp::default();
-            view.protocol().step(id, &mut participant, now, input, &mut attempt.effects);
+            view.protocol().step(id, participant, now, input, &mut attempt.effects);
         }
         attempt
     }

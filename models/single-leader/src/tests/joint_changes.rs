@@ -1,15 +1,13 @@
 //! Joint consensus across several leaders.
 
-use super::bench::{Bench, Effects};
 use super::messages::{at, write};
-use crate::{Changing, Message, Safeguard, Safeguards, SingleLeader, Timer};
-use holdfast_contract::bench::outcomes;
+use crate::{Changing, Safeguard, Safeguards, SingleLeader, Timer};
+use holdfast_contract::bench::Network;
 use holdfast_contract::vocabulary::{Operation, Outcome, ReplicaId, ReplicaSet};
 
 /// Four replicas with the messages between them. The first three are members.
 struct Cluster {
-    replicas: Vec<Bench>,
-    sent: Vec<(u8, ReplicaId, Message)>,
+    network: Network<SingleLeader>,
     /// Requests, and how many of them were refused.
     asked: u64,
     refused: usize,
@@ -19,29 +17,23 @@ impl Cluster {
     fn new(safeguards: Safeguards) -> Self {
         let (members, changing) = (ReplicaSet::first(3), Changing::Jointly);
         let policy = SingleLeader { members, changing, safeguards, ..SingleLeader::majority(4) };
-        let replicas = (0..4).map(|id| Bench::start(policy, id)).collect();
-        Self { replicas, sent: Vec::new(), asked: 0, refused: 0 }
-    }
-
-    fn send(&mut self, from: u8, effects: Effects) {
-        self.sent.extend(effects.send.into_iter().map(|(to, message)| (from, to, message)));
+        let mut network = Network::start(policy);
+        network.in_flight.clear();
+        Self { network, asked: 0, refused: 0 }
     }
 
     fn ask(&mut self, replica: u8, operation: Operation) {
         self.asked += 1;
-        let effects = self.replicas[usize::from(replica)].ask(self.asked, 1, operation);
-        let is_refusal = |outcome: &Outcome| matches!(outcome, Outcome::Refused(_));
-        self.refused += outcomes(&effects).iter().filter(|of| is_refusal(of)).count();
-        self.send(replica, effects);
+        // Only refusals that come at once count.
+        self.network.heard();
+        self.network.ask(replica, self.asked, 1, operation);
+        let heard = self.network.heard();
+        self.refused += heard.iter().filter(|(_, of)| matches!(of, Outcome::Refused(_))).count();
     }
 
     /// Delivers what `from` has sent to `to`, in order.
     fn deliver(&mut self, from: u8, to: u8) {
-        let is_meant = |sent: &mut (u8, ReplicaId, Message)| (sent.0, sent.1.0) == (from, to);
-        for (_, _, message) in self.sent.extract_if(.., is_meant).collect::<Vec<_>>() {
-            let effects = self.replicas[usize::from(to)].receive(from, message);
-            self.send(to, effects);
-        }
+        self.network.deliver_if(|sender, receiver, _| (sender, receiver) == (from, to));
     }
 
     fn deliver_all(&mut self, links: &[(u8, u8)]) {
@@ -50,15 +42,14 @@ impl Cluster {
 
     /// `candidate` asks all others for votes, and hears only `voters`.
     fn elect(&mut self, candidate: u8, voters: &[u8]) {
-        self.sent.clear();
-        let effects = self.replicas[usize::from(candidate)].fire(Timer::Suspect);
-        self.send(candidate, effects);
+        self.network.in_flight.clear();
+        self.network.fire(candidate, Timer::Suspect);
         (0..4).filter(|id| *id != candidate).for_each(|id| self.deliver(candidate, id));
         voters.iter().for_each(|id| self.deliver(*id, candidate));
     }
 
     fn log(&self, replica: u8) -> u64 {
-        self.replicas[usize::from(replica)].replica().durable.log.last_position().0
+        self.network.replicas[usize::from(replica)].replica().durable.log.last_position().0
     }
 }
 
@@ -69,7 +60,7 @@ fn replaced(safeguards: Safeguards) -> Cluster {
     cluster.ask(0, Operation::RemoveReplica(ReplicaId(0)));
     cluster.deliver_all(&[(0, 1), (0, 2), (1, 0), (2, 0), (0, 3), (3, 0), (0, 3)]);
     assert_eq!(cluster.log(3), 3, "the change has ended");
-    cluster.sent.retain(|(from, ..)| *from != 0);
+    cluster.network.in_flight.retain(|(from, ..)| *from != 0);
     cluster
 }
 
@@ -89,9 +80,13 @@ fn a_joint_change_of_an_earlier_leader_ends_before_the_next() {
         cluster.elect(3, &[2]);
         cluster.ask(3, write(1));
         cluster.deliver_all(&[(3, 2), (2, 3), (3, 2), (2, 3)]);
-        assert_eq!(cluster.replicas[3].replica().commit_position, at(5), "the write is committed");
+        assert_eq!(
+            cluster.network.replicas[3].replica().commit_position,
+            at(5),
+            "the write is committed"
+        );
         cluster.elect(1, &[0]);
-        let is_elected = cluster.replicas[1].replica().leader == Some(ReplicaId(1));
+        let is_elected = cluster.network.replicas[1].replica().leader == Some(ReplicaId(1));
         assert_eq!(is_elected, !is_safe, "it lacks the write");
     }
 }
