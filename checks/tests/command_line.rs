@@ -83,7 +83,10 @@ fn a_flag_of_another_command_is_refused_with_that_command() {
 fn an_unknown_name_without_similar_ones_is_refused_with_a_hint() {
     assert_refused(&["run", "xyzzy"], &["\"xyzzy\"", "`list` shows all"]);
     assert_refused(&["explain", FAILOVER, "nosuch"], &["known: an-update-is-acknowledged"]);
-    assert_refused(&["run", "leasse"], &["did you mean ", "lease-is-not-honoured"]);
+    assert_refused(
+        &["run", "leasse"],
+        &["did you mean epochs-votes-and-leases-fence, lease-is-not-honoured or lease-"],
+    );
 }
 
 #[test]

@@ -298,9 +298,13 @@ mod tests {
         for way in others {
             let near = entries.iter().find(|entry| entry.name == way.scenario);
             let near = near.expect("each has the name of its scenario");
-            let more = usize::from(std::ptr::eq(way.clients, near.clients));
-            let expected = kinds(near.environment.faults) + more;
-            assert!(way.clients.is_empty() || kinds(way.environment.faults) == expected, "{way:?}");
+            if way.environment == finite(near.environment) {
+                let edited = [anywhere, twice].map(|edit| edit(near.clients));
+                assert!(edited.contains(&way.clients), "{way:?}");
+            } else {
+                let expected = kinds(near.environment.faults) + 1;
+                assert_eq!(kinds(way.environment.faults), expected, "{way:?}");
+            }
             assert!(!way.environment.faults.each().contains(&FaultBudget::UNLIMITED), "{way:?}");
         }
     }
