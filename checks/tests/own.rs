@@ -160,11 +160,12 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
 #[test]
 fn packages_are_compiled_alike() {
     let profile = include_str!("../templates/profile.toml");
-    for manifest in [
-        "Cargo.toml",
-        "checks/examples/chain/Cargo.toml",
-        "checks/examples/queue/Cargo.toml",
-        "checks/examples/lock/Cargo.toml",
+    let (without_search, _) = profile.split_once("# Optimised for size").expect("it is the last");
+    for (manifest, profile) in [
+        ("Cargo.toml", without_search),
+        ("checks/examples/chain/Cargo.toml", profile),
+        ("checks/examples/queue/Cargo.toml", profile),
+        ("checks/examples/lock/Cargo.toml", profile),
     ] {
         let text = fs::read_to_string(root().join(manifest)).expect("a manifest");
         assert!(text.contains(profile), "{manifest} differs from checks/templates/profile.toml");

@@ -1,7 +1,5 @@
 //! The due graph: steps without faults, and the states that satisfy liveness properties.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use crate::batch::Batch;
 use crate::expand::{Expanded, Expander};
 use crate::judge::Judges;
@@ -110,24 +108,13 @@ impl Graph {
         graph.bad.reserve_exact(states);
         for first in (0..states).step_by(ROUND) {
             let end = states.min(first + ROUND);
-            let next = AtomicUsize::new(0);
-            let looked = threads.each(observers.iter_mut(), |observer| {
-                let mut done = Vec::new();
-                loop {
-                    let start = first + next.fetch_add(1, Ordering::Relaxed) * CHUNK;
-                    if start >= end {
-                        return done;
-                    }
-                    let chunk = start as u32..end.min(start + CHUNK) as u32;
-                    done.push((start, Self::part(observer, chunk)));
-                }
+            let count = (end - first).div_ceil(CHUNK);
+            let parts = threads.share(observers, count, |observer, index| {
+                let start = first + index * CHUNK;
+                Some(Self::part(observer, start as u32..end.min(start + CHUNK) as u32))
             });
-            if ticket.is_stopped() {
-                return Ok(None);
-            }
-            let mut chunks: Vec<_> = looked.into_iter().flatten().collect();
-            chunks.sort_by_key(|(start, _)| *start);
-            for (_, part) in chunks {
+            let Some(parts) = parts.filter(|_| !ticket.is_stopped()) else { return Ok(None) };
+            for part in parts {
                 graph.append(&part?);
             }
         }

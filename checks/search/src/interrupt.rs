@@ -1,12 +1,15 @@
 //! Ctrl-C: the first ends all searches, the second ends the process.
 
-use std::process;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock, Once};
+
+use signal_hook::consts::SIGINT;
+use signal_hook::flag;
 
 /// The exit code that shells report for a process ended by Ctrl-C.
 const KILLED_BY_INTERRUPT: i32 = 130;
 
-static RAISED: AtomicBool = AtomicBool::new(false);
+static RAISED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 
 /// Whether Ctrl-C was pressed.
 #[must_use]
@@ -16,11 +19,12 @@ pub fn is_raised() -> bool {
 
 /// Makes the first Ctrl-C end searches instead of the process. Has no effect on systems without that signal.
 pub fn listen() {
-    // Refused only if a handler is installed already, which is fine.
-    let _ = ctrlc::set_handler(|| {
-        if RAISED.swap(true, Ordering::Relaxed) {
-            process::exit(KILLED_BY_INTERRUPT);
-        }
+    static LISTENS: Once = Once::new();
+    // Handlers run in this order: the process ends only if the flag was raised before.
+    LISTENS.call_once(|| {
+        let _ =
+            flag::register_conditional_shutdown(SIGINT, KILLED_BY_INTERRUPT, Arc::clone(&RAISED));
+        let _ = flag::register(SIGINT, Arc::clone(&RAISED));
     });
 }
 

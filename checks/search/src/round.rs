@@ -1,8 +1,6 @@
 //! One round of a search: all threads expand and judge some thousand states, in pieces of some hundred. Successors
 //! are added in the order of the states, so the result does not depend on threads.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use crate::batch::Batch;
 use crate::supervisor::Ticket;
 use crate::threads::Threads;
@@ -48,28 +46,19 @@ impl Round<'_> {
         }
         let alone = Threads::new(1);
         let threads = if end - first < 4 * CHUNK { &alone } else { &self.threads };
-        let (next, ticket) = (AtomicUsize::new(0), self.ticket);
-        let expanded = threads.each(self.workers.iter_mut().take(threads.count()), |worker| {
-            let mut done = Vec::new();
-            loop {
-                let index = next.fetch_add(1, Ordering::Relaxed);
-                let start = first + index * CHUNK;
-                if start >= end || ticket.is_stopped() {
-                    return done;
-                }
-                let states = start..end.min(start + CHUNK);
-                ticket.visit(states.len());
-                done.push((index, worker.expand(visited, states, open)));
+        let (count, ticket) = ((end - first).div_ceil(CHUNK), self.ticket);
+        let chunks = threads.share(&mut self.workers, count, |worker, index| {
+            if ticket.is_stopped() {
+                return None;
             }
-        });
-        let mut chunks: Vec<_> = expanded.into_iter().flatten().collect();
-        if chunks.len() < (end - first).div_ceil(CHUNK) {
-            return None;
-        }
-        chunks.sort_by_key(|(index, _)| *index);
+            let start = first + index * CHUNK;
+            let states = start..end.min(start + CHUNK);
+            ticket.visit(states.len());
+            Some(worker.expand(visited, states, open))
+        })?;
         self.batch.clear();
         let mut findings = Findings::default();
-        for (index, (batch, found)) in chunks {
+        for (index, (batch, found)) in chunks.into_iter().enumerate() {
             self.batch.append(&batch);
             self.workers[index % threads.count()].spare.push(batch);
             findings.append(found);

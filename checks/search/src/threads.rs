@@ -1,5 +1,7 @@
 //! Parallel work with a common end.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use rayon_core::{ThreadPool, ThreadPoolBuilder};
 
 /// The calling thread with a pool of helpers.
@@ -23,6 +25,32 @@ impl Threads {
 
     pub(crate) const fn count(&self) -> usize {
         self.count
+    }
+
+    /// Shares `count` chunks among `workers`: each takes the next one that is left. Returns the results in the order of
+    /// the chunks, or nothing if `work` gave up on one.
+    pub(crate) fn share<W: Send, T: Send>(
+        &self,
+        workers: &mut [W],
+        count: usize,
+        work: impl Fn(&mut W, usize) -> Option<T> + Sync,
+    ) -> Option<Vec<T>> {
+        let next = AtomicUsize::new(0);
+        let done = self.each(workers.iter_mut().take(self.count), |worker| {
+            let mut done = Vec::new();
+            while let index = next.fetch_add(1, Ordering::Relaxed)
+                && index < count
+                && let Some(result) = work(worker, index)
+            {
+                done.push((index, result));
+            }
+            done
+        });
+        let mut results: Vec<_> = (0..count).map(|_| None).collect();
+        for (index, result) in done.into_iter().flatten() {
+            results[index] = Some(result);
+        }
+        results.into_iter().collect()
     }
 
     /// Applies `work` to each item, and returns the results in order. The caller takes the first item, free threads

@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
-use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -85,12 +84,6 @@ impl Timed<'_> {
     /// The time that is left. A socket rejects a timeout of zero.
     fn left(&self) -> Option<Duration> {
         Some(self.until.saturating_duration_since(Instant::now()))
-    }
-}
-
-impl AsFd for Timed<'_> {
-    fn as_fd(&self) -> BorrowedFd<'_> {
-        self.stream.as_fd()
     }
 }
 

@@ -1,9 +1,7 @@
 //! A connection of a client, encrypted or not. It works with blocking and non-blocking sockets.
 
 use std::io::{self, ErrorKind, Read, Write};
-use std::os::fd::AsFd;
 
-use rustix::net::{RecvFlags, recv};
 use rustls::ServerConnection;
 
 use super::Certificates;
@@ -23,7 +21,7 @@ pub struct Stream<S> {
     has_begun: bool,
 }
 
-impl<S: Read + Write + AsFd> Stream<S> {
+impl<S: Read + Write> Stream<S> {
     /// A new connection, encrypted if there are `certificates`.
     ///
     /// # Errors
@@ -69,25 +67,29 @@ impl<S: Read + Write + AsFd> Stream<S> {
         }
     }
 
-    /// Compares the first byte with what this node speaks. It stays in the socket.
-    fn begin(&mut self) -> io::Result<()> {
-        let mut first = [0];
-        let (_, length) = recv(&self.socket, &mut first, RecvFlags::PEEK)?;
+    /// Reads the first bytes into `buffer`, and compares them with what this node speaks. Returns their number.
+    fn begin(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let length = self.socket.read(buffer)?;
         self.has_begun = true;
-        match (length == 1 && first[0] == HANDSHAKE, self.tls.is_some()) {
+        match (length > 0 && buffer[0] == HANDSHAKE, self.tls.is_some()) {
             (true, false) => Err(invalid("it speaks TLS, and this node has no certificate")),
-            (false, true) if length == 1 => {
+            (false, true) if length > 0 => {
                 Err(invalid("it does not speak TLS, which this node requires"))
             }
-            (_, _) => Ok(()),
+            (_, _) => Ok(length),
         }
     }
 }
 
-impl<S: Read + Write + AsFd> Read for Stream<S> {
+impl<S: Read + Write> Read for Stream<S> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if !self.has_begun {
-            self.begin()?;
+            if self.tls.is_none() {
+                return self.begin(buffer);
+            }
+            let mut first = [0];
+            let length = self.begin(&mut first)?;
+            self.tls.as_mut().map(|tls| tls.read_tls(&mut &first[..length])).transpose()?;
         }
         let Some(tls) = &mut self.tls else { return self.socket.read(buffer) };
         loop {
@@ -106,7 +108,7 @@ impl<S: Read + Write + AsFd> Read for Stream<S> {
     }
 }
 
-impl<S: Read + Write + AsFd> Write for Stream<S> {
+impl<S: Read + Write> Write for Stream<S> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let Some(tls) = &mut self.tls else { return self.socket.write(bytes) };
         // Earlier bytes first, so that few of them wait in memory.

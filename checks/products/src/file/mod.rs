@@ -3,7 +3,14 @@
 mod lines;
 #[cfg(test)]
 mod tests;
+#[cfg(feature = "yaml")]
 mod tree;
+#[cfg(not(feature = "yaml"))]
+mod tree {
+    pub(super) fn pairs(_: &str) -> Result<Vec<super::Pair>, String> {
+        Err("this program is built without the feature \"yaml\"".to_owned())
+    }
+}
 
 pub use lines::pasted;
 

@@ -37,7 +37,9 @@ shows violated must not come out as holds, and what it shows to hold must not co
 its own requests and faults.";
 
 pub(super) fn command() -> Command {
-    Limits::augment_args(Command::new(NAME).about(ABOUT).long_about(DETAILS))
+    Limits::augment_args(Command::new(NAME))
+        .about(ABOUT)
+        .long_about(DETAILS)
         .arg(
             Arg::new(FILTER)
                 .value_name("FILTER")

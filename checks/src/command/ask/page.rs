@@ -70,7 +70,8 @@ Where the table says *yes*, `--rounds 100` tries that many failovers, and looks 
 ";
 
 pub(super) fn command() -> Command {
-    Limits::augment_args(Command::new(NAME).about("Prints what usual and safest settings promise"))
+    Limits::augment_args(Command::new(NAME))
+        .about("Prints what usual and safest settings promise")
         .mut_arg("time", |time| time.help("How long each configuration may take [default: 1m]"))
 }
 

@@ -32,7 +32,7 @@ pub(super) const NAME: &str = "ways";
 /// The subcommand. It is for this project only.
 pub(super) fn command() -> Command {
     let about = "Writes the table of known ways to violate properties";
-    Limits::augment_args(Command::new(NAME).about(about).hide(true))
+    Limits::augment_args(Command::new(NAME)).about(about).hide(true)
 }
 
 /// The time limit for a trace that the table lacks.
