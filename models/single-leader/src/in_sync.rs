@@ -1,7 +1,9 @@
 //! The in-sync set at the leader: which replicas acknowledgements wait for, and how that set changes.
 
 use super::transition::Turn;
-use super::{Eviction, Leader, Message, Registry, RegistryView, Role, Safeguard, Timer};
+use super::{
+    Eviction, Leader, Message, Registry, RegistryView, Role, Safeguard, SingleLeader, Timer,
+};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
@@ -30,7 +32,9 @@ impl Turn<'_> {
                 leader.in_sync = remaining;
                 self.acknowledge();
             }
-            Eviction::Registered => self.propose(remaining),
+            Eviction::Registered => {
+                self.effects.send.extend(leader.propose(self.policy, remaining))
+            }
         }
     }
 
@@ -58,30 +62,7 @@ impl Turn<'_> {
         match self.policy.eviction {
             Eviction::Never => {}
             Eviction::Deposed | Eviction::Local => leader.in_sync = joined,
-            Eviction::Registered => self.propose(joined),
-        }
-    }
-
-    /// Proposes a new in-sync set. Until the registry answers, the leader waits for the replicas of both
-    /// sets, and only the old set counts.
-    fn propose(&mut self, in_sync: ReplicaSet) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        if leader.registry.proposed.is_some() {
-            return;
-        }
-        leader.registry.proposed = Some(in_sync);
-        leader.in_sync = leader.in_sync.union(in_sync);
-        self.repeat_proposal();
-    }
-
-    /// Repeats a proposal that is unanswered. Without one, sends the current set as a heartbeat to the
-    /// controller.
-    pub(super) fn repeat_proposal(&mut self) {
-        let Role::Leader(leader) = &self.replica.role else { return };
-        let RegistryView { version, proposed, .. } = leader.registry;
-        let in_sync = proposed.unwrap_or(leader.in_sync);
-        if let Some(controller) = self.policy.controller() {
-            self.send(controller, Message::Propose { version, in_sync });
+            Eviction::Registered => self.effects.send.extend(leader.propose(self.policy, joined)),
         }
     }
 
@@ -126,6 +107,28 @@ impl Turn<'_> {
 }
 
 impl Leader {
+    /// Proposes a new in-sync set, unless a proposal is under way. Until the registry answers, the leader waits for the
+    /// replicas of both sets, and only the old set counts.
+    fn propose(
+        &mut self,
+        policy: &SingleLeader,
+        in_sync: ReplicaSet,
+    ) -> Option<(ReplicaId, Message)> {
+        if self.registry.proposed.is_some() {
+            return None;
+        }
+        self.registry.proposed = Some(in_sync);
+        self.in_sync = self.in_sync.union(in_sync);
+        self.proposal(policy)
+    }
+
+    /// The message for the controller: the proposal that is unanswered. Without one, the current set is a heartbeat.
+    pub(super) fn proposal(&self, policy: &SingleLeader) -> Option<(ReplicaId, Message)> {
+        let RegistryView { version, proposed, .. } = self.registry;
+        let in_sync = proposed.unwrap_or(self.in_sync);
+        Some((policy.controller()?, Message::Propose { version, in_sync }))
+    }
+
     /// Takes over what the registry says.
     fn learn(&mut self, registry: &Registry) {
         for (id, incarnation) in &registry.incarnations {

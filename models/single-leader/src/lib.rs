@@ -20,6 +20,7 @@ mod transition; // §4 which handler gets which input
 mod start; // §4 starting
 mod replayed; // §4 the log at a restart, replayed
 mod update; // §4 updates: appending, acknowledging, exposing
+mod commit; // §4 the commit index
 mod quorum; // §4 what a majority has reached
 mod membership; // §4 membership changes
 mod joint; // §4 joint consensus

@@ -9,8 +9,7 @@ impl Turn<'_> {
     /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
     /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
-    pub(super) fn change_refusal(&self, operation: &Operation) -> Option<Refusal> {
-        let Role::Leader(leader) = &self.replica.role else { return None };
+    pub(super) fn change_refusal(&self, leader: &Leader, operation: &Operation) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
         }

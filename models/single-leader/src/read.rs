@@ -4,7 +4,7 @@ use super::transition::Turn;
 use super::{Leader, Message, PendingRead, Progress, ReadRule, Role, Safeguard};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId,
-    Timestamp, Token,
+    StateMachine, Timestamp, Token,
 };
 
 impl Turn<'_> {
@@ -35,15 +35,7 @@ impl Turn<'_> {
     }
 
     fn serve(&mut self, client: ClientId, request: RequestId, operation: &Operation) {
-        let answer = self.answer(request, operation);
-        self.effects.reply.push((client, answer));
-    }
-
-    /// The result of the read-only `operation` on what this replica shows to readers.
-    fn answer(&self, request: RequestId, operation: &Operation) -> Reply {
-        let (_, outcome) = self.replica.exposed.after(operation);
-        let token = Token(self.replica.exposed.applied.position);
-        Reply { request, outcome, token, context: None }
+        self.effects.reply.push((client, answer(&self.replica.exposed, request, operation)));
     }
 
     /// Read index: a read waits until a majority has confirmed, after it arrived, that this replica still
@@ -69,17 +61,6 @@ impl Turn<'_> {
         let round = if joins { leader.round } else { leader.round + 1 };
         leader.reads.push(PendingRead { client, request, operation, round });
         self.serve_reads();
-    }
-
-    /// Starts the next round of confirmations if reads wait for it and none is under way. Reads that
-    /// arrive in the meantime share the round after it.
-    fn ask_for_next_confirmation(&mut self) {
-        let Role::Leader(leader) = &self.replica.role else { return };
-        let next = leader.round + 1;
-        let is_due = !leader.reads.is_empty() && leader.reads.iter().all(|r| r.round == next);
-        if is_due && self.policy.read != ReadRule::LeaderLocal {
-            self.ask_for_confirmation(next);
-        }
     }
 
     /// Repeats the round that waiting reads need, and renews a lease before any read has to wait for it.
@@ -165,33 +146,30 @@ impl Turn<'_> {
     pub(super) fn serve_reads(&mut self) {
         let Role::Leader(leader) = &self.replica.role else { return };
         let knows_all = self.replica.commit_position >= leader.epoch_start;
-        if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {
-            self.serve_confirmed_reads();
+        let may_answer = knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit);
+        let confirmed = may_answer.then(|| self.served_round(leader));
+        let Role::Leader(leader) = &mut self.replica.role else { return };
+        if let Some(confirmed) = confirmed {
+            self.effects
+                .reply
+                .extend(leader.serve_confirmed_reads(&self.replica.exposed, confirmed));
         }
-        self.ask_for_next_confirmation();
+        if let Some(next) = leader.next_round()
+            && self.policy.read != ReadRule::LeaderLocal
+        {
+            self.ask_for_confirmation(next);
+        }
     }
 
-    fn serve_confirmed_reads(&mut self) {
-        let Role::Leader(leader) = &self.replica.role else { return };
-        let confirmed = match self.policy.read {
+    /// The last round whose reads may be answered.
+    fn served_round(&self, leader: &Leader) -> u64 {
+        match self.policy.read {
             ReadRule::LeaderLocal => u64::MAX,
             ReadRule::Lease { .. } if self.lease_runs(leader) => u64::MAX,
             ReadRule::Lease { .. } => 0,
             ReadRule::ReadIndex | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => {
                 self.confirmed_round(leader)
             }
-        };
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        let reads = std::mem::take(&mut leader.reads);
-        let (served, waiting): (Vec<_>, Vec<_>) =
-            reads.into_iter().partition(|read| read.round <= confirmed);
-        leader.reads = waiting;
-        for read in served {
-            let answer = self.answer(read.request, &read.operation);
-            if let Role::Leader(leader) = &mut self.replica.role {
-                leader.served.insert(read.client, answer.clone());
-            }
-            self.effects.reply.push((read.client, answer));
         }
     }
 
@@ -221,4 +199,35 @@ impl Turn<'_> {
         };
         self.policy.reached_by_majority(self.replica, ReplicaSet::EMPTY, value)
     }
+}
+
+impl Leader {
+    /// Answers from `store` the reads that wait for round `confirmed` or an earlier one.
+    fn serve_confirmed_reads(
+        &mut self,
+        store: &StateMachine,
+        confirmed: u64,
+    ) -> Vec<(ClientId, Reply)> {
+        let mut replies = Vec::new();
+        for read in self.reads.extract_if(.., |read| read.round <= confirmed) {
+            let answer = answer(store, read.request, &read.operation);
+            self.served.insert(read.client, answer.clone());
+            replies.push((read.client, answer));
+        }
+        replies
+    }
+
+    /// The next round of confirmations, if reads wait for it and none is under way. Reads that arrive in the meantime
+    /// share the round after it.
+    fn next_round(&self) -> Option<u64> {
+        let next = self.round + 1;
+        let is_due = !self.reads.is_empty() && self.reads.iter().all(|r| r.round == next);
+        is_due.then_some(next)
+    }
+}
+
+/// The result of the read-only `operation` on `store`.
+fn answer(store: &StateMachine, request: RequestId, operation: &Operation) -> Reply {
+    let (_, outcome) = store.after(operation);
+    Reply { request, outcome, token: Token(store.applied.position), context: None }
 }

@@ -91,9 +91,10 @@ impl Turn<'_> {
         for progress in leader.followers.values_mut() {
             progress.next = progress.matched.max(progress.held).next();
         }
+        let proposal = leader.proposal(self.policy);
         self.effects.arm.push(Timer::Heartbeat);
         self.replicate();
-        self.repeat_proposal();
+        self.effects.send.extend(proposal);
         self.repeat_confirmation();
     }
 

@@ -1,6 +1,5 @@
 //! Updates at the leader: appending, acknowledging, exposing.
 
-use super::quorum::reached_by;
 use super::replayed::apply_to;
 use super::transition::Turn;
 use super::{
@@ -9,7 +8,7 @@ use super::{
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, LogEntry, LogPosition, Operation, Outcome, Refusal, ReplicaId, ReplicaSet,
+    Answered, ClientId, Command, LogEntry, LogPosition, Operation, Outcome, Refusal, Reply,
     Request, RequestId, Token,
 };
 
@@ -21,9 +20,11 @@ impl Turn<'_> {
             let refusal = Refusal::NotLeader { leader: self.replica.leader };
             return self.refuse(client, request.id, refusal);
         };
-        let is_known = leader.tip.answered(client).is_some_and(|last| last.request >= request.id);
-        if is_known && self.policy.has(Safeguard::DuplicatesRecognised) {
-            return self.on_duplicate(client, request.id);
+        let known = leader.tip.answered(client).filter(|last| last.request >= request.id);
+        if let Some(last) = known
+            && self.policy.has(Safeguard::DuplicatesRecognised)
+        {
+            return self.on_duplicate(client, request.id, last.clone());
         }
         if self.has_to_learn(&request.operation) {
             return self.refuse(client, request.id, Refusal::ChangeUnderWay);
@@ -40,14 +41,12 @@ impl Turn<'_> {
     }
 
     /// The log holds the request already: answer from the client table, now or when acknowledged.
-    fn on_duplicate(&mut self, client: ClientId, request: RequestId) {
-        let Role::Leader(leader) = &self.replica.role else { return };
-        let Some(last) = leader.tip.answered(client) else { return };
+    fn on_duplicate(&mut self, client: ClientId, request: RequestId, last: Answered) {
         if last.request > request {
             // ignored: the client has gone on since, so it has its answer.
             return;
         }
-        let (outcome, token) = (last.outcome.clone(), last.token);
+        let Answered { outcome, token, .. } = last;
         let awaits_end = self.awaits_end() && self.replica.durable.changes_members(token.0);
         if token.0 <= self.replica.commit_position && !awaits_end {
             self.reply(client, request, outcome, token);
@@ -93,7 +92,7 @@ impl Turn<'_> {
         }
         match operation {
             Operation::AddReplica(_) | Operation::RemoveReplica(_) => {
-                self.change_refusal(operation)
+                self.change_refusal(leader, operation)
             }
             Operation::Read { .. }
             | Operation::Write { .. }
@@ -142,7 +141,7 @@ impl Turn<'_> {
     /// exposes what readers may see.
     pub(super) fn acknowledge(&mut self) {
         let Role::Leader(leader) = &self.replica.role else { return };
-        let (known, reached) = (self.replica.commit_position, self.acknowledged_position());
+        let (known, reached) = (self.replica.commit_position, self.acknowledged_position(leader));
         let own_epoch = reached >= leader.epoch_start;
         if own_epoch || !self.policy.has(Safeguard::OwnEpochCommits) {
             self.replica.commit_position = self.replica.commit_position.max(reached);
@@ -168,73 +167,15 @@ impl Turn<'_> {
         let done = leader.pending.partition_point(|update| update.position <= committed);
         let is_answered =
             |update: &mut PendingUpdate| !awaits_end || !durable.changes_members(update.position);
-        let answered: Vec<_> = leader.pending.extract_if(..done, is_answered).collect();
-        for update in answered {
-            let Role::Leader(leader) = &self.replica.role else { return };
+        for update in leader.pending.extract_if(..done, is_answered) {
             if let Some(last) = leader.tip.answered(update.client)
                 && last.request == update.request
             {
-                let (outcome, token) = (last.outcome.clone(), last.token);
-                self.reply(update.client, update.request, outcome, token);
+                let Answered { request, outcome, token } = last.clone();
+                let reply = Reply { request, outcome, token, context: None };
+                self.effects.reply.push((update.client, reply));
             }
         }
-    }
-
-    /// The last position that the acknowledgement rule is satisfied for.
-    fn acknowledged_position(&self) -> LogPosition {
-        let Role::Leader(leader) = &self.replica.role else { return LogPosition::ZERO };
-        let last = self.replica.durable.log.last_position();
-        if leader.degraded {
-            return self.held(self.me);
-        }
-        match self.policy.ack {
-            AckRule::Asynchronous => last,
-            AckRule::Followers(count) => self.held_by(usize::from(count), self.others()),
-            AckRule::All => self.held_by_all(leader.in_sync),
-            AckRule::InSync { at_least } => {
-                let enough = leader.surely_in_sync().len() >= usize::from(at_least);
-                if enough { self.held_by_all(leader.in_sync) } else { LogPosition::ZERO }
-            }
-            AckRule::Majority => self.held_by_majority(),
-        }
-    }
-
-    /// The last position that a majority of the members holds.
-    fn held_by_majority(&self) -> LogPosition {
-        let uncounted = self.policy.has(Safeguard::LearnersUncounted);
-        let learners = if uncounted { ReplicaSet::EMPTY } else { self.learners() };
-        self.policy.reached_by_majority(self.replica, learners, |id| self.held(id))
-    }
-
-    fn held_by_all(&self, replicas: ReplicaSet) -> LogPosition {
-        let followers = replicas.without(self.me);
-        self.held_by(followers.len(), followers)
-    }
-
-    /// The last position that this replica and at least `count` of `followers` hold.
-    fn held_by(&self, count: usize, followers: ReplicaSet) -> LogPosition {
-        reached_by(count + 1, followers.with(self.me), |id| self.held(id))
-    }
-
-    /// How much of this leader's log `replica` holds.
-    fn held(&self, replica: ReplicaId) -> LogPosition {
-        let Role::Leader(leader) = &self.replica.role else { return LogPosition::ZERO };
-        let last = self.replica.durable.log.last_position();
-        if replica == self.me { self.held_here(leader) } else { leader.matched(replica).min(last) }
-    }
-
-    /// The highest position that followers may show to readers.
-    pub(super) fn shared_position(&self) -> LogPosition {
-        match self.policy.visibility {
-            Visibility::Appended | Visibility::Acknowledged => self.replica.commit_position,
-            Visibility::Committed => self.majority_position(),
-        }
-    }
-
-    fn majority_position(&self) -> LogPosition {
-        let Role::Leader(leader) = &self.replica.role else { return LogPosition::ZERO };
-        let held = self.held_by_majority();
-        if held >= leader.epoch_start { held } else { LogPosition::ZERO }
     }
 
     /// Lets readers see what the policy allows. They never see less than before.
@@ -283,15 +224,11 @@ impl Turn<'_> {
 
     /// Waits for acknowledgements again once they have caught up with the log.
     pub(super) fn recover_from_degradation(&mut self) {
+        let Role::Leader(leader) = &self.replica.role else { return };
         let last = self.replica.durable.log.last_position();
-        if let Role::Leader(leader) = &mut self.replica.role
-            && leader.degraded
-        {
-            leader.degraded = false;
-            let caught_up = self.acknowledged_position() == last;
-            if let Role::Leader(leader) = &mut self.replica.role {
-                leader.degraded = !caught_up;
-            }
+        let degraded = leader.degraded && self.held_by_rule(leader) != last;
+        if let Role::Leader(leader) = &mut self.replica.role {
+            leader.degraded = degraded;
         }
     }
 
