@@ -60,9 +60,10 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))
 }
 
-/// The first `all` seeds. A usual run takes one of them, another one each second.
+/// The first `all` seeds. A usual run takes one of them, another one each second; `SAMPLE` repeats a run.
 fn sample(all: u64) -> Range<u64> {
-    let seed = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_secs()) % all;
+    let now = || SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_secs());
+    let seed = number("SAMPLE").unwrap_or_else(now) % all;
     if cfg!(feature = "long-tests") { 0..all } else { seed..seed + 1 }
 }
 

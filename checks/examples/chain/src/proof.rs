@@ -1,6 +1,6 @@
 //! Acknowledged writes are stored by all replicas, in chains of any length: `cargo run -- prove`.
 
-use holdfast::prelude::{Outcome, ReplicaId, View};
+use holdfast::prelude::{Outcome, ReplicaId};
 use holdfast::prove::prelude::*;
 use holdfast::trial::Shown;
 
