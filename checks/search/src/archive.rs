@@ -7,6 +7,7 @@ use crate::bits::Bits;
 use crate::block::{BLOCK, Block};
 use crate::disk::BlockFile;
 use crate::runs::{Run, RunWriter};
+use crate::states::States;
 use crate::supervisor::Cause;
 
 /// States whose rows are on disk.
@@ -20,18 +21,18 @@ pub(crate) struct Archive {
     open: Vec<(usize, Block)>,
     /// The same rows, each in one sorted run. Later runs are shorter.
     runs: Vec<Run>,
-    family: Bits,
+    /// The bits that encode parents: for each expanded state, a 1 for each state that it reaches first, and then a 0.
+    pub(crate) family: Bits,
 }
 
 impl Archive {
     /// An empty archive with files in `folder`.
     pub(crate) fn new(folder: &Path, columns: usize) -> Result<Self, Cause> {
-        let last = Block::new(&vec![0; columns], 0);
         Ok(Self {
             folder: folder.to_owned(),
             columns,
             log: BlockFile::new(folder)?,
-            last,
+            last: Block::new(&vec![0; columns], 0),
             open: Vec::new(),
             runs: Vec::new(),
             family: Bits::default(),
@@ -41,10 +42,6 @@ impl Archive {
     /// The number of states.
     pub(crate) const fn len(&self) -> usize {
         self.log.len() * BLOCK + self.last.len()
-    }
-
-    pub(crate) const fn family(&self) -> &Bits {
-        &self.family
     }
 
     /// Adds the state with the next number.
@@ -57,41 +54,27 @@ impl Archive {
         Ok(())
     }
 
-    /// Sets the bits that encode parents.
-    pub(crate) fn adopt(&mut self, family: Bits) {
-        self.family = family;
-    }
-
-    /// Adds a bit that encodes parents: for each expanded state, a 1 for each state that it reaches first, and then a
-    /// 0.
-    pub(crate) fn push_family(&mut self, is_child: bool) {
-        self.family.push(is_child);
-    }
-
-    /// Marks in `known` which of `wanted` are in the archive. They are sorted digests, each with a number for which
-    /// `is` compares rows.
+    /// For each of `rows`, whether it is in the archive. `sorted` has their digests in order, each with its number.
     pub(crate) fn look_for(
         &self,
-        wanted: &[(u64, u32)],
-        is: impl Fn(u32, &[u32]) -> bool,
-        known: &mut [bool],
-    ) -> Result<(), Cause> {
-        self.runs.iter().try_for_each(|run| run.look_for(wanted, &is, known))
+        rows: &States,
+        sorted: &[(u64, u32)],
+    ) -> Result<Vec<bool>, Cause> {
+        let mut known = vec![false; rows.len()];
+        let is = |number: u32, row: &[u32]| rows.is(number as usize, row);
+        self.runs.iter().try_for_each(|run| run.look_for(sorted, is, &mut known))?;
+        Ok(known)
     }
 
-    /// Adds the rows that `read` reads by number to the sorted runs. `sorted` has them by digest.
-    pub(crate) fn add_run(
-        &mut self,
-        sorted: &[(u64, u32)],
-        read: impl Fn(u32, &mut [u32]),
-    ) -> Result<(), Cause> {
+    /// Adds some of `rows` to the sorted runs. `sorted` has their numbers by digest.
+    pub(crate) fn add_run(&mut self, rows: &States, sorted: &[(u64, u32)]) -> Result<(), Cause> {
         if sorted.is_empty() {
             return Ok(());
         }
         let mut writer = RunWriter::new(&self.folder, self.columns)?;
         let mut row = vec![0; self.columns];
         for (digest, number) in sorted {
-            read(*number, &mut row);
+            rows.read(*number as usize, &mut row);
             writer.push(&row, *digest)?;
         }
         self.runs.push(writer.finish()?);

@@ -1,8 +1,33 @@
-//! The successors of some states.
+//! Expanded states, and their successors.
 
 use crate::rows::width;
 
+/// An expanded state.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Expanded {
+    /// The number of states that it represents.
+    pub(crate) weight: usize,
+    /// The number of the combination of its replicas' states.
+    pub(crate) combination: u32,
+    /// The number of the clients' history.
+    pub(crate) history: u32,
+    pub(crate) has_panicked: bool,
+    /// Whether all its steps are faults.
+    pub(crate) is_quiescent: bool,
+    /// Whether faults have ended, and whether a step is due that does not wait for others.
+    pub(crate) is_stable: bool,
+    pub(crate) is_busy: bool,
+}
+
+impl Expanded {
+    /// A state that will be expanded.
+    pub(crate) fn new(weight: usize) -> Self {
+        Self { weight, is_quiescent: true, ..Self::default() }
+    }
+}
+
 /// Rows in the order in which they were reached.
+#[derive(Clone)]
 pub(crate) struct Batch {
     columns: usize,
     rows: Vec<u32>,
@@ -56,12 +81,12 @@ impl Batch {
         &mut self.rows[at as usize * columns..][..columns]
     }
 
-    /// Completes all rows: `complete` gets the position and the row of each, and returns its digest. Without one it is
-    /// removed.
+    /// Completes, changes or removes rows: `complete` gets the position, the row and the digest so far of each, in
+    /// order, and returns its new digest. Without one it is removed.
     #[inline(always)]
     pub(crate) fn complete<const N: usize>(
         &mut self,
-        mut complete: impl FnMut(usize, &mut [u32]) -> Option<u64>,
+        mut complete: impl FnMut(usize, &mut [u32], u64) -> Option<u64>,
     ) {
         let columns = width::<N>(self.columns);
         let (mut at, mut kept) = (0, 0);
@@ -69,7 +94,7 @@ impl Batch {
         for end in &mut self.ends {
             for at in at..*end {
                 let row = &mut self.rows[at * columns..][..columns];
-                if let Some(digest) = complete(at, row) {
+                if let Some(digest) = complete(at, row, self.digests[at]) {
                     self.digests[kept] = digest;
                     if kept != at {
                         self.rows.copy_within(at * columns..(at + 1) * columns, kept * columns);
@@ -86,34 +111,6 @@ impl Batch {
     /// Ends the successors of one state.
     pub(crate) fn end_state(&mut self) {
         self.ends.push(self.rows.len() / self.columns);
-    }
-
-    /// Removes rows. `is_kept` gets the digest and the row of each, in order.
-    #[inline(always)]
-    pub(crate) fn retain<const N: usize>(&mut self, mut is_kept: impl FnMut(u64, &[u32]) -> bool) {
-        let columns = width::<N>(self.columns);
-        let (mut at, mut kept) = (0, 0);
-        for end in &mut self.ends {
-            for at in at..*end {
-                let digest = self.digests[at];
-                if is_kept(digest, &self.rows[at * columns..][..columns]) {
-                    self.rows.copy_within(at * columns..(at + 1) * columns, kept * columns);
-                    self.digests[kept] = digest;
-                    kept += 1;
-                }
-            }
-            at = std::mem::replace(end, kept);
-        }
-        self.rows.truncate(kept * columns);
-        self.digests.truncate(kept);
-    }
-
-    /// Lets `change` replace each row, and return its new digest.
-    pub(crate) fn change(&mut self, mut change: impl FnMut(&mut [u32]) -> u64) {
-        let rows = self.rows.chunks_exact_mut(self.columns);
-        for (row, digest) in rows.zip(&mut self.digests) {
-            *digest = change(row);
-        }
     }
 
     /// Adds the successors of later states.

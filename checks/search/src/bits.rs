@@ -1,5 +1,7 @@
 //! A vector of bits.
 
+use crate::cache::entry;
+
 #[derive(Default)]
 pub(crate) struct Bits {
     words: Vec<u64>,
@@ -8,13 +10,13 @@ pub(crate) struct Bits {
 
 impl Bits {
     pub(crate) fn push(&mut self, bit: bool) {
-        if self.len.is_multiple_of(64) {
-            self.words.push(0);
-        }
-        if let Some(word) = self.words.last_mut() {
-            *word |= u64::from(bit) << (self.len % 64);
-        }
-        self.len += 1;
+        self.add(self.len, bit);
+    }
+
+    /// Sets the bit `at` if `bit` is true. Adds zeros up to it, if there are fewer bits.
+    pub(crate) fn add(&mut self, at: usize, bit: bool) {
+        *entry(&mut self.words, at / 64, 0) |= u64::from(bit) << (at % 64);
+        self.len = self.len.max(at + 1);
     }
 
     pub(crate) const fn len(&self) -> usize {
@@ -22,7 +24,7 @@ impl Bits {
     }
 
     pub(crate) fn get(&self, at: usize) -> bool {
-        self.words[at / 64] >> (at % 64) & 1 == 1
+        self.words.get(at / 64).is_some_and(|word| word >> (at % 64) & 1 == 1)
     }
 
     /// All bits in order.
@@ -34,26 +36,25 @@ impl Bits {
         self.words.capacity() * size_of::<u64>()
     }
 
-    /// The number of zeros before the one with `ones` ones before it.
-    pub(crate) fn zeros_before_one(&self, mut ones: usize) -> usize {
+    /// The number of zeros before the one with `before` ones before it.
+    pub(crate) fn zeros_before_one(&self, before: usize) -> usize {
+        let mut left = before;
         for (index, word) in self.words.iter().enumerate() {
             let here = word.count_ones() as usize;
-            if ones >= here {
-                ones -= here;
-                continue;
+            if left < here {
+                return index * 64 + ones(*word).nth(left).expect("it has so many") - before;
             }
-            let mut word = *word;
-            let before = index * 64;
-            let ones_before: usize =
-                self.words[..index].iter().map(|word| word.count_ones() as usize).sum();
-            let mut skipped = ones_before;
-            while ones > 0 {
-                word &= word - 1;
-                ones -= 1;
-                skipped += 1;
-            }
-            return before + word.trailing_zeros() as usize - skipped;
+            left -= here;
         }
         unreachable!("every state but the first has a parent")
     }
+}
+
+/// The positions of the ones in `word`, in ascending order.
+pub(crate) fn ones(mut word: u64) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let position = (word != 0).then_some(word.trailing_zeros() as usize)?;
+        word &= word - 1;
+        Some(position)
+    })
 }

@@ -48,3 +48,12 @@ impl<V: Copy + Default> Cache<V> {
         (((sum >> 32) * self.entries.len() as u64) >> 32) as usize
     }
 }
+
+/// The entry at `place`. If `all` is too short, it is filled up with `none`.
+#[inline]
+pub(crate) fn entry<T: Copy>(all: &mut Vec<T>, place: usize, none: T) -> &mut T {
+    if all.len() <= place {
+        all.resize(place + 1, none);
+    }
+    &mut all[place]
+}

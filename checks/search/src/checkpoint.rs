@@ -27,7 +27,7 @@ pub(crate) const HEAD: &str = "head";
 /// The progress of a search.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Progress {
-    /// The number of states.
+    /// The number of states at the last checkpoint.
     pub(crate) states: usize,
     /// The number of levels after the first, and the end of the last.
     pub(crate) depth: usize,
@@ -35,9 +35,13 @@ pub(crate) struct Progress {
     /// The first state that is not expanded.
     pub(crate) next: usize,
     pub(crate) generated: usize,
+    /// The number of steps of each kind.
     pub(crate) counts: Vec<usize>,
+    /// For each property, the first state that violates or reaches it.
     pub(crate) shown: Vec<Option<usize>>,
+    /// The first state with a panic.
     pub(crate) panicked: Option<usize>,
+    /// The first state on which a property panicked, with the property and its message.
     pub(crate) misjudged: Option<(usize, usize, String)>,
 }
 
@@ -63,38 +67,31 @@ pub(crate) fn file(generation: u64, index: usize) -> String {
 /// The number of parent bits in a frame: whole bytes.
 const BITS: usize = 1 << 20;
 
-/// A lock that keeps other processes away from a checkpoint.
-pub(crate) struct Lock {
-    _file: File,
-}
-
-impl Lock {
-    /// Locks the folder of `plan`, and creates it if necessary.
-    ///
-    /// # Errors
-    /// If another process has locked it, or it cannot be written.
-    pub(crate) fn take(plan: &Checkpointing) -> Result<Self, Cause> {
-        fs::create_dir_all(&plan.folder).map_err(|error| failed(&plan.folder, &error))?;
-        let path = plan.folder.join("lock");
-        let file = File::create(&path).map_err(|error| failed(&path, &error))?;
-        match file.try_lock() {
-            Ok(()) => Ok(Self { _file: file }),
-            Err(TryLockError::WouldBlock) => {
-                Err(failed(&path, &"another process writes this checkpoint"))
-            }
-            Err(TryLockError::Error(error)) => Err(failed(&path, &error)),
+/// Locks the folder of `plan`, and creates it if necessary. The file keeps other processes away while it is open.
+///
+/// # Errors
+/// If another process has locked it, or it cannot be written.
+pub(crate) fn lock(plan: &Checkpointing) -> Result<File, Cause> {
+    fs::create_dir_all(&plan.folder).map_err(|error| failed(&plan.folder, &error))?;
+    let path = plan.folder.join("lock");
+    let file = File::create(&path).map_err(|error| failed(&path, &error))?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::WouldBlock) => {
+            Err(failed(&path, &"another process writes this checkpoint"))
         }
+        Err(TryLockError::Error(error)) => Err(failed(&path, &error)),
     }
 }
 
 /// The writer of checkpoints.
 pub(crate) struct Checkpoints<'a> {
     plan: Checkpointing,
-    _lock: Lock,
+    _lock: File,
     generation: u64,
     files: [Writer; 3],
     teller: Teller,
-    pub(crate) successors: Successors<'a>,
+    successors: Successors<'a>,
     /// The number of states and of parent bits in the files.
     states: usize,
     bits: usize,
@@ -107,7 +104,7 @@ impl<'a> Checkpoints<'a> {
     /// The writer for a search with the first state `initial`.
     pub(crate) fn new(
         plan: &Checkpointing,
-        lock: Lock,
+        lock: File,
         generation: u64,
         initial: &[u32],
         successors: Successors<'a>,
@@ -174,8 +171,7 @@ impl<'a> Checkpoints<'a> {
                 child += 1;
                 if !self.teller.has_told(&row) {
                     visited.fetch(self.expanded, &mut parent)?;
-                    let lesson = self.teller.lesson_for(&row, &parent, &mut self.successors);
-                    let Some(lesson) = lesson else { continue };
+                    let lesson = self.teller.tell(&parent, &mut self.successors);
                     let numbers = lesson.of.iter().chain(&lesson.successors);
                     let bytes: Vec<_> = numbers.flat_map(|number| number.to_le_bytes()).collect();
                     self.files[2].append(&bytes)?;

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::expand::Expanded;
 use crate::judge::Judges;
 use crate::lessons::Successors;
 use crate::orbit::Representatives;
@@ -91,20 +90,14 @@ impl<'a> Doubt<'a> {
 
     fn ask(&mut self, row: &[u32]) -> Answers {
         let Self { parts, judges, successors, .. } = self;
-        let front = successors.expander.front(row).is;
-        let (mut follow, mut panics) = (BTreeSet::new(), 0);
-        let Expanded { combination, is_quiescent, .. } = successors.of(row, |next| {
-            if parts.space.front(next[parts.replicas()]).has_panicked {
-                panics += 1;
-            } else {
-                follow.insert(next.into());
-            }
-        });
-        let mut answers = Answers { follow, panics, is_quiescent, found: 0 };
-        if !front.has_panicked {
-            let at = (combination, front.history);
-            answers.found = judges.judge(row, at, answers.is_quiescent, judges.all()).found;
+        let state = successors.expand(row);
+        let has_panicked = |next: &&[u32]| parts.space.front(next[parts.replicas()]).has_panicked;
+        let next = || successors.batch.rows();
+        Answers {
+            follow: next().filter(|next| !has_panicked(next)).map(Box::from).collect(),
+            panics: next().filter(has_panicked).count(),
+            is_quiescent: state.is_quiescent,
+            found: judges.judge(row, state, judges.all()).found,
         }
-        answers
     }
 }

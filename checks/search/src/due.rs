@@ -1,8 +1,9 @@
 //! The due graph: steps without faults, and the states that satisfy liveness properties.
 
-use crate::batch::Batch;
-use crate::expand::{Expanded, Expander};
+use std::ops::Range;
+
 use crate::judge::Judges;
+use crate::lessons::Successors;
 use crate::parts::Parts;
 use crate::supervisor::Ticket;
 use crate::threads::Threads;
@@ -19,11 +20,9 @@ pub(crate) struct DueStep {
 
 /// An observer of the states of a complete search, for one thread.
 pub(crate) struct Observer<'a> {
-    parts: Parts<'a>,
     judges: &'a Judges<'a>,
     visited: &'a Visited,
-    expander: Expander<'a>,
-    batch: Batch,
+    successors: Successors<'a>,
     /// The liveness properties, as bits.
     asked: u32,
 }
@@ -38,8 +37,7 @@ impl<'a> Observer<'a> {
         visited: &'a Visited,
         asked: u32,
     ) -> Self {
-        let (expander, batch) = (Expander::new(parts, judges), Batch::new(parts.columns()));
-        Self { parts, judges, visited, expander, batch, asked }
+        Self { judges, visited, successors: Successors::new(parts, judges), asked }
     }
 
     /// Passes the due steps of `state` to `found`. Returns the properties for which the state is bad, as bits.
@@ -48,25 +46,18 @@ impl<'a> Observer<'a> {
         state: u32,
         mut found: impl FnMut(DueStep),
     ) -> Result<u32, Misjudged> {
-        let Self { parts, judges, visited, expander, batch, asked } = self;
-        let mut row = vec![0; parts.columns()];
+        let Self { judges, visited, successors, asked } = self;
+        let mut row = vec![0; visited.columns()];
         visited.read(state as usize, &mut row);
-        let front = expander.front(&row).is;
-        let mut expanded = Expanded::new(1);
-        expander.expand(&row, std::slice::from_mut(&mut expanded), batch);
-        let Expanded { combination, is_quiescent, .. } = expanded;
-        for (next, taken) in batch.rows().zip(&expander.taken) {
+        let expanded = successors.expand(&row);
+        for (next, taken) in successors.batch.rows().zip(&successors.expander.taken) {
             if !taken.is_fault {
                 let to = visited.find(next);
                 let to = to.expect("a finished search has seen all successors");
                 found(DueStep { to, action: taken.action });
             }
         }
-        // After a panic there is no state to judge.
-        if front.has_panicked {
-            return Ok(0);
-        }
-        let judged = judges.judge(&row, (combination, front.history), is_quiescent, *asked);
+        let judged = judges.judge(&row, expanded, *asked);
         match judged.misjudged {
             Some((property, said)) => Err((state as usize, property, said)),
             None => Ok(judged.found),
@@ -93,8 +84,6 @@ pub(crate) struct Graph {
 
 /// The number of states in one parallel round.
 const ROUND: usize = 1 << 14;
-/// The number of states in one piece of work.
-const CHUNK: usize = 256;
 
 impl Graph {
     /// Builds the graph with one observer for each thread. `None` if it was stopped.
@@ -104,15 +93,11 @@ impl Graph {
         states: usize,
         ticket: &Ticket,
     ) -> Result<Option<Self>, Misjudged> {
-        let mut graph = Self { ends: Vec::with_capacity(states), targets: Vec::new(), bad: vec![] };
-        graph.bad.reserve_exact(states);
+        let (ends, bad) = (Vec::with_capacity(states), Vec::with_capacity(states));
+        let mut graph = Self { ends, targets: Vec::new(), bad };
         for first in (0..states).step_by(ROUND) {
-            let end = states.min(first + ROUND);
-            let count = (end - first).div_ceil(CHUNK);
-            let parts = threads.share(observers, count, |observer, index| {
-                let start = first + index * CHUNK;
-                Some(Self::part(observer, start as u32..end.min(start + CHUNK) as u32))
-            });
+            let part = |observer: &mut Observer<'_>, states| Some(Self::part(observer, states));
+            let parts = threads.share(observers, first..states.min(first + ROUND), part);
             let Some(parts) = parts.filter(|_| !ticket.is_stopped()) else { return Ok(None) };
             for part in parts {
                 graph.append(&part?);
@@ -121,10 +106,10 @@ impl Graph {
         Ok(Some(graph))
     }
 
-    fn part(observer: &mut Observer<'_>, states: std::ops::Range<u32>) -> Result<Self, Misjudged> {
+    fn part(observer: &mut Observer<'_>, states: Range<usize>) -> Result<Self, Misjudged> {
         let mut part = Self { ends: Vec::new(), targets: Vec::new(), bad: Vec::new() };
         for state in states {
-            let bad = observer.look(state, |step| part.targets.push(step.to))?;
+            let bad = observer.look(state as u32, |step| part.targets.push(step.to))?;
             part.ends.push(part.targets.len());
             part.bad.push(bad);
         }

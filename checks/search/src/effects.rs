@@ -4,8 +4,7 @@ use std::collections::HashMap;
 
 use rustc_hash::FxBuildHasher;
 
-use crate::cache::Cache;
-use crate::known::keep;
+use crate::cache::{Cache, entry};
 use crate::parts::Parts;
 use crate::tables::Charged;
 
@@ -98,7 +97,7 @@ fn change(known: &mut Vec<u32>, me: usize, row: &mut [u32], ask: impl FnOnce(u32
     }
     let (after, breaks) = ask(before);
     if breaks == 0 {
-        keep(known, before, after, UNKNOWN);
+        *entry(known, before as usize, UNKNOWN) = after;
     }
     row[me] = after;
     *row.last_mut().expect("violations are in the last column") |= breaks;

@@ -4,7 +4,7 @@
 //! charging the front, judging. Each pass reads one table, and its reads do not depend on each other. So the processor
 //! waits for many of them at the same time.
 
-use crate::batch::Batch;
+use crate::batch::{Batch, Expanded};
 use crate::cache::Cache;
 use crate::effects::Effects;
 use crate::judge::Judges;
@@ -12,19 +12,8 @@ use crate::known::{Known, KnownFront};
 use crate::parts::Parts;
 use crate::rows::{are_same, digest, width, with_width};
 use crate::silence::each;
-use crate::tables::Tables;
+use crate::tables::{Front, Tables};
 use crate::taken::{Moved, Taken, packed, unpacked};
-
-/// An expanded state.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Expanded {
-    /// The number of states that it represents.
-    pub(crate) weight: usize,
-    /// The number of the combination of its replicas' states.
-    pub(crate) combination: u32,
-    /// Whether all its steps are faults.
-    pub(crate) is_quiescent: bool,
-}
 
 /// The expander of one thread.
 pub(crate) struct Expander<'a> {
@@ -36,7 +25,8 @@ pub(crate) struct Expander<'a> {
     possible: Vec<u64>,
     /// The step to each successor.
     pub(crate) taken: Vec<Taken>,
-    letters: Vec<Letter>,
+    /// Successors whose steps send messages, with these.
+    letters: Vec<(u32, Letter)>,
     /// Successors after a clock tick, with the clocks.
     ticks: Vec<(u32, u32)>,
     /// Successors whose steps charge the front, with the charges.
@@ -48,8 +38,6 @@ pub(crate) struct Expander<'a> {
     broken: Cache<u32>,
     /// Combinations of places, pair by pair.
     combinations: Cache<u32>,
-    /// For each expanded state, whether faults have ended, and whether a step is due that does not wait for others.
-    stable: Vec<(bool, bool)>,
     is_hasty: bool,
     /// The number of steps of each kind.
     pub(crate) counts: Box<[usize; 256]>,
@@ -57,19 +45,10 @@ pub(crate) struct Expander<'a> {
 
 /// Messages that a step sends to one replica.
 struct Letter {
-    /// The position of the successor.
-    at: u32,
     parcel: u32,
     to: u8,
     /// Whether the step only counts if there are new messages.
     counts_if_new: bool,
-}
-
-impl Expanded {
-    /// A state that will be expanded.
-    pub(crate) const fn new(weight: usize) -> Self {
-        Self { weight, combination: 0, is_quiescent: true }
-    }
 }
 
 impl<'a> Expander<'a> {
@@ -87,16 +66,9 @@ impl<'a> Expander<'a> {
             panics: Vec::new(),
             broken: Cache::new(1 << 13),
             combinations: Cache::new(1 << 13),
-            stable: Vec::new(),
             is_hasty: parts.space.is_hasty(),
             counts: Box::new([0; 256]),
         }
-    }
-
-    /// The front of a state.
-    #[inline]
-    pub(crate) fn front(&mut self, row: &[u32]) -> KnownFront<'a> {
-        self.known.front(row[self.parts.replicas()])
     }
 
     /// Expands `states` with these rows. Then `batch` has their successors, in the order of actions, with the
@@ -115,17 +87,17 @@ impl<'a> Expander<'a> {
         let replicas = columns - 2;
         batch.clear();
         self.taken.clear();
-        self.stable.clear();
         for (row, state) in rows.chunks_exact(columns).zip(&mut *states) {
             let Self { judges, known, combinations, .. } = self;
             let nodes = row[..replicas].iter().enumerate();
             let places = nodes.map(|(me, node)| known.node(me, *node).place);
             state.combination = judges.combination(places, combinations);
         }
-        for (parent, row) in (0..).zip(rows.chunks_exact(columns)) {
-            let front = self.front(row);
-            self.stable.push((front.is.is_stable, false));
-            if !front.is.has_panicked {
+        for ((parent, row), state) in (0..).zip(rows.chunks_exact(columns)).zip(&mut *states) {
+            let front = self.known.front(row[replicas]);
+            let Front { history, has_panicked, is_stable, .. } = front.is;
+            *state = Expanded { history, has_panicked, is_stable, ..*state };
+            if !has_panicked {
                 self.list::<N>(row, front);
                 self.take::<N>(parent, row, front, batch);
             }
@@ -184,7 +156,7 @@ impl<'a> Expander<'a> {
                 let step = known.step(which);
                 (next[owner], next[replicas + 1]) = (step.node, step.broken);
                 for (to, parcel) in known.mail(step) {
-                    letters.push(Letter { at, parcel: *parcel, to: *to, counts_if_new: false });
+                    letters.push((at, Letter { parcel: *parcel, to: *to, counts_if_new: false }));
                 }
                 if step.charge != Tables::NO_CHARGE {
                     charges.push((at, step.charge));
@@ -194,7 +166,7 @@ impl<'a> Expander<'a> {
                 let step = &front.steps[which as usize];
                 next[replicas] = step.front;
                 if let Some((to, parcel)) = step.mail {
-                    letters.push(Letter { at, parcel, to, counts_if_new: step.counts_if_new });
+                    letters.push((at, Letter { parcel, to, counts_if_new: step.counts_if_new }));
                 }
                 taken.push(Taken::by_front(parent, step));
                 if front.is.in_danger && !known.front(step.front).is.in_danger {
@@ -215,25 +187,19 @@ impl<'a> Expander<'a> {
     #[inline(always)]
     fn deliver<const N: usize>(&mut self, rows: &[u32], batch: &mut Batch) {
         let Self { parts, effects, taken, letters, panics, .. } = self;
-        each(
-            letters,
-            panics,
-            |letter| letter.at,
-            |Letter { at, parcel, to, counts_if_new }| {
-                let row = batch.row_mut::<N>(*at);
-                let node = row[usize::from(*to)];
-                let (arrived, breaks) = effects.arrive(*to, node, *parcel);
-                if *counts_if_new && arrived == node {
-                    let columns = parts.columns();
-                    let parent = taken[*at as usize].parent as usize * columns;
-                    row.copy_from_slice(&rows[parent..parent + columns]);
-                } else {
-                    row[usize::from(*to)] = arrived;
-                    row[parts.replicas() + 1] |= breaks;
-                }
-            },
-        );
-        letters.clear();
+        each(letters, panics, |at, Letter { parcel, to, counts_if_new }| {
+            let row = batch.row_mut::<N>(at);
+            let node = row[usize::from(*to)];
+            let (arrived, breaks) = effects.arrive(*to, node, *parcel);
+            if *counts_if_new && arrived == node {
+                let columns = parts.columns();
+                let parent = taken[at as usize].parent as usize * columns;
+                row.copy_from_slice(&rows[parent..parent + columns]);
+            } else {
+                row[usize::from(*to)] = arrived;
+                row[parts.replicas() + 1] |= breaks;
+            }
+        });
     }
 
     /// Lets clocks tick, and changes fronts by the faults and replies of replicas.
@@ -241,38 +207,22 @@ impl<'a> Expander<'a> {
     fn tick_and_charge<const N: usize>(&mut self, batch: &mut Batch) {
         let Self { parts, known, effects, taken, ticks, charges, panics, .. } = self;
         let front = width::<N>(parts.columns()) - 2;
-        each(
-            ticks,
-            panics,
-            |tick| tick.0,
-            |(at, clocks)| {
-                effects.tick(batch.row_mut::<N>(*at), *clocks);
-            },
-        );
-        each(
-            charges,
-            panics,
-            |charge| charge.0,
-            |(at, charge)| {
-                let row = batch.row_mut::<N>(*at);
-                if *charge == OUT_OF_DANGER {
-                    effects.leave_danger(row);
-                    taken[*at as usize].moved = Moved::Several;
-                    return;
-                }
+        each(ticks, panics, |at, clocks| effects.tick(batch.row_mut::<N>(at), *clocks));
+        each(charges, panics, |at, charge| {
+            let (row, taken) = (batch.row_mut::<N>(at), &mut taken[at as usize]);
+            let mut leaves_danger = *charge == OUT_OF_DANGER;
+            if !leaves_danger {
                 let before = row[front];
                 let after = effects.charge(before, *charge);
                 row[front] = after.front;
-                let taken = &mut taken[*at as usize];
                 taken.panicked |= after.has_panicked;
-                if !after.in_danger && known.front(before).is.in_danger {
-                    effects.leave_danger(row);
-                    taken.moved = Moved::Several;
-                }
-            },
-        );
-        ticks.clear();
-        charges.clear();
+                leaves_danger = !after.in_danger && known.front(before).is.in_danger;
+            }
+            if leaves_danger {
+                effects.leave_danger(row);
+                taken.moved = Moved::Several;
+            }
+        });
     }
 
     /// Replaces the successors of steps that panicked.
@@ -289,13 +239,13 @@ impl<'a> Expander<'a> {
     }
 
     /// Finds the stable states in which ticks and timeouts have to wait, since another step changes something.
-    fn find_busy<const N: usize>(&mut self, rows: &[u32], batch: &mut Batch) {
-        if self.is_hasty || self.stable.iter().all(|(is_stable, _)| !is_stable) {
+    fn find_busy<const N: usize>(&self, rows: &[u32], states: &mut [Expanded], batch: &mut Batch) {
+        if self.is_hasty || states.iter().all(|state| !state.is_stable) {
             return;
         }
         let columns = width::<N>(self.parts.columns());
         for (at, step) in (0..).zip(&self.taken) {
-            let (is_stable, is_busy) = &mut self.stable[step.parent as usize];
+            let Expanded { is_stable, is_busy, .. } = &mut states[step.parent as usize];
             if *is_stable && !*is_busy && !step.is_fault {
                 let before = &rows[step.parent as usize * columns..][..columns - 1];
                 *is_busy = !are_same(before, &batch.row_mut::<N>(at)[..columns - 1]);
@@ -306,24 +256,24 @@ impl<'a> Expander<'a> {
     /// Judges all steps, and removes those that change nothing, or that wait for others.
     #[inline(always)]
     fn judge<const N: usize>(&mut self, rows: &[u32], states: &mut [Expanded], batch: &mut Batch) {
-        self.find_busy::<N>(rows, batch);
-        let Self { parts, judges, taken, broken, combinations, counts, stable, .. } = self;
+        self.find_busy::<N>(rows, states, batch);
+        let Self { parts, judges, taken, broken, combinations, counts, .. } = self;
         let columns = width::<N>(parts.columns());
         let replicas = columns - 2;
         let mut kept = 0;
-        batch.complete::<N>(|at, row| {
+        batch.complete::<N>(|at, row, _| {
             let mut step = taken[at];
             let before = &rows[step.parent as usize * columns..][..columns];
             if are_same(&before[..=replicas], &row[..=replicas]) {
                 return None;
             }
-            if let (true, is_busy) = stable[step.parent as usize] {
-                if step.is_fault && is_busy {
+            let state = &mut states[step.parent as usize];
+            if state.is_stable {
+                if step.is_fault && state.is_busy {
                     return None;
                 }
                 step.is_fault = false;
             }
-            let state = &mut states[step.parent as usize];
             state.is_quiescent &= step.is_fault;
             counts[usize::from(step.kind)] += state.weight;
             judges.judge_step(before, state.combination, row, step, broken, combinations);

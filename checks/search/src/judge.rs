@@ -7,6 +7,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use crate::batch::Expanded;
 use crate::cache::{Cache, Question};
 use crate::intern::{Answers, Interner, Memo};
 use crate::parts::Parts;
@@ -62,7 +63,7 @@ pub(crate) struct Findings {
     /// Properties that are violated or reached, as bits.
     pub(crate) found: u32,
     /// Whether that depends on the state of clients, not only on their history.
-    pub(crate) rests_on_clients: bool,
+    rests_on_clients: bool,
     /// A property that panicked, with its message.
     pub(crate) misjudged: Option<(usize, String)>,
 }
@@ -97,23 +98,43 @@ impl<'a> Judges<'a> {
         self.properties[index as usize].name
     }
 
-    /// Judges the properties `open` of a state with the places `combination` and the clients' history `history`.
-    pub(crate) fn judge(
+    /// Judges the properties `still_open` with the `cache` of a thread: by places, history or front, and other
+    /// dependencies. It caches the result if these are all of `open`. A property that was decided at a state is not
+    /// needed at later ones.
+    pub(crate) fn judge_cached(
         &self,
         row: &[u32],
-        (combination, history): (u32, u32),
-        is_quiescent: bool,
-        mut open: u32,
+        state: Expanded,
+        open: u32,
+        still_open: u32,
+        cache: &mut Cache<u32>,
     ) -> Findings {
-        let mut findings = Findings::default();
         let front = self.parts.replicas();
-        let all = Key {
-            places: combination,
-            history,
-            front: row[front],
-            broken: row[front + 1],
-            is_quiescent,
-        };
+        if row[front + 1] != 0 {
+            return self.judge(row, state, still_open);
+        }
+        let by_history = [state.combination, state.history, u32::from(state.is_quiescent)];
+        let by_front = [state.combination, row[front], 2 + u32::from(state.is_quiescent)];
+        if let Some(found) = cache.get(by_history).or_else(|| cache.get(by_front)) {
+            return Findings { found: found & still_open, ..Findings::default() };
+        }
+        let judged = self.judge(row, state, still_open);
+        if open == still_open && judged.misjudged.is_none() {
+            cache.put(if judged.rests_on_clients { by_front } else { by_history }, judged.found);
+        }
+        judged
+    }
+
+    /// Judges the properties `open` of an expanded state.
+    pub(crate) fn judge(&self, row: &[u32], state: Expanded, mut open: u32) -> Findings {
+        let mut findings = Findings::default();
+        // After a panic there is no state to judge.
+        if state.has_panicked {
+            return findings;
+        }
+        let Expanded { combination: places, history, is_quiescent, .. } = state;
+        let front = self.parts.replicas();
+        let all = Key { places, history, front: row[front], broken: row[front + 1], is_quiescent };
         for projection in &self.projections {
             if projection.properties.load(Ordering::Relaxed) & open != 0
                 && let Some(judged) = projection.judged.get(all.only(projection.at))
@@ -150,7 +171,8 @@ impl<'a> Judges<'a> {
     }
 
     fn remember(&self, seen: Seen, all: Key, judged: Decided) {
-        let projection = &self.projections[bits(seen)];
+        let projection = self.projections.iter().find(|projection| projection.at == seen);
+        let projection = projection.expect("each set of dependencies has one");
         projection.judged.update(all.only(seen), judged, |before| {
             before.known |= judged.known;
             before.found |= judged.found;
@@ -278,14 +300,4 @@ fn seen(bits: usize) -> Seen {
         quiescence: is_set(3),
         broken: is_set(4),
     }
-}
-
-/// The inverse.
-fn bits(seen: Seen) -> usize {
-    let Seen { places, history, clients, quiescence, broken } = seen;
-    [places, history, clients, quiescence, broken]
-        .into_iter()
-        .enumerate()
-        .map(|(bit, is_set)| usize::from(is_set) << bit)
-        .sum()
 }

@@ -1,6 +1,7 @@
 //! A thread's index of nodes and fronts. The steps of a node are side by side with all that they need, so a state
 //! touches few cache lines.
 
+use crate::cache::entry;
 use crate::parts::Parts;
 use crate::tables::{Conditions, Front, FrontStep, Step};
 
@@ -130,7 +131,7 @@ impl<'a> Known<'a> {
         }
         let place = parts.tables.node(me, id).place;
         let node = KnownNode { first, end: number(moves.len()), place };
-        keep(&mut self.nodes[me], id, node, UNKNOWN);
+        *entry(&mut self.nodes[me], id as usize, UNKNOWN) = node;
         node
     }
 
@@ -139,16 +140,7 @@ impl<'a> Known<'a> {
         let is = self.parts.space.front(id);
         let steps = if is.has_panicked { &[] } else { self.parts.space.front_steps(id) };
         let front = KnownFront { steps, is };
-        keep(&mut self.fronts, id, Some(front), None);
+        *entry(&mut self.fronts, id as usize, None) = Some(front);
         front
     }
-}
-
-/// Stores `one` at position `id`, after as many of `none` as it needs.
-pub(crate) fn keep<T: Copy>(all: &mut Vec<T>, id: u32, one: T, none: T) {
-    let place = id as usize;
-    if all.len() <= place {
-        all.resize(place + 1, none);
-    }
-    all[place] = one;
 }

@@ -13,8 +13,9 @@ use std::fmt;
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 
-use crate::batch::Batch;
-use crate::expand::{Expanded, Expander};
+use crate::batch::{Batch, Expanded};
+use crate::bits::Bits;
+use crate::expand::Expander;
 use crate::judge::Judges;
 use crate::parts::Parts;
 
@@ -30,7 +31,8 @@ pub(crate) struct Lesson {
 /// Computes the successors of states, with the properties that each step violates.
 pub(crate) struct Successors<'a> {
     pub(crate) expander: Expander<'a>,
-    batch: Batch,
+    /// The successors of the last state, in order.
+    pub(crate) batch: Batch,
 }
 
 impl<'a> Successors<'a> {
@@ -38,12 +40,17 @@ impl<'a> Successors<'a> {
         Self { expander: Expander::new(parts, judges), batch: Batch::new(parts.columns()) }
     }
 
-    /// Passes each successor of `row` to `found`, in order.
-    pub(crate) fn of(&mut self, row: &[u32], found: impl FnMut(&[u32])) -> Expanded {
+    /// Expands `row`.
+    pub(crate) fn expand(&mut self, row: &[u32]) -> Expanded {
         let mut state = Expanded::new(1);
         self.expander.expand(row, std::slice::from_mut(&mut state), &mut self.batch);
-        self.batch.rows().for_each(found);
         state
+    }
+
+    /// The successors of `row`, in order.
+    pub(crate) fn of(&mut self, row: &[u32]) -> &Batch {
+        self.expand(row);
+        &self.batch
     }
 }
 
@@ -69,54 +76,25 @@ impl Teller {
 
     /// The first number in `row` that the receiver does not know, with its column.
     pub(crate) fn untold(&self, row: &[u32]) -> Option<(usize, u32)> {
-        let mut columns = self.told.iter().zip(row).enumerate();
-        let is_untold = |(told, id): (&Bits, &u32)| !told.contains(*id);
-        columns.find(|(_, of)| is_untold(*of)).map(|(column, (_, id))| (column, *id))
-    }
-
-    /// The lesson that explains `row`, a successor of `parent`, if one is needed. The receiver has to understand
-    /// `parent`.
-    pub(crate) fn lesson_for(
-        &mut self,
-        row: &[u32],
-        parent: &[u32],
-        successors: &mut Successors<'_>,
-    ) -> Option<Lesson> {
-        (!self.has_told(row)).then(|| self.tell(parent, successors))
+        let ids = row[..self.told.len()].iter().copied();
+        ids.enumerate().find(|(column, id)| !self.told[*column].get(*id as usize))
     }
 
     /// The lesson about the successors of `row`. The receiver has to understand `row`.
     pub(crate) fn tell(&mut self, row: &[u32], successors: &mut Successors<'_>) -> Lesson {
         debug_assert!(self.has_told(row), "who is told what follows a state knows the state");
         let mut lesson = Lesson { of: row.to_vec(), successors: Vec::new() };
-        successors.of(row, |next| {
+        for next in successors.of(row).rows() {
             self.note(next);
             lesson.successors.extend_from_slice(next);
-        });
+        }
         lesson
     }
 
     fn note(&mut self, row: &[u32]) {
         for (told, id) in self.told.iter_mut().zip(row) {
-            told.insert(*id);
+            told.add(*id as usize, true);
         }
-    }
-}
-
-#[derive(Default)]
-struct Bits(Vec<u64>);
-
-impl Bits {
-    fn contains(&self, id: u32) -> bool {
-        self.0.get(id as usize / 64).is_some_and(|word| word & (1 << (id % 64)) != 0)
-    }
-
-    fn insert(&mut self, id: u32) {
-        let word = id as usize / 64;
-        if word >= self.0.len() {
-            self.0.resize(word + 1, 0);
-        }
-        self.0[word] |= 1 << (id % 64);
     }
 }
 
@@ -138,7 +116,7 @@ impl Learner {
         Ok(learner)
     }
 
-    /// Learns the numbers in `lesson`.
+    /// Learns the numbers in `lesson`, and passes its state to `note` with each successor, in this run's numbers.
     ///
     /// # Errors
     /// If the sender explores another model. Some numbers may have been learned then.
@@ -146,36 +124,16 @@ impl Learner {
         &mut self,
         lesson: &Lesson,
         successors: &mut Successors<'_>,
-    ) -> Result<(), NotTheSame> {
-        self.learn_and_note(lesson, successors, |_, _| {})
-    }
-
-    /// The same, and passes the lesson's state to `note` with each successor, in this run's numbers.
-    ///
-    /// # Errors
-    /// The same.
-    pub(crate) fn learn_and_note(
-        &mut self,
-        lesson: &Lesson,
-        successors: &mut Successors<'_>,
         mut note: impl FnMut(&[u32], &[u32]),
     ) -> Result<(), NotTheSame> {
         let mut row = lesson.of.clone();
         self.translate(&mut row)?;
-        let width = row.len();
-        let mut theirs = lesson.successors.chunks(width);
-        let (mut own, mut agreed) = (0, Ok(()));
-        successors.of(&row, |next| {
-            own += 1;
-            note(&row, next);
-            if let Some(theirs) = theirs.next()
-                && agreed.is_ok()
-            {
-                agreed = self.equate(theirs, next);
-            }
-        });
-        let told = lesson.successors.len().div_ceil(width);
-        if told == own { agreed } else { Err(NotTheSame::Successors { told, own }) }
+        let (theirs, own) = (lesson.successors.chunks(row.len()), successors.of(&row));
+        own.rows().for_each(|next| note(&row, next));
+        if theirs.len() != own.len() {
+            return Err(NotTheSame::Successors { told: theirs.len(), own: own.len() });
+        }
+        theirs.zip(own.rows()).try_for_each(|(theirs, own)| self.equate(theirs, own))
     }
 
     /// Translates a row into this run's numbers.

@@ -7,9 +7,11 @@
 //! exactly if some state only reaches components without good states.
 
 use std::collections::{HashMap, HashSet, VecDeque};
+use std::iter::successors;
 
 use crate::components::Components;
 use crate::due::{DueStep, Graph, Misjudged, Observer};
+use crate::found::Then;
 use crate::space::{Property, PropertyKind};
 use crate::supervisor::Ticket;
 use crate::threads::Threads;
@@ -18,18 +20,14 @@ use crate::threads::Threads;
 pub(crate) struct Failure {
     /// The first state from which the good state need not come.
     pub(crate) state: u32,
-    pub(crate) then: Never,
-}
-
-/// The continuation from there.
-pub(crate) enum Never {
-    /// These steps repeat for ever; without steps, the run ends.
-    Cycle(Vec<DueStep>),
-    /// No due step leads to a good state.
-    Unreachable,
+    /// The continuation from there.
+    pub(crate) then: Then,
+    /// The steps that repeat for ever, if some do.
+    pub(crate) cycle: Vec<DueStep>,
 }
 
 /// The result of judging liveness.
+#[derive(Default)]
 pub(crate) struct Outcome {
     /// The violated properties.
     pub(crate) failures: Vec<(usize, Failure)>,
@@ -89,7 +87,9 @@ impl Jury<'_> {
             let component = self.components.of(*state);
             std::mem::take(&mut is_open[component as usize]) && self.is_fair(component)
         })?;
-        Some(Failure { state: first, then: Never::Cycle(self.cycle(first, property)) })
+        let cycle = self.cycle(first, property);
+        let then = if cycle.is_empty() { Then::Nothing } else { Then::Again(cycle.len()) };
+        Some(Failure { state: first, then, cycle })
     }
 
     /// The first state that reaches no good one.
@@ -107,7 +107,7 @@ impl Jury<'_> {
             recovers.push(recovered);
         }
         let state = self.all().find(|state| !recovers[self.components.of(*state) as usize])?;
-        Some(Failure { state, then: Never::Unreachable })
+        Some(Failure { state, then: Then::NoWay, cycle: Vec::new() })
     }
 
     fn all(&self) -> impl Iterator<Item = u32> + use<> {
@@ -131,15 +131,14 @@ impl Jury<'_> {
                 }
                 let steps = observer.steps(*state);
                 let possible: HashSet<_> = steps.iter().map(|step| step.action).collect();
-                let before = neglected.take();
-                let mut left = before.map_or(possible.clone(), |before| &before & &possible);
+                let left = neglected.get_or_insert_with(|| possible.clone());
+                left.retain(|action| possible.contains(action));
                 for step in steps.iter().filter(|step| components.of(step.to) == component) {
                     left.remove(&step.action);
                 }
                 if left.is_empty() {
                     return true;
                 }
-                neglected = Some(left);
             }
             false
         })
@@ -197,13 +196,9 @@ impl Jury<'_> {
                     continue;
                 }
                 if is_goal(self, step) {
-                    let mut way = vec![step];
-                    let mut at = state;
-                    while at != start {
-                        let (before, step) = reached_by[&at];
-                        way.push(step);
-                        at = before;
-                    }
+                    let back =
+                        successors(Some((state, step)), |(at, _)| reached_by.get(at).copied());
+                    let mut way: Vec<_> = back.map(|(_, step)| step).collect();
                     way.reverse();
                     return way;
                 }

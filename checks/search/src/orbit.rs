@@ -4,6 +4,7 @@
 //! interchangeable replicas first, so that usually only one renaming is left. Digests are the same in every run, and
 //! so is the choice. If two digests collide, numbers decide: then only the order of states may differ between runs.
 
+use crate::cache::entry;
 use crate::parts::Parts;
 use crate::space::{Image, Space};
 use crate::symmetry::{Member, Symmetry};
@@ -35,8 +36,6 @@ pub struct Representatives<'a> {
     parts: Vec<Known>,
     /// The renamings that are still possible.
     candidates: Vec<usize>,
-    best: Vec<Image>,
-    next: Vec<Image>,
 }
 
 #[derive(Clone, Copy)]
@@ -56,19 +55,18 @@ impl<'a> Representatives<'a> {
             known: vec![Vec::new(); places],
             parts: Vec::new(),
             candidates: Vec::new(),
-            best: Vec::new(),
-            next: Vec::new(),
         }
     }
 
     /// Replaces `row` by its representative.
     pub fn represent(&mut self, row: &mut [u32]) {
         self.look_at(row);
-        let by = match &*self.candidates {
-            [by] => *by,
-            _ => self.first_of_candidates(),
-        };
-        if by > 0 {
+        let digests = |by: usize| self.images(by).map(|image| image.digest);
+        let ids = |by: usize| self.images(by).map(|image| image.id);
+        let first = self.candidates.iter().copied().min_by(|one, other| {
+            digests(*one).cmp(digests(*other)).then_with(|| ids(*one).cmp(ids(*other)))
+        });
+        if let Some(by @ 1..) = first {
             self.rename(row, by);
         }
     }
@@ -82,13 +80,9 @@ impl<'a> Representatives<'a> {
     /// The number of different states that `row` represents.
     pub(crate) fn size(&mut self, row: &[u32]) -> usize {
         self.look_at(row);
-        let symmetry = self.symmetry;
-        let is_same = |by: &&usize| {
-            let from = symmetry.takes_from(**by).iter();
-            from.zip(row).all(|(from, id)| symmetry.image(self.parts[*from].member, **by).id == *id)
-        };
+        let is_same = |by: &&usize| self.images(**by).zip(row).all(|(image, id)| image.id == *id);
         let unchanged = self.candidates.iter().filter(is_same).count();
-        symmetry.len() / unchanged
+        self.symmetry.len() / unchanged
     }
 
     /// Finds the data of the parts of `row`, and the renamings that put the moved parts first.
@@ -96,11 +90,7 @@ impl<'a> Representatives<'a> {
         let Self { symmetry, moving, known, parts, candidates, .. } = self;
         parts.clear();
         for (place, (known, id)) in known.iter_mut().zip(row).enumerate() {
-            let index = *id as usize;
-            if index >= known.len() {
-                known.resize(index + 1, None);
-            }
-            parts.push(*known[index].get_or_insert_with(|| {
+            parts.push(*entry(known, *id as usize, None).get_or_insert_with(|| {
                 let member = symmetry.member(place, *id);
                 Known { member, key: symmetry.key(member) }
             }));
@@ -123,34 +113,15 @@ impl<'a> Representatives<'a> {
         }
     }
 
-    fn first_of_candidates(&mut self) -> usize {
-        let mut first = self.candidates[0];
-        let mut best = std::mem::take(&mut self.best);
-        let mut next = std::mem::take(&mut self.next);
-        self.images(first, &mut best);
-        for by in self.candidates[1..].iter().copied() {
-            self.images(by, &mut next);
-            let digests = next.iter().zip(&best).map(|(it, best)| it.digest.cmp(&best.digest));
-            let ids = next.iter().zip(&best).map(|(it, best)| it.id.cmp(&best.id));
-            if digests.chain(ids).find(|order| order.is_ne()).is_some_and(|order| order.is_lt()) {
-                std::mem::swap(&mut best, &mut next);
-                first = by;
-            }
-        }
-        (self.best, self.next) = (best, next);
-        first
-    }
-
     /// The parts after renaming `by`.
-    fn images(&self, by: usize, images: &mut Vec<Image>) {
+    fn images(&self, by: usize) -> impl Iterator<Item = Image> {
         let from = self.symmetry.takes_from(by).iter();
-        images.clear();
-        images.extend(from.map(|from| self.symmetry.image(self.parts[*from].member, by)));
+        from.map(move |from| self.symmetry.image(self.parts[*from].member, by))
     }
 
     fn rename(&self, row: &mut [u32], by: usize) {
-        for (id, from) in row.iter_mut().zip(self.symmetry.takes_from(by)) {
-            *id = self.symmetry.image(self.parts[*from].member, by).id;
+        for (id, image) in row.iter_mut().zip(self.images(by)) {
+            *id = image.id;
         }
     }
 }

@@ -1,9 +1,8 @@
 //! Spilling to disk and checkpoints during a search.
 
-use crate::checkpoint::{Checkpoints, Head, Lock, Progress};
+use crate::checkpoint::{Checkpoints, Progress, lock};
 use crate::lessons::Successors;
 use crate::resume::replay;
-use crate::round::Round;
 use crate::search::{KINDS, Search};
 use crate::spill::Room;
 use crate::supervisor::{Cause, Ticket};
@@ -37,7 +36,7 @@ impl Search<'_> {
     /// Resumes from a checkpoint if requested, and prepares the writing of new ones. `initial` is the first state.
     pub(crate) fn begin(&mut self, initial: &[u32], ticket: &Ticket) -> Result<(), Cause> {
         let Some(plan) = ticket.checkpointing() else { return Ok(()) };
-        let lock = Lock::take(plan)?;
+        let lock = lock(plan)?;
         let mut successors = Successors::new(self.parts, self.judges);
         let mut generation = 0;
         if plan.resume {
@@ -49,15 +48,15 @@ impl Search<'_> {
             })?;
             self.visited.settle()?;
             generation = head.generation + 1;
-            self.take_up(head, ticket)?;
+            self.take_up(head.progress, ticket)?;
         }
         self.checkpoints = Some(Checkpoints::new(plan, lock, generation, initial, successors)?);
         Ok(())
     }
 
-    fn take_up(&mut self, head: Head, ticket: &Ticket) -> Result<(), Cause> {
-        let Progress { states, shown, panicked, misjudged, .. } = head.progress.clone();
-        let fits = shown.len() == self.shown.len() && head.progress.counts.len() == KINDS;
+    fn take_up(&mut self, progress: Progress, ticket: &Ticket) -> Result<(), Cause> {
+        let Progress { states, ref shown, ref counts, .. } = progress;
+        let fits = shown.len() == self.properties.len() && counts.len() == KINDS;
         if self.visited.len() != states || !fits {
             let said = format!(
                 "the checkpoint has {states} states, and {} are different",
@@ -65,41 +64,20 @@ impl Search<'_> {
             );
             return Err(Cause::Disk(said));
         }
-        for (property, state) in self.properties.iter().zip(&shown) {
+        for (property, state) in self.properties.iter().zip(shown) {
             if state.is_some() && !property.is_witness() {
                 ticket.found_violation();
             }
         }
-        (self.shown, self.panicked, self.misjudged) = (shown, panicked, misjudged);
-        self.generated = head.progress.generated;
-        self.counted_before.clone_from(&head.progress.counts);
-        self.progress = head.progress;
+        self.progress = progress;
         Ok(())
-    }
-
-    /// Records the progress after a round. Writes a checkpoint if it is due.
-    pub(crate) fn checkpoint(&mut self, round: &Round<'_>) -> Result<(), Cause> {
-        let Some(checkpoints) = &self.checkpoints else { return Ok(()) };
-        let is_due = checkpoints.is_due();
-        for (kind, count) in self.progress.counts.iter_mut().enumerate() {
-            let counts = round.workers.iter().map(|worker| worker.expander.counts[kind]);
-            *count = self.counted_before[kind] + counts.sum::<usize>();
-        }
-        if is_due { self.write_checkpoint() } else { Ok(()) }
     }
 
     /// Writes a checkpoint of the last complete round.
     pub(crate) fn write_checkpoint(&mut self) -> Result<(), Cause> {
         let Some(checkpoints) = &mut self.checkpoints else { return Ok(()) };
         self.visited.settle()?;
-        let progress = Progress {
-            states: self.visited.len(),
-            generated: self.generated,
-            shown: self.shown.clone(),
-            panicked: self.panicked,
-            misjudged: self.misjudged.clone(),
-            ..self.progress.clone()
-        };
-        checkpoints.write(&mut self.visited, progress)
+        self.progress.states = self.visited.len();
+        checkpoints.write(&mut self.visited, self.progress.clone())
     }
 }

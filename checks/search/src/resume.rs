@@ -40,7 +40,8 @@ pub(crate) fn replay(
         }
         let of = numbers.drain(..columns).collect();
         let lesson = Lesson { of, successors: numbers };
-        learner.learn(&lesson, successors).map_err(|why| lessons.says(other_model(&why)))?;
+        let learned = learner.learn(&lesson, successors, |_, _| {});
+        learned.map_err(|why| lessons.says(other_model(&why)))?;
     }
     let mut family = reader(1)?;
     let mut batch = Batch::new(columns);

@@ -3,12 +3,9 @@
 
 use crate::batch::Batch;
 use crate::supervisor::Ticket;
-use crate::threads::Threads;
+use crate::threads::{CHUNK, Threads};
 use crate::visited::Visited;
 use crate::worker::{Findings, Worker};
-
-/// The number of states in one piece of work.
-const CHUNK: usize = 256;
 
 /// The number of states that one thread expands before their successors are merged: so few that these are still in its
 /// cache then.
@@ -32,41 +29,42 @@ impl Round<'_> {
     }
 
     /// Expands the states from `first` to `end`, judges the properties `open`, given as bits, and adds new
-    /// successors. `None` if it was stopped.
+    /// successors. Returns the findings in the order of the states. `None` if it was stopped.
     pub(crate) fn run(
         &mut self,
         visited: &mut Visited,
         first: usize,
         end: usize,
         open: u32,
-    ) -> Option<Findings> {
-        if let Err(cause) = visited.open(first..end) {
-            self.ticket.stop(cause);
-            return None;
-        }
+    ) -> Option<Vec<Findings>> {
+        let ticket = self.ticket;
+        ticket.or_stop(visited.open(first..end))?;
         let alone = Threads::new(1);
         let threads = if end - first < 4 * CHUNK { &alone } else { &self.threads };
-        let (count, ticket) = ((end - first).div_ceil(CHUNK), self.ticket);
-        let chunks = threads.share(&mut self.workers, count, |worker, index| {
+        let chunks = threads.share(&mut self.workers, first..end, |worker, states| {
             if ticket.is_stopped() {
                 return None;
             }
-            let start = first + index * CHUNK;
-            let states = start..end.min(start + CHUNK);
             ticket.visit(states.len());
             Some(worker.expand(visited, states, open))
         })?;
         self.batch.clear();
-        let mut findings = Findings::default();
+        let mut findings = Vec::new();
         for (index, (batch, found)) in chunks.into_iter().enumerate() {
             self.batch.append(&batch);
             self.workers[index % threads.count()].spare.push(batch);
-            findings.append(found);
+            findings.push(found);
         }
-        if let Err(cause) = visited.add(&self.batch, threads) {
-            self.ticket.stop(cause);
-            return None;
-        }
+        ticket.or_stop(visited.add(&self.batch, threads))?;
         Some(findings)
+    }
+
+    /// Adds the steps since the last call to `counts`, by kind.
+    pub(crate) fn count(&mut self, counts: &mut [usize]) {
+        for worker in &mut self.workers {
+            for (all, new) in counts.iter_mut().zip(&mut *worker.expander.counts) {
+                *all += std::mem::take(new);
+            }
+        }
     }
 }

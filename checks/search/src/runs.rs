@@ -59,16 +59,13 @@ impl Run {
     ) -> Result<Self, Cause> {
         let mut writer = RunWriter::new(folder, columns)?;
         let mut cursors = [Cursor::new(self, columns)?, Cursor::new(other, columns)?];
-        loop {
-            let next = match &cursors {
-                [one, other] if one.is_through() && other.is_through() => return writer.finish(),
-                [_, other] if other.is_through() => 0,
-                [one, _] if one.is_through() => 1,
-                [one, other] => usize::from(other.digest < one.digest),
-            };
-            writer.push(&cursors[next].row, cursors[next].digest)?;
-            cursors[next].advance()?;
+        while let Some(next) =
+            cursors.iter_mut().filter(|it| it.has_row()).min_by_key(|it| it.digest)
+        {
+            writer.push(&next.row, next.digest)?;
+            next.go_to(next.at + 1)?;
         }
+        writer.finish()
     }
 
     pub(crate) const fn bytes_on_disk(&self) -> u64 {
@@ -125,9 +122,9 @@ impl RunWriter {
 /// A position in a run.
 struct Cursor<'a> {
     run: &'a Run,
-    /// The present block, and its number.
-    block: Option<Block>,
-    index: usize,
+    /// The present block.
+    block: Block,
+    /// The number of the present row.
     at: usize,
     row: Vec<u32>,
     digest: u64,
@@ -136,38 +133,27 @@ struct Cursor<'a> {
 impl<'a> Cursor<'a> {
     /// A cursor at the first row.
     fn new(run: &'a Run, columns: usize) -> Result<Self, Cause> {
-        let mut cursor =
-            Self { run, block: None, index: 0, at: 0, row: vec![0; columns], digest: 0 };
-        cursor.open()?;
+        let (block, row) = (Block::new(&[], 0), vec![0; columns]);
+        let mut cursor = Self { run, block, at: 0, row, digest: 0 };
+        cursor.go_to(0)?;
         Ok(cursor)
     }
 
-    const fn is_through(&self) -> bool {
-        self.block.is_none()
+    const fn has_row(&self) -> bool {
+        self.at < self.run.rows
     }
 
-    fn advance(&mut self) -> Result<(), Cause> {
-        self.at += 1;
-        if self.block.as_ref().is_some_and(|block| self.at < block.len()) {
-            self.read();
-            return Ok(());
-        }
-        (self.index, self.at) = (self.index + 1, 0);
-        self.open()
-    }
-
-    fn open(&mut self) -> Result<(), Cause> {
-        let is_there = self.index < self.run.file.len();
-        self.block = is_there.then(|| self.run.file.read(self.index)).transpose()?;
-        self.read();
-        Ok(())
-    }
-
-    fn read(&mut self) {
-        if let Some(block) = &self.block {
-            block.read(self.at, &mut self.row);
+    /// Reads the next row, `at`, if there is one. All blocks but the last are full.
+    fn go_to(&mut self, at: usize) -> Result<(), Cause> {
+        self.at = at;
+        if self.has_row() {
+            if at.is_multiple_of(BLOCK) {
+                self.block = self.run.file.read(at / BLOCK)?;
+            }
+            self.block.read(at % BLOCK, &mut self.row);
             self.digest = digest(&self.row);
         }
+        Ok(())
     }
 }
 

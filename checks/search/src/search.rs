@@ -13,10 +13,10 @@
 
 use crate::batch::Batch;
 use crate::checkpoint::{Checkpoints, Progress};
-use crate::due::{DueStep, Observer};
+use crate::due::Observer;
 use crate::found::{Found, Panic, Route, Row, Sought, Then};
 use crate::judge::Judges;
-use crate::liveness::{self, Failure, Never};
+use crate::liveness::{self, Failure, Outcome};
 use crate::orbit::Representatives;
 use crate::parts::Parts;
 use crate::round::{ROUND, Round};
@@ -59,37 +59,25 @@ pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticke
         judges: &judges,
         symmetry: symmetry.as_ref(),
         visited: Visited::new(&first, round.threads.count(), ticket.storage().compressed),
-        shown: vec![None; properties.len()],
-        failures: properties.iter().map(|_| None).collect(),
-        bytes: 0,
-        panicked: None,
-        misjudged: wrong.map(|wrong| (0, NO_PROPERTY, wrong)),
-        generated: 0,
+        liveness: Outcome::default(),
         stood_for: 0,
         room: None,
-        progress: Progress { level_end: 1, counts: vec![0; KINDS], ..Progress::default() },
-        counted_before: vec![0; KINDS],
+        progress: Progress {
+            level_end: 1,
+            counts: vec![0; KINDS],
+            shown: vec![None; properties.len()],
+            misjudged: wrong.map(|wrong| (0, NO_PROPERTY, wrong)),
+            ..Progress::default()
+        },
         checkpoints: None,
     };
-    let mut exhausted = match search.begin(&first, ticket) {
-        Ok(()) => search.run(sought, &mut round),
-        Err(cause) => {
-            ticket.stop(cause);
-            false
-        }
-    };
-    let depth = search.progress.depth;
-    let counts = (0..space.kinds()).map(|kind| {
-        let counts = round.workers.iter().map(|worker| worker.expander.counts[kind]);
-        search.counted_before[kind] + counts.sum::<usize>()
-    });
-    let counts = counts.collect();
-    let threads = round.threads;
+    let explored = search.begin(&first, ticket).and_then(|()| search.run(sought, &mut round));
+    let is_explored = ticket.or_stop(explored).unwrap_or(false);
+    // The last round may be incomplete.
+    round.count(&mut search.progress.counts);
     drop(round.workers);
-    if exhausted {
-        exhausted = search.judge_what_may_follow(&threads, ticket);
-    }
-    Found { counts, ..search.found(depth, exhausted, ticket) }
+    let exhausted = is_explored && search.judge_what_may_follow(&round.threads, ticket);
+    search.found(exhausted, ticket)
 }
 
 /// The state of a search, with its results.
@@ -99,44 +87,28 @@ pub(crate) struct Search<'a> {
     pub(crate) judges: &'a Judges<'a>,
     symmetry: Option<&'a Symmetry<'a>>,
     pub(crate) visited: Visited,
-    /// For each property, the first state that violates or reaches it.
-    pub(crate) shown: Vec<Option<usize>>,
-    /// For each liveness property, its violation.
-    pub(crate) failures: Vec<Option<Failure>>,
-    /// The size of the tables for liveness in bytes.
-    pub(crate) bytes: usize,
-    /// The first state with a panic.
-    pub(crate) panicked: Option<usize>,
-    /// The first state on which a property panicked, with the property and its message.
-    pub(crate) misjudged: Option<(usize, usize, String)>,
-    pub(crate) generated: usize,
+    /// The violations of liveness properties.
+    liveness: Outcome,
     /// The number of states that the expanded ones represent.
     stood_for: usize,
     /// Memory for rows that wait for comparison with states on disk, if there are any.
     pub(crate) room: Option<Room>,
-    /// The progress.
+    /// The progress, with the findings so far.
     pub(crate) progress: Progress,
-    /// The number of steps of each kind before the search was resumed.
-    pub(crate) counted_before: Vec<usize>,
     pub(crate) checkpoints: Option<Checkpoints<'a>>,
 }
 
 impl Search<'_> {
     /// Runs the search. Returns whether all states were explored.
-    fn run(&mut self, sought: &Sought, round: &mut Round<'_>) -> bool {
+    fn run(&mut self, sought: &Sought, round: &mut Round<'_>) -> Result<bool, Cause> {
         loop {
             while self.progress.next < self.progress.level_end {
-                match self.one_round(sought, round) {
-                    Ok(false) => {}
-                    Ok(true) => return false,
-                    Err(cause) => {
-                        round.ticket.stop(cause);
-                        return false;
-                    }
+                if self.one_round(sought, round)? {
+                    return Ok(false);
                 }
             }
             if self.visited.len() == self.progress.level_end {
-                return true;
+                return Ok(true);
             }
             self.progress.depth += 1;
             self.progress.level_end = self.visited.len();
@@ -152,36 +124,37 @@ impl Search<'_> {
             self.write_checkpoint()?;
             return Ok(true);
         };
-        self.note(findings, round.ticket);
+        findings.into_iter().for_each(|findings| self.note(findings, round.ticket));
+        round.count(&mut self.progress.counts);
         self.progress.next = end;
         // With a wrong symmetry, other results mean nothing.
         let is_satisfied = self.is_satisfied(sought) || self.is_misled();
         self.keep_within_memory(is_satisfied || end == level_end, round.ticket)?;
-        self.checkpoint(round)?;
+        if self.checkpoints.as_ref().is_some_and(Checkpoints::is_due) {
+            self.write_checkpoint()?;
+        }
         Ok(is_satisfied)
     }
 
     /// The properties that are still judged for each state, as bits.
     fn open(&self) -> u32 {
-        let misjudged = self.misjudged.as_ref().map(|(_, property, _)| *property);
-        let shown = self.shown.iter().enumerate();
-        shown
-            .filter(|(property, state)| state.is_none() && misjudged != Some(*property))
-            .fold(0, |open, (property, _)| open | 1 << property)
-            & !self.about_what_may_follow()
+        self.bits(|property| !self.is_decided(property) && !self.properties[property].is_liveness())
     }
 
-    /// The liveness properties, which are judged at the end, as bits.
-    fn about_what_may_follow(&self) -> u32 {
-        let properties = self.properties.iter().enumerate();
-        properties
-            .filter(|(_, property)| property.is_liveness())
-            .fold(0, |bits, (index, _)| bits | 1 << index)
+    /// The properties for which `is` returns true, as bits.
+    fn bits(&self, is: impl Fn(usize) -> bool) -> u32 {
+        (0..self.properties.len()).fold(0, |bits, index| bits | u32::from(is(index)) << index)
+    }
+
+    /// Whether some state violates or reaches a property, or makes it panic.
+    fn is_decided(&self, property: usize) -> bool {
+        let Progress { shown, misjudged, .. } = &self.progress;
+        shown[property].is_some() || misjudged.as_ref().is_some_and(|(_, of, _)| *of == property)
     }
 
     /// Judges liveness after a complete search. Returns whether it could.
     fn judge_what_may_follow(&mut self, threads: &Threads, ticket: &Ticket) -> bool {
-        let asked = self.about_what_may_follow();
+        let asked = self.bits(|property| self.properties[property].is_liveness());
         if asked == 0 {
             return true;
         }
@@ -192,28 +165,20 @@ impl Search<'_> {
         let new = |_| Observer::new(self.parts, self.judges, &self.visited, asked);
         let observers = (0..threads.count()).map(new).collect();
         match liveness::judge(self.properties, threads, observers, self.visited.len(), ticket) {
-            Ok(None) => false,
-            Ok(Some(outcome)) => {
-                self.bytes = outcome.bytes;
-                for (property, failure) in outcome.failures {
-                    self.failures[property] = Some(failure);
-                    ticket.found_violation();
-                }
-                true
-            }
-            Err(misjudged) => {
-                self.misjudged.get_or_insert(misjudged);
-                true
-            }
+            Ok(None) => return false,
+            Ok(Some(outcome)) => self.liveness = outcome,
+            Err(misjudged) => _ = self.progress.misjudged.get_or_insert(misjudged),
         }
+        if !self.liveness.failures.is_empty() {
+            ticket.found_violation();
+        }
+        true
     }
 
     fn is_satisfied(&self, sought: &Sought) -> bool {
-        let is_found = |property: &usize| match self.shown.get(*property) {
-            Some(state) => {
-                state.is_some() || self.misjudged.as_ref().is_some_and(|(_, of, _)| of == property)
-            }
-            None => self.panicked.is_some(),
+        let is_found = |property: &usize| match self.properties.get(*property) {
+            Some(_) => self.is_decided(*property),
+            None => self.progress.panicked.is_some(),
         };
         match sought {
             Sought::Everything => false,
@@ -223,47 +188,41 @@ impl Search<'_> {
     }
 
     fn note(&mut self, findings: Findings, ticket: &Ticket) {
+        let Progress { shown, panicked, misjudged, generated, .. } = &mut self.progress;
         for (property, state) in findings.found {
-            self.shown[property].get_or_insert(state);
+            shown[property].get_or_insert(state);
             if !self.properties[property].is_witness() {
                 ticket.found_violation();
             }
         }
-        self.panicked = self.panicked.or(findings.panicked);
-        self.misjudged = self.misjudged.take().or(findings.misjudged);
-        self.generated += findings.generated;
+        *panicked = panicked.or(findings.panicked);
+        *misjudged = misjudged.take().or(findings.misjudged);
+        *generated += findings.generated;
         self.stood_for += findings.states;
     }
 
-    fn found(mut self, depth: usize, mut exhausted: bool, ticket: &Ticket) -> Found {
-        let (routes, panic) = self.told().unwrap_or_else(|cause| {
-            // Findings without a path are not reported.
-            ticket.stop(cause);
-            exhausted = false;
-            (self.shown.iter().map(|_| None).collect(), None)
-        });
-        let states = self.states().unwrap_or_else(|cause| {
-            ticket.stop(cause);
-            exhausted = false;
-            self.visited.len()
-        });
+    fn found(mut self, exhausted: bool, ticket: &Ticket) -> Found {
+        let (told, states) = (ticket.or_stop(self.told()), ticket.or_stop(self.states()));
+        let exhausted = exhausted && told.is_some() && states.is_some();
+        // Findings without a path are not reported.
+        let (routes, panic) = told.unwrap_or_else(|| (vec![None; self.properties.len()], None));
         let is_cut = !exhausted && ticket.cause().is_some();
         let latest = if is_cut { self.latest() } else { Vec::new() };
         let on_disk = self.visited.bytes_on_disk();
         let compressed = ticket.storage().compressed && !self.visited.is_on_disk();
         Found {
-            states,
+            states: states.unwrap_or(self.visited.len()),
             orbits: self.symmetry.map(|_| self.visited.len()),
-            generated: self.generated,
+            generated: self.progress.generated,
             bytes: self.visited.bytes()
                 + self.parts.bytes()
                 + self.judges.bytes()
                 + self.symmetry.map_or(0, Symmetry::bytes)
-                + self.bytes,
+                + self.liveness.bytes,
             kept: Kept { compressed, on_disk },
-            depth,
+            depth: self.progress.depth,
             exhausted,
-            counts: Vec::new(),
+            counts: self.progress.counts[..self.parts.space.kinds()].to_vec(),
             routes,
             panic,
             latest,
@@ -272,47 +231,28 @@ impl Search<'_> {
 
     /// The paths to all findings.
     fn told(&mut self) -> Result<Told, Cause> {
-        let failures = std::mem::take(&mut self.failures);
-        let mut routes = Vec::new();
-        for (property, failure) in failures.iter().enumerate() {
-            routes.push(match (failure, self.shown[property]) {
-                _ if self.is_misled() => None,
-                (Some(failure), _) => Some(self.route_of(failure)?),
-                (None, Some(state)) => {
-                    let rows = self.path_to(state)?;
-                    Some(Route { rows, then: Then::Found, cycle: Vec::new() })
-                }
-                (None, None) => None,
-            });
-        }
-        let panic = match (self.misjudged.clone(), self.panicked) {
-            (Some((state, _, said)), _) => Some((state, Some(said))),
-            (None, Some(state)) => Some((state, None)),
-            (None, None) => None,
-        };
+        let Progress { shown, misjudged, panicked, .. } = self.progress.clone();
         let is_misled = self.is_misled();
-        let panic = match panic {
-            Some((state, said)) => Some(Panic { rows: self.path_to(state)?, said, is_misled }),
-            None => None,
-        };
-        Ok((routes, panic))
+        let mut routes = vec![None; shown.len()];
+        if !is_misled {
+            for (route, state) in routes.iter_mut().zip(shown) {
+                let rows = state.map(|state| self.path_to(state)).transpose()?;
+                *route = rows.map(|rows| Route { rows, then: Then::Found, cycle: Vec::new() });
+            }
+            for (property, failure) in std::mem::take(&mut self.liveness.failures) {
+                routes[property] = Some(self.route_of(&failure)?);
+            }
+        }
+        let (state, said) = misjudged.map(|(state, _, said)| (state, said)).unzip();
+        let rows = state.or(panicked).map(|state| self.path_to(state)).transpose()?;
+        Ok((routes, rows.map(|rows| Panic { rows, said, is_misled })))
     }
 
     /// The path to the violation of a liveness property, with its continuation.
     fn route_of(&mut self, failure: &Failure) -> Result<Route, Cause> {
         let rows = self.path_to(failure.state as usize)?;
-        let mut cycle = Vec::new();
-        let then = match &failure.then {
-            Never::Unreachable => Then::NoWay,
-            Never::Cycle(steps) if steps.is_empty() => Then::Nothing,
-            Never::Cycle(steps) => {
-                for DueStep { to, action } in steps {
-                    cycle.push((*action, self.row(*to as usize)?));
-                }
-                Then::Again(steps.len())
-            }
-        };
-        Ok(Route { rows, then, cycle })
+        let cycle = failure.cycle.iter().map(|step| Ok((step.action, self.row(step.to as usize)?)));
+        Ok(Route { rows, then: failure.then, cycle: cycle.collect::<Result<_, _>>()? })
     }
 
     fn row(&mut self, index: usize) -> Result<Row, Cause> {
@@ -344,6 +284,6 @@ impl Search<'_> {
 
     /// Whether the declared symmetry is known to be wrong. Then findings may have other paths.
     fn is_misled(&self) -> bool {
-        self.misjudged.as_ref().is_some_and(|(_, property, _)| *property == NO_PROPERTY)
+        self.progress.misjudged.as_ref().is_some_and(|(_, property, _)| *property == NO_PROPERTY)
     }
 }

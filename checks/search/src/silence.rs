@@ -44,24 +44,24 @@ pub fn message(payload: &(dyn std::any::Any + Send)) -> String {
     text.unwrap_or("a panic without a message").to_owned()
 }
 
-/// Passes each item to `work`. If it panics, `panics` gets the number `of` the item and the message, and the next item
-/// follows.
+/// Removes all items, and passes each to `work` with its number. If it panics, `panics` gets the number and the message,
+/// and the next item follows.
 pub(crate) fn each<T>(
-    items: &[T],
+    items: &mut Vec<(u32, T)>,
     panics: &mut Vec<(u32, String)>,
-    of: impl Fn(&T) -> u32,
-    mut work: impl FnMut(&T),
+    mut work: impl FnMut(u32, &T),
 ) {
     let mut left = items.iter();
     // Panics are rare, so one handler covers all items.
     while let Err(payload) = catch_unwind(AssertUnwindSafe(|| {
-        for item in left.by_ref() {
-            work(item);
+        for (number, item) in left.by_ref() {
+            work(*number, item);
         }
     })) {
         let next = items.len() - left.len();
-        panics.push((of(&items[next - 1]), message(&*payload)));
+        panics.push((items[next - 1].0, message(&*payload)));
     }
+    items.clear();
 }
 
 #[cfg(test)]
@@ -71,11 +71,11 @@ mod tests {
     #[test]
     fn a_panic_belongs_to_its_item_and_the_others_follow() {
         let (mut panics, mut done) = (Vec::new(), Vec::new());
-        let work = |item: &u32| {
+        let work = |_, item: &u32| {
             assert!(item.is_multiple_of(2), "{item} is odd");
             done.push(*item);
         };
-        silently(|| each(&[1, 2, 4, 5], &mut panics, |item| item * 10, work));
+        silently(|| each(&mut vec![(10, 1), (20, 2), (40, 4), (50, 5)], &mut panics, work));
         assert_eq!(done, [2, 4]);
         assert_eq!(panics, [(10, "1 is odd".to_owned()), (50, "5 is odd".to_owned())]);
     }

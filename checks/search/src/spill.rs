@@ -9,7 +9,6 @@ use std::ops::Range;
 use std::path::Path;
 
 use crate::archive::Archive;
-use crate::bits::Bits;
 use crate::rows::digest;
 use crate::states::States;
 use crate::supervisor::{Cause, LEAST_ROOM};
@@ -75,9 +74,9 @@ impl Visited {
                 archive.push(&row)?;
             }
             sorted.sort_unstable();
-            archive.add_run(&sorted, |index, row| self.rows.read(index as usize, row))?;
+            archive.add_run(&self.rows, &sorted)?;
         }
-        archive.adopt(std::mem::take(&mut self.family));
+        archive.family = std::mem::take(&mut self.family);
         self.rows = States::new(columns, false);
         self.tables = (0..tables).map(|_| Table::new(Growth::Usual)).collect();
         self.archive = Some(archive);
@@ -113,11 +112,9 @@ impl Visited {
             })
             .collect();
         reached.sort_unstable();
-        let mut known = vec![false; rows.len()];
-        let is = |index: u32, row: &[u32]| rows.is(index as usize, row);
-        archive.look_for(&reached, is, &mut known)?;
+        let known = archive.look_for(rows, &reached)?;
         reached.retain(|(_, index)| !known[*index as usize]);
-        archive.add_run(&reached, |index, row| rows.read(index as usize, row))?;
+        archive.add_run(rows, &reached)?;
         let mut next = 0;
         for is_child in std::mem::take(family).iter() {
             if is_child {
@@ -128,10 +125,9 @@ impl Visited {
                 rows.read(next - 1, &mut row);
                 archive.push(&row)?;
             }
-            archive.push_family(is_child);
+            archive.family.push(is_child);
         }
         *rows = States::new(rows.columns(), false);
-        *family = Bits::default();
         tables.iter_mut().for_each(|table| *table = Table::new(Growth::Usual));
         Ok(())
     }

@@ -87,7 +87,6 @@ pub struct Ticket {
     patience: Patience,
     /// Whether a search of the same supervisor has found a violation.
     violated: Arc<AtomicBool>,
-    stopped: AtomicBool,
     cause: OnceLock<Cause>,
     states: AtomicUsize,
     storage: Arc<Storage>,
@@ -103,13 +102,17 @@ impl Ticket {
     pub fn stop(&self, cause: Cause) {
         // The first cause is reported.
         let _ = self.cause.set(cause);
-        self.stopped.store(true, Ordering::Relaxed);
+    }
+
+    /// The value of `result`. If it is an error, asks the search to end with that cause.
+    pub(crate) fn or_stop<T>(&self, result: Result<T, Cause>) -> Option<T> {
+        result.map_err(|cause| self.stop(cause)).ok()
     }
 
     /// Whether the search has to end.
     #[must_use]
     pub fn is_stopped(&self) -> bool {
-        self.stopped.load(Ordering::Relaxed)
+        self.cause.get().is_some()
     }
 
     /// Why the search has to end, if so.
@@ -247,7 +250,6 @@ impl Supervisor {
             started: Instant::now(),
             patience: patience.into(),
             violated: Arc::clone(&self.watched.violated),
-            stopped: AtomicBool::new(false),
             cause: OnceLock::new(),
             states: AtomicUsize::new(0),
             storage: Arc::clone(&self.storage),
@@ -301,25 +303,21 @@ impl Watched {
     /// search. Waits until its memory is released before it acts again.
     fn look_at_memory(&self, tickets: &[Arc<Ticket>]) {
         let resident = resident();
-        let largest = |tickets: &mut dyn Iterator<Item = &Arc<Ticket>>| {
-            tickets
-                .filter(|ticket| !ticket.is_stopped())
-                .max_by_key(|ticket| ticket.states())
-                .cloned()
-        };
         let is = |flag: &AtomicBool| flag.load(Ordering::Relaxed);
-        let is_spilling = |ticket: &&Arc<Ticket>| is(&ticket.spills) && !is(&ticket.spilled);
-        if resident > self.memory / 4 * 3 && !tickets.iter().any(|ticket| is_spilling(&ticket)) {
-            let in_memory = &mut tickets.iter().filter(|ticket| !is(&ticket.spilled));
-            if let Some(largest) = largest(in_memory) {
-                largest.spills.store(true, Ordering::Relaxed);
-            }
+        let running = || tickets.iter().filter(|ticket| !ticket.is_stopped());
+        let size = |ticket: &&Arc<Ticket>| ticket.states();
+        let is_spilling = |ticket: &Arc<Ticket>| is(&ticket.spills) && !is(&ticket.spilled);
+        if resident > self.memory / 4 * 3
+            && !tickets.iter().any(is_spilling)
+            && let Some(largest) = running().filter(|ticket| !is(&ticket.spilled)).max_by_key(size)
+        {
+            largest.spills.store(true, Ordering::Relaxed);
         }
         let is_leaving =
             |ticket: &Arc<Ticket>| matches!(ticket.cause(), Some(Cause::Memory | Cause::Parts));
         if resident > self.memory
             && !tickets.iter().any(is_leaving)
-            && let Some(largest) = largest(&mut tickets.iter())
+            && let Some(largest) = running().max_by_key(size)
         {
             largest.stop(if is(&largest.spilled) { Cause::Parts } else { Cause::Memory });
         }

@@ -90,13 +90,11 @@ impl<'a> Symmetry<'a> {
         let space = self.parts.space;
         let images: Box<[_]> = (0..self.len()).map(|by| space.renamed(place, id, by)).collect();
         let key = images.iter().map(|image| image.digest).min().unwrap_or_default();
-        let places: Vec<_> = (0..self.len()).map(|by| self.place_after(place, by)).collect();
-        let ids: Vec<_> = images.iter().map(|image| image.id).collect();
         let orbit = u32::try_from(self.orbits.push(Orbit { key, images }));
         let orbit = orbit.expect("no more orbits than parts");
         // Another thread may have added the same orbit from another part. Then both entries are valid.
-        for (by, (place, id)) in places.into_iter().zip(ids).enumerate() {
-            self.members.put([place as u32, id, 0], [orbit, by as u32]);
+        for (by, image) in self.orbits[orbit as usize].images.iter().enumerate() {
+            self.members.put([self.place_after(place, by) as u32, image.id, 0], [orbit, by as u32]);
         }
         Member { orbit, by: 0 }
     }

@@ -50,20 +50,21 @@ impl Table {
     }
 
     /// The row number in the first slot, if its digest bits match.
-    pub(crate) fn candidate(&self, digest: u64, first: Slot) -> Option<u32> {
+    pub(crate) fn candidate(&self, digest: u64) -> Option<u32> {
+        let first = self.first(digest);
         (first != EMPTY && self.may_be(first, digest)).then(|| self.number(first))
     }
 
-    /// The number of the row with this digest for which `is` returns true; `first` is the first slot.
-    pub(crate) fn find(&self, digest: u64, first: Slot, is: impl Fn(u32) -> bool) -> Option<u32> {
-        let mut slot = first;
+    /// The number of the row with this digest for which `is` returns true.
+    pub(crate) fn find(&self, digest: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
         let mut place = self.home(digest);
-        while slot != EMPTY {
+        while let slot = self.slot(place)
+            && slot != EMPTY
+        {
             if self.may_be(slot, digest) && is(self.number(slot)) {
                 return Some(self.number(slot));
             }
             place = self.after(place);
-            slot = self.slot(place);
         }
         None
     }
@@ -127,13 +128,8 @@ impl Table {
             Growth::Thrifty => 110,
         };
         let size = needed.max(self.size() * growth / 100);
-        self.clear();
-        self.segments.resize_with(size.div_ceil(SEGMENT), segment);
-    }
-
-    /// Empties the table.
-    pub(crate) fn clear(&mut self) {
         self.segments.iter_mut().for_each(|segment| segment.fill(EMPTY));
+        self.segments.resize_with(size.div_ceil(SEGMENT), segment);
         self.len = 0;
     }
 
@@ -217,15 +213,14 @@ mod tests {
                     }
                 }
                 let is = |other: u32| rows[(other - base) as usize] == *row;
-                let first = table.first(digest(row));
-                prop_assert_eq!(table.find(digest(row), first, is), expected.get(row).copied());
+                prop_assert_eq!(table.find(digest(row), is), expected.get(row).copied());
                 let place = table.insert(digest(row), number + 1, |other| other <= number && is(other));
                 prop_assert_eq!(place.is_some(), !expected.contains_key(row));
                 if let Some(place) = place {
                     table.renumber(place, number);
                     expected.insert(*row, number);
                 }
-                prop_assert!(table.find(digest(row), table.first(digest(row)), is).is_some());
+                prop_assert!(table.find(digest(row), is).is_some());
             }
             prop_assert_eq!(table.tag_bits == 0, base > u32::MAX / 2 && !rows.is_empty());
         }

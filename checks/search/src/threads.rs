@@ -1,8 +1,12 @@
 //! Parallel work with a common end.
 
+use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use rayon_core::{ThreadPool, ThreadPoolBuilder};
+
+/// The number of states in one piece of work.
+pub(crate) const CHUNK: usize = 256;
 
 /// The calling thread with a pool of helpers.
 pub(crate) struct Threads {
@@ -27,20 +31,21 @@ impl Threads {
         self.count
     }
 
-    /// Shares `count` chunks among `workers`: each takes the next one that is left. Returns the results in the order of
-    /// the chunks, or nothing if `work` gave up on one.
+    /// Shares `states` among `workers`, in chunks: each takes the next one that is left. Returns the results in the order
+    /// of the chunks, or nothing if `work` gave up on one.
     pub(crate) fn share<W: Send, T: Send>(
         &self,
         workers: &mut [W],
-        count: usize,
-        work: impl Fn(&mut W, usize) -> Option<T> + Sync,
+        states: Range<usize>,
+        work: impl Fn(&mut W, Range<usize>) -> Option<T> + Sync,
     ) -> Option<Vec<T>> {
-        let next = AtomicUsize::new(0);
+        let (count, next) = (states.len().div_ceil(CHUNK), AtomicUsize::new(0));
         let done = self.each(workers.iter_mut().take(self.count), |worker| {
             let mut done = Vec::new();
             while let index = next.fetch_add(1, Ordering::Relaxed)
                 && index < count
-                && let Some(result) = work(worker, index)
+                && let start = states.start + index * CHUNK
+                && let Some(result) = work(worker, start..states.end.min(start + CHUNK))
             {
                 done.push((index, result));
             }

@@ -66,7 +66,7 @@ impl Visited {
         assert!(self.archive.is_none(), "on disk nothing is found by its row");
         let digest = digest(row);
         let table = &self.tables[table_of(self.tables.len(), digest)];
-        table.find(digest, table.first(digest), |index| self.rows.is(index as usize, row))
+        table.find(digest, |index| self.rows.is(index as usize, row))
     }
 
     /// Adds the new rows of `batch`. Their parents are the states after the last one that had children.
@@ -91,10 +91,7 @@ impl Visited {
                 let end = batch.len().min(start + GROUP);
                 group.clear();
                 group.extend((start..end).filter(|at| is_mine(batch.digests()[*at])));
-                let known = group.iter().filter_map(|at| {
-                    let digest = batch.digests()[*at];
-                    table.candidate(digest, table.first(digest))
-                });
+                let known = group.iter().filter_map(|at| table.candidate(batch.digests()[*at]));
                 known.filter(|index| *index < base).for_each(|index| rows.fetch(index));
                 for at in &group {
                     let row = batch.row(*at);
@@ -161,7 +158,7 @@ impl Visited {
 
     /// The bits that encode parents: see [`Visited`].
     pub(crate) fn family(&self) -> &Bits {
-        self.archive.as_ref().map_or(&self.family, Archive::family)
+        self.archive.as_ref().map_or(&self.family, |archive| &archive.family)
     }
 
     pub(crate) const fn columns(&self) -> usize {

@@ -3,10 +3,11 @@
 use std::mem::take;
 use std::ops::Range;
 
-use crate::batch::Batch;
+use crate::batch::{Batch, Expanded};
+use crate::bits::ones;
 use crate::cache::Cache;
 use crate::doubt::Doubt;
-use crate::expand::{Expanded, Expander};
+use crate::expand::Expander;
 use crate::judge::{self, Judges};
 use crate::orbit::Representatives;
 use crate::parts::Parts;
@@ -104,9 +105,9 @@ impl<'a> Worker<'a> {
         (self.rows, self.expanded) = (rows, expanded);
         self.recent.retain_new(&mut batch);
         if let Some((representatives, _)) = &mut self.symmetry {
-            batch.change(|row| {
+            batch.complete::<0>(|_, row, _| {
                 representatives.represent(row);
-                digest(row)
+                Some(digest(row))
             });
         }
         (batch, findings)
@@ -129,42 +130,15 @@ impl<'a> Worker<'a> {
             {
                 findings.misjudged.get_or_insert((state, NO_PROPERTY, wrong));
             }
-            let front = self.expander.front(row).is;
             // After a panic there is no state to judge.
-            if front.has_panicked {
+            if expanded.has_panicked {
                 findings.panicked.get_or_insert(state);
             } else if still_open != 0 {
-                let judged = self.judge(row, *expanded, front.history, open, still_open);
+                let judged =
+                    self.judges.judge_cached(row, *expanded, open, still_open, &mut self.judged);
                 findings.note(state, judged, &mut still_open);
             }
         }
-    }
-
-    /// Judges the properties `still_open`, and caches the result if all of them are in `open`. A property that was
-    /// decided at a state is not needed at later ones.
-    fn judge(
-        &mut self,
-        row: &[u32],
-        Expanded { combination, is_quiescent, .. }: Expanded,
-        history: u32,
-        open: u32,
-        still_open: u32,
-    ) -> judge::Findings {
-        let front = row[self.parts.replicas()];
-        if row[self.parts.replicas() + 1] != 0 {
-            return self.judges.judge(row, (combination, history), is_quiescent, still_open);
-        }
-        let by_history = [combination, history, u32::from(is_quiescent)];
-        let by_front = [combination, front, 2 + u32::from(is_quiescent)];
-        if let Some(found) = self.judged.get(by_history).or_else(|| self.judged.get(by_front)) {
-            return judge::Findings { found: found & still_open, ..judge::Findings::default() };
-        }
-        let judged = self.judges.judge(row, (combination, history), is_quiescent, still_open);
-        if open == still_open && judged.misjudged.is_none() {
-            let question = if judged.rests_on_clients { by_front } else { by_history };
-            self.judged.put(question, judged.found);
-        }
-        judged
     }
 }
 
@@ -191,17 +165,12 @@ impl Recent {
     }
 
     fn retain_new_of<const N: usize>(&mut self, batch: &mut Batch) {
-        batch.retain::<N>(|digest, row| self.note_of::<N>(digest, row));
+        batch.complete::<N>(|_, row, digest| self.note::<N>(digest, row).then_some(digest));
     }
 
     /// Adds `row`. Returns false if it was there.
-    #[cfg(feature = "scale-out")]
-    pub(crate) fn note(&mut self, digest: u64, row: &[u32]) -> bool {
-        self.note_of::<0>(digest, row)
-    }
-
     #[inline(always)]
-    fn note_of<const N: usize>(&mut self, digest: u64, row: &[u32]) -> bool {
+    pub(crate) fn note<const N: usize>(&mut self, digest: u64, row: &[u32]) -> bool {
         let columns = width::<N>(self.columns);
         let place = (((digest >> 32) * self.size as u64) >> 32) as usize * columns;
         let kept = &mut self.rows[place..][..columns];
@@ -215,29 +184,11 @@ impl Recent {
 
 impl Findings {
     fn note(&mut self, state: usize, judged: judge::Findings, open: &mut u32) {
-        let mut found = judged.found;
         if let Some((property, message)) = judged.misjudged {
             *open &= !(1 << property);
             self.misjudged.get_or_insert((state, property, message));
         }
-        *open &= !found;
-        while found != 0 {
-            let property = found.trailing_zeros() as usize;
-            self.found.push((property, state));
-            found &= found - 1;
-        }
-    }
-
-    /// Adds the findings of later states.
-    pub(crate) fn append(&mut self, later: Self) {
-        for (property, state) in later.found {
-            if !self.found.iter().any(|(other, _)| *other == property) {
-                self.found.push((property, state));
-            }
-        }
-        self.panicked = self.panicked.or(later.panicked);
-        self.misjudged = self.misjudged.take().or(later.misjudged);
-        self.generated += later.generated;
-        self.states += later.states;
+        *open &= !judged.found;
+        self.found.extend(ones(judged.found.into()).map(|property| (property, state)));
     }
 }

@@ -18,12 +18,12 @@ fn reached(
     let mut seen = HashSet::from([initial.to_vec()]);
     let mut reached = vec![(initial.to_vec(), initial.to_vec())];
     while let Some(row) = if last_first { open.pop_back() } else { open.pop_front() } {
-        successors.of(&row, |next| {
+        for next in successors.of(&row).rows() {
             if seen.insert(next.to_vec()) {
                 reached.push((next.to_vec(), row.clone()));
                 open.push_back(next.to_vec());
             }
-        });
+        }
     }
     reached
 }
@@ -45,8 +45,9 @@ fn rows_are_translated_between_runs_with_different_numbers() {
         let (mut lessons, mut renumbered) = (0, 0);
         let mut understood = HashSet::new();
         for (row, parent) in &told {
-            if let Some(lesson) = teller.lesson_for(row, parent, &mut successors[0]) {
-                learner.learn(&lesson, &mut successors[1]).expect("one model");
+            if !teller.has_told(row) {
+                let lesson = teller.tell(parent, &mut successors[0]);
+                learner.learn(&lesson, &mut successors[1], |_, _| {}).expect("one model");
                 lessons += 1;
             }
             let mut translated = row.clone();
@@ -75,7 +76,7 @@ fn lessons_of_another_model_are_rejected() {
         let mut lesson = lesson.clone();
         change(&mut lesson, columns);
         let mut learner = Learner::new(&initial, &initial)?;
-        learner.learn(&lesson, &mut successors)
+        learner.learn(&lesson, &mut successors, |_, _| {})
     };
     assert_eq!(learn(|_, _| {}), Ok(()));
     let fewer = learn(|lesson, columns| lesson.successors.truncate(columns));

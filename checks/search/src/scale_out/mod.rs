@@ -27,15 +27,13 @@ use crate::found::{Found, Panic, Route, Row, Then};
 use crate::judge::Judges;
 use crate::lessons::Successors;
 use crate::parts::Parts;
-use crate::space::NewSpace;
-use crate::space::Space;
-use crate::storage::Kept;
+use crate::space::{NewSpace, Space};
 use crate::supervisor::Ticket;
 use crate::team::{Group, Seat, Share, Watch};
 use dataflow::Post;
 use letter::{Content, Letter};
 use peer::Peer;
-use tally::{Decided, Tally, Way};
+use tally::{Tally, Way};
 
 /// The results of a peer.
 #[derive(Default)]
@@ -151,11 +149,11 @@ fn explore_level(
     for to in 0..post.peers() {
         post.send(letter(to, Content::Tally(peer.tally(ticket))));
     }
-    let mut tallies = Vec::new();
+    let mut tallies = vec![Tally::default(); post.peers()];
     let mut receive = |peer: &mut Peer<'_>, letters: Vec<Letter>| {
         for Letter { from, content, .. } in letters {
             match content {
-                Content::Tally(tally) => tallies.push((from, tally)),
+                Content::Tally(tally) => tallies[from as usize] = tally,
                 // A stopped peer accepts no more states.
                 Content::States(_) if ticket.is_stopped() => {}
                 Content::States(states) => {
@@ -182,8 +180,6 @@ fn explore_level(
         }
         receive(peer, post.wait(level));
     }
-    tallies.sort_unstable_by_key(|(from, _)| *from);
-    let tallies: Vec<_> = tallies.into_iter().map(|(_, tally)| tally).collect();
     Some(Tally::of_all(&tallies))
 }
 
@@ -194,35 +190,23 @@ fn found(space: &dyn Space, explored: &Explored) -> Found {
     let judges = Judges::new(parts);
     let mut successors = Successors::new(parts, &judges);
     let mut rows_along = |way: &Way| rows_along(space, &mut successors, way);
-    let panic = match (all.misjudged(), &all.panicked) {
-        (Some((way, said)), _) => Some((way, Some(said.to_owned()))),
-        (None, Some(way)) => Some((way, None)),
-        (None, None) => None,
+    let (way, said) = all.misjudged().map(|(way, said)| (way, said.to_owned())).unzip();
+    let rows = way.or(all.panicked.as_ref()).map(&mut rows_along);
+    let panic = rows.map(|rows| Panic { rows, said, is_misled: false });
+    let route = |property: usize| {
+        let decided = all.decided.get(property)?.as_ref().filter(|it| it.misjudged.is_none())?;
+        Some(Route { rows: rows_along(&decided.at), then: Then::Found, cycle: Vec::new() })
     };
-    let panic = panic.map(|(way, said)| Panic { rows: rows_along(way), said, is_misled: false });
-    let mut route = |decided: &Decided| {
-        let is_found = decided.misjudged.is_none();
-        is_found.then(|| Route {
-            rows: rows_along(&decided.at),
-            then: Then::Found,
-            cycle: Vec::new(),
-        })
-    };
-    let routes = (0..space.properties().len())
-        .map(|property| route(all.decided.get(property)?.as_ref()?))
-        .collect();
     Found {
         states: all.states as usize,
-        orbits: None,
         generated: all.generated as usize,
         bytes: all.bytes as usize,
-        kept: Kept::default(),
         depth: explored.depth,
         exhausted: explored.exhausted,
         counts: all.counts.iter().map(|count| *count as usize).collect(),
-        routes,
+        routes: (0..space.properties().len()).map(route).collect(),
         panic,
-        latest: Vec::new(),
+        ..Found::default()
     }
 }
 
@@ -230,14 +214,8 @@ fn found(space: &dyn Space, explored: &Explored) -> Found {
 fn rows_along(space: &dyn Space, successors: &mut Successors<'_>, way: &Way) -> Vec<Row> {
     let mut rows = vec![Row::from(space.initial())];
     for wanted in way {
-        let (mut ordinal, mut taken) = (0, None);
-        successors.of(&rows[rows.len() - 1], |next| {
-            if ordinal == usize::from(*wanted) {
-                taken = Some(next.into());
-            }
-            ordinal += 1;
-        });
-        rows.push(taken.expect("a way that was found can be taken again"));
+        let taken = successors.of(&rows[rows.len() - 1]).rows().nth(usize::from(*wanted));
+        rows.push(taken.expect("a way that was found can be taken again").into());
     }
     rows
 }

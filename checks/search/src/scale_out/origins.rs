@@ -1,5 +1,6 @@
 //! Origins of numbers: the lessons that a receiver needs to understand a state.
 
+use crate::cache::entry;
 use crate::lessons::{Lesson, Successors, Teller};
 
 /// For each number, a state with a successor that has this number. The numbers of that state were known before.
@@ -29,11 +30,8 @@ impl Origins {
     pub(super) fn note(&mut self, row: &[u32], next: &[u32]) {
         for (column, of) in self.of.iter_mut().enumerate() {
             let id = next[column] as usize;
-            if next[column] == row[column] || of.get(id).is_some_and(|origin| *origin != 0) {
+            if next[column] == row[column] || *entry(of, id, 0) != 0 {
                 continue;
-            }
-            if id >= of.len() {
-                of.resize(id + 1, 0);
             }
             let is_last = self.rows.len().checked_sub(row.len());
             if is_last.is_none_or(|last| self.rows[last..] != *row) {

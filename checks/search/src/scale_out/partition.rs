@@ -1,5 +1,6 @@
 //! The partition of states among peers, by digests of their parts.
 
+use crate::cache::entry;
 use crate::parts::Parts;
 
 /// The assignment of states to peers, the same at all of them. Collisions of digests only affect the balance.
@@ -19,14 +20,11 @@ impl Partition {
         let broken = u64::from(row[self.digests.len()]);
         let columns = self.digests.iter_mut().zip(row).enumerate();
         let digest = columns.fold(broken, |digest, (column, (known, id))| {
-            let place = *id as usize;
-            if place >= known.len() {
-                known.resize(place + 1, 0);
+            let known = entry(known, *id as usize, 0);
+            if *known == 0 {
+                *known = parts.space.digest(column, *id).max(1);
             }
-            if known[place] == 0 {
-                known[place] = parts.space.digest(column, *id).max(1);
-            }
-            mixed(digest ^ known[place])
+            mixed(digest ^ *known)
         });
         // The upper half, scaled to the number of peers.
         (((digest >> 32) * self.peers) >> 32) as usize

@@ -5,10 +5,10 @@ use super::level::Level;
 use super::origins::Origins;
 use super::partition::Partition;
 use super::tally::{Decided, Tally, Way};
-use crate::batch::Batch;
+use crate::batch::{Batch, Expanded};
+use crate::bits::ones;
 use crate::cache::Cache;
-use crate::expand::Expanded;
-use crate::judge::{self, Judges};
+use crate::judge::{Findings, Judges};
 use crate::lessons::{Learner, NotTheSame, Successors, Teller};
 use crate::parts::Parts;
 use crate::rows::digest;
@@ -70,7 +70,6 @@ impl<'a> Peer<'a> {
     pub(super) fn new(parts: Parts<'a>, judges: &'a Judges<'a>, me: usize, peers: usize) -> Self {
         // All peers give the same numbers to the parts of the initial state, since they begin with them.
         let initial = parts.space.initial();
-        let properties = parts.space.properties().len();
         let mut partition = Partition::new(peers, initial.len());
         let owns_initial = partition.owner(parts, &initial) == me;
         let other = |_| Other {
@@ -102,8 +101,8 @@ impl<'a> Peer<'a> {
             arrival_paths: Vec::new(),
             recent: Recent::new(initial.len(), RECENT),
             judged: Cache::new(1 << 15),
-            open: (1 << properties) - 1,
-            decided: vec![None; properties],
+            open: judges.all(),
+            decided: vec![None; parts.space.properties().len()],
             panicked: None,
             generated: 0,
             lessons_learned: 0,
@@ -122,19 +121,18 @@ impl<'a> Peer<'a> {
     }
 
     fn expand_state(&mut self, state: usize, ticket: &Ticket) {
-        let columns = self.parts.columns();
-        let mut row = vec![0; columns];
+        let mut row = vec![0; self.parts.columns()];
         self.visited.read(state, &mut row);
         let path = self.level.path(state).to_vec();
-        let mut rows = Vec::new();
-        let expanded = self.successors.of(&row, |next| rows.extend_from_slice(next));
+        let expanded = self.successors.expand(&row);
+        let batch = self.successors.batch.clone();
         self.judge(&row, &path, expanded, ticket);
         let mut next_path = path.clone();
-        for (ordinal, next) in rows.chunks(columns).enumerate() {
+        for (ordinal, next) in batch.rows().enumerate() {
             self.generated += 1;
             self.origins.note(&row, next);
             // Paths are taken in order, so an earlier one was less.
-            if !self.recent.note(digest(next), next) {
+            if !self.recent.note::<0>(batch.digests()[ordinal], next) {
                 continue;
             }
             let ordinal = u16::try_from(ordinal).expect("fewer than 2^16 states follow one");
@@ -173,7 +171,7 @@ impl<'a> Peer<'a> {
         for lesson in &states.lessons {
             let Self { others, origins, lessons, .. } = self;
             let note = |row: &[u32], next: &[u32]| origins.note(row, next);
-            others[from].learner.learn_and_note(lesson, lessons, note)?;
+            others[from].learner.learn(lesson, lessons, note)?;
         }
         self.lessons_learned += states.lessons.len();
         let mut reader = Reader::new(states, self.parts.columns());
@@ -209,13 +207,10 @@ impl<'a> Peer<'a> {
         arrivals.end_state();
         if let Err(cause) = visited.add(arrivals, &Threads::new(1)) {
             self.full = Some(cause);
-            arrivals.clear();
-            arrival_paths.clear();
-            return;
-        }
-        for (at, path) in arrival_paths.chunks(next.steps()).enumerate() {
-            let state = visited.find(arrivals.row(at)).expect("what was added is there");
-            next.offer(state as usize, path);
+        } else {
+            for (row, path) in arrivals.rows().zip(arrival_paths.chunks(next.steps())) {
+                next.offer(visited.find(row).expect("what was added is there") as usize, path);
+            }
         }
         arrivals.clear();
         arrival_paths.clear();
@@ -231,8 +226,7 @@ impl<'a> Peer<'a> {
     }
 
     fn judge(&mut self, row: &[u32], path: &[u16], expanded: Expanded, ticket: &Ticket) {
-        let front = self.successors.expander.front(row).is;
-        if front.has_panicked {
+        if expanded.has_panicked {
             // After a panic there is no state to judge.
             self.panicked.get_or_insert_with(|| path.to_vec());
             return;
@@ -240,35 +234,18 @@ impl<'a> Peer<'a> {
         if self.open == 0 {
             return;
         }
-        let judge::Findings { found, misjudged, .. } = self.findings(row, front.history, expanded);
+        // Decided properties are not judged again.
+        let Findings { found, misjudged, .. } =
+            self.judges.judge_cached(row, expanded, self.open, self.open, &mut self.judged);
         if let Some((property, message)) = misjudged {
             self.decide(property, Decided { at: path.to_vec(), misjudged: Some(message) });
         }
-        let mut found = found & self.open;
-        while found != 0 {
-            let property = found.trailing_zeros() as usize;
+        for property in ones(found.into()) {
             self.decide(property, Decided { at: path.to_vec(), misjudged: None });
             if !self.parts.space.properties()[property].is_witness() {
                 ticket.found_violation();
             }
-            found &= found - 1;
         }
-    }
-
-    /// The result of judging a state. Decided properties are not judged again.
-    fn findings(&mut self, row: &[u32], history: u32, expanded: Expanded) -> judge::Findings {
-        let Self { judges, judged, open, parts, .. } = self;
-        let Expanded { combination, is_quiescent, .. } = expanded;
-        let has_broken = row[parts.replicas() + 1] != 0;
-        let question = [combination, row[parts.replicas()], u32::from(is_quiescent)];
-        if !has_broken && let Some(found) = judged.get(question) {
-            return judge::Findings { found, ..judge::Findings::default() };
-        }
-        let findings = judges.judge(row, (combination, history), is_quiescent, *open);
-        if !has_broken && findings.misjudged.is_none() {
-            judged.put(question, findings.found);
-        }
-        findings
     }
 
     fn decide(&mut self, property: usize, decided: Decided) {

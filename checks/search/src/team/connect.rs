@@ -39,12 +39,8 @@ const CALL: Duration = Duration::from_secs(1);
 /// The timeout for the greeting of the other side.
 const GREETING: Duration = Duration::from_secs(5);
 
-/// The connections of one process to each other one.
-#[derive(Debug)]
-pub(super) struct Links {
-    pub(super) data: Vec<Option<TcpStream>>,
-    pub(super) watch: Vec<Option<TcpStream>>,
-}
+/// The connections of one process to each other one, by [`Purpose`].
+pub(super) type Links = [Vec<Option<TcpStream>>; 2];
 
 /// Connects to all other processes, within the time `within` and until the ticket is stopped.
 pub(super) fn connect(
@@ -54,26 +50,17 @@ pub(super) fn connect(
     ticket: &Ticket,
 ) -> Result<Links, Trouble> {
     let own = hosts.address(hello.process);
-    let doing = || format!("listening at {own}, the address of process {}", hello.process);
-    let listen = || {
-        let listener = TcpListener::bind(own)?;
-        listener.set_nonblocking(true)?;
-        Ok(listener)
-    };
-    let listener = listen().map_err(Failure::while_doing(doing()))?;
-    let mut party = Party {
-        hello,
-        hosts,
-        known: vec![None; hosts.count()],
-        links: [Purpose::Data, Purpose::Watch]
-            .map(|purpose| (purpose, (0..hosts.count()).map(|_| None).collect())),
-        last_error: None,
-    };
+    let doing = format!("listening at {own}, the address of process {}", hello.process);
+    let listener = TcpListener::bind(own).map_err(Failure::while_doing(&doing))?;
+    listener.set_nonblocking(true).map_err(Failure::while_doing(doing))?;
+    let links = std::array::from_fn(|_| (0..hosts.count()).map(|_| None).collect());
+    let mut party =
+        Party { hello, hosts, known: vec![None; hosts.count()], links, last_error: None };
     let begun = Instant::now();
     loop {
         party.answer(&listener)?;
         party.call()?;
-        let Some(missing) = party.missing() else { break };
+        let Some(missing) = party.missing() else { return Ok(party.links) };
         if ticket.is_stopped() {
             return Err(Trouble::Stopped);
         }
@@ -83,8 +70,6 @@ pub(super) fn connect(
         }
         thread::sleep(PAUSE);
     }
-    let [(_, data), (_, watch)] = party.links;
-    Ok(Links { data, watch })
 }
 
 /// The processes that are connected so far.
@@ -93,16 +78,15 @@ struct Party<'a> {
     hosts: &'a Hosts,
     /// The instance number of each connected process.
     known: Vec<Option<u64>>,
-    links: [(Purpose, Vec<Option<TcpStream>>); 2],
+    links: Links,
     /// The error of the last failed attempt.
     last_error: Option<io::Error>,
 }
 
 impl Party<'_> {
     fn missing(&self) -> Option<usize> {
-        let others = (0..self.hosts.count()).filter(|process| *process != self.hello.process);
-        let mut others = others;
-        others.find(|process| self.links.iter().any(|(_, links)| links[*process].is_none()))
+        let mut others = (0..self.hosts.count()).filter(|process| *process != self.hello.process);
+        others.find(|process| self.links.iter().any(|links| links[*process].is_none()))
     }
 
     fn absence(&self, process: usize, within: Duration) -> String {
@@ -122,7 +106,7 @@ impl Party<'_> {
     fn call(&mut self) -> Result<(), Trouble> {
         for process in 0..self.hello.process {
             for purpose in [Purpose::Data, Purpose::Watch] {
-                if self.links[purpose as usize].1[process].is_some() {
+                if self.links[purpose as usize][process].is_some() {
                     continue;
                 }
                 match self.call_one(process, purpose) {
@@ -171,8 +155,7 @@ impl Party<'_> {
                 Ok(Some(theirs))
             }();
             if let Ok(Some(theirs)) = greeted {
-                let purpose = theirs.purpose;
-                self.admit(stream, &theirs, purpose)?;
+                self.admit(stream, &theirs, theirs.purpose)?;
             }
         }
     }
@@ -191,14 +174,10 @@ impl Party<'_> {
         }
         let known = self.known[theirs.process].get_or_insert(theirs.instance);
         // A second instance with the same process number is left waiting.
-        if *known == theirs.instance {
-            let set_up = || {
-                stream.set_read_timeout(None)?;
-                stream.set_nodelay(true)
-            };
-            if set_up().is_ok() {
-                self.links[purpose as usize].1[theirs.process] = Some(stream);
-            }
+        if *known == theirs.instance
+            && stream.set_read_timeout(None).and_then(|()| stream.set_nodelay(true)).is_ok()
+        {
+            self.links[purpose as usize][theirs.process] = Some(stream);
         }
         Ok(())
     }

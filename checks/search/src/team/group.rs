@@ -1,5 +1,6 @@
 //! The peers of a shared search, in this process and others.
 
+use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -65,12 +66,9 @@ impl Group {
         }
     }
 
-    fn over(links: Links, part: &Part, ticket: &Arc<Ticket>) -> std::io::Result<Self> {
-        let mut closing = Vec::new();
-        for stream in links.data.iter().flatten() {
-            closing.push(stream.try_clone()?);
-        }
-        let watched = links.watch.into_iter().zip(0..);
+    fn over([data, watched]: Links, part: &Part, ticket: &Arc<Ticket>) -> std::io::Result<Self> {
+        let closing = data.iter().flatten().map(TcpStream::try_clone).collect::<Result<_, _>>()?;
+        let watched = watched.into_iter().zip(0..);
         let watched = watched.filter_map(|(stream, process)| Some((process, stream?))).collect();
         let watch = Watch::begin(part.process as u16, ticket, watched, closing, part.within)?;
         let sent = Arc::<AtomicU64>::default();
@@ -78,7 +76,7 @@ impl Group {
             |stream: Option<_>| stream.map(|stream| Metered { stream, written: Arc::clone(&sent) });
         let (seats, network) = initialize_networking_from_sockets(
             peers(part.threads),
-            links.data.into_iter().map(metered).collect(),
+            data.into_iter().map(metered).collect(),
             part.process,
             part.threads,
             Hooks::default(),

@@ -149,9 +149,8 @@ impl Watch {
         }
     }
 
-    fn listen(&self, process: u16, stream: TcpStream, patience: Duration) {
+    fn listen(&self, process: u16, stream: TcpStream, mut patience: Duration) {
         let mut reader = BufReader::new(stream);
-        let mut patience = patience;
         loop {
             let mut line = Vec::new();
             let limited = reader.get_ref().set_read_timeout(Some(patience));
