@@ -14,7 +14,7 @@
 //! come before an observation and does not determine its content must also come before the update
 //! that replaced it (Bouajjani et al. 2017, hb of CM).
 
-use super::explanation::{Explanation, explanations_exist};
+use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;
 use super::history::History;
 use super::relation::Relation;
@@ -61,21 +61,8 @@ fn session_orders_exist(facts: &[Fact<'_>], order: &Relation) -> bool {
                 causes.add(update, explanation.observation);
             }
         }
-        causes.close() && every_session_has_an_order(facts, &causes, chosen)
-    })
-}
-
-fn every_session_has_an_order(
-    facts: &[Fact<'_>],
-    causes: &Relation,
-    chosen: &[Explanation],
-) -> bool {
-    let session_of = |explanation: &Explanation| facts[explanation.observation].id.session;
-    let sessions = chosen.iter().map(|explanation| session_of(explanation) + 1).max().unwrap_or(0);
-    (0..sessions).all(|session| {
-        let own: Vec<&Explanation> =
-            chosen.iter().filter(|explanation| session_of(explanation) == session).collect();
-        an_order_exists(facts, causes.clone(), &own)
+        causes.close()
+            && each_session(facts, chosen, |own| an_order_exists(facts, causes.clone(), own))
     })
 }
 
@@ -93,11 +80,8 @@ fn an_order_exists(facts: &[Fact<'_>], mut order: Relation, own: &[&Explanation]
     loop {
         let mut is_complete = true;
         for explanation in own {
-            let observation = explanation.observation;
-            for earlier in order.before(observation).clone().iter() {
-                let concerns = facts[earlier].is_update()
-                    && facts[earlier].register == facts[observation].register;
-                if !concerns || explanation.includes(earlier) {
+            for earlier in order.before(explanation.observation).clone().iter() {
+                if !explanation.leaves_out(facts, earlier) {
                     continue;
                 }
                 let Some(base) = explanation.base else { return false };

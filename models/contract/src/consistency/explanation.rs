@@ -24,9 +24,11 @@ pub(super) struct Explanation {
 }
 
 impl Explanation {
-    /// Whether `update` is one of those that determine the content.
-    pub(super) fn includes(&self, update: usize) -> bool {
-        self.base == Some(update) || self.additions.contains(update)
+    /// Whether the fact at `index` updates the same register, and is none of those that determine the content.
+    pub(super) fn leaves_out(&self, facts: &[Fact<'_>], index: usize) -> bool {
+        let is_included = self.base == Some(index) || self.additions.contains(index);
+        let fact = &facts[index];
+        fact.is_update() && fact.register == facts[self.observation].register && !is_included
     }
 
     /// The updates that determine the content.
@@ -148,10 +150,10 @@ fn bases<'h>(
         bases.push((None, Content::Nothing));
     }
     for index in register.filter(|index| *index != observation) {
-        match facts[index].effect {
-            Effect::None | Effect::Add(_) => {}
-            Effect::Put(content) if is_possible(content) => bases.push((Some(index), content)),
-            Effect::Put(_) => {}
+        if let Effect::Put(content) = facts[index].effect
+            && is_possible(content)
+        {
+            bases.push((Some(index), content));
         }
     }
     bases.sort_by_key(|(base, _)| {
@@ -174,11 +176,8 @@ fn additions(
         return additions;
     }
     for index in register.filter(|index| *index != observation) {
-        match facts[index].effect {
-            Effect::None | Effect::Put(_) => {}
-            Effect::Add(amount) => {
-                additions.push(Addition { index, amount: i128::from(amount), reach: (0, 0) });
-            }
+        if let Effect::Add(amount) = facts[index].effect {
+            additions.push(Addition { index, amount: i128::from(amount), reach: (0, 0) });
         }
     }
     let goal = facts[observation].found.number();
@@ -213,6 +212,20 @@ impl Iterator for Explanations<'_, '_> {
             }
         }
     }
+}
+
+/// Whether `accepts` accepts the explanations of each session, among those that are `chosen`.
+pub(super) fn each_session(
+    facts: &[Fact<'_>],
+    chosen: &[Explanation],
+    accepts: impl Fn(&[&Explanation]) -> bool,
+) -> bool {
+    let session_of = |explanation: &Explanation| facts[explanation.observation].id.session;
+    let sessions = chosen.iter().map(|explanation| session_of(explanation) + 1).max().unwrap_or(0);
+    (0..sessions).all(|session| {
+        let own: Vec<_> = chosen.iter().filter(|it| session_of(it) == session).collect();
+        accepts(&own)
+    })
 }
 
 /// With more ambiguous observations than this, an order that explains all at once is tried first.

@@ -37,10 +37,7 @@ pub(super) struct Fact<'h> {
 impl<'h> Fact<'h> {
     /// Whether it changes its register.
     pub(super) const fn is_update(&self) -> bool {
-        match self.effect {
-            Effect::None => false,
-            Effect::Put(_) | Effect::Add(_) => true,
-        }
+        !matches!(self.effect, Effect::None)
     }
 
     /// Whether its client was told that it took effect.
@@ -50,10 +47,7 @@ impl<'h> Fact<'h> {
 
     /// Whether its client learned something of what it found.
     pub(super) const fn is_observation(&self) -> bool {
-        match self.found {
-            Found::Untold => false,
-            Found::Exactly(_) | Found::Other(_) | Found::Counted(_) => self.is_settled(),
-        }
+        !matches!(self.found, Found::Untold) && self.is_settled()
     }
 
     /// Whether it returned before `other` was invoked.
@@ -73,10 +67,7 @@ impl<'h> Fact<'h> {
             (Effect::Add(amount), Found::Counted(number)) => {
                 number.checked_add(amount).map(Content::Number)
             }
-            (
-                Effect::None | Effect::Add(_),
-                Found::Untold | Found::Exactly(_) | Found::Other(_) | Found::Counted(_),
-            ) => None,
+            (Effect::None | Effect::Add(_), _) => None,
         }
     }
 }
@@ -149,29 +140,18 @@ fn transacted<'h>(
     outcome: Option<&'h Outcome>,
 ) -> Option<Vec<Told<'h>>> {
     let mut told: BTreeMap<&Key, (Found<'_>, Effect<'_>)> = BTreeMap::new();
-    match outcome {
-        None => {}
-        Some(Outcome::Transacted(found)) if found.len() == reads.len() => {
-            for (key, value) in reads.iter().zip(found) {
-                let found = Found::Exactly(Content::of_option(value.as_ref()));
-                let (first, _) = *told.entry(key).or_insert((found, Effect::None));
-                if first != found {
-                    return None;
-                }
+    if let Some(outcome) = outcome {
+        let Outcome::Transacted(found) = outcome else { return None };
+        if found.len() != reads.len() {
+            return None;
+        }
+        for (key, value) in reads.iter().zip(found) {
+            let found = Found::Exactly(Content::of_option(value.as_ref()));
+            let (first, _) = *told.entry(key).or_insert((found, Effect::None));
+            if first != found {
+                return None;
             }
         }
-        Some(
-            Outcome::Transacted(_)
-            | Outcome::Custom(_)
-            | Outcome::Done
-            | Outcome::Found(_)
-            | Outcome::Siblings(_)
-            | Outcome::Elements(_)
-            | Outcome::Counted(_)
-            | Outcome::Swapped(_)
-            | Outcome::Indeterminate
-            | Outcome::Refused(_),
-        ) => return None,
     }
     for (key, value) in writes {
         let (_, effect) = told.entry(key).or_insert((Found::Untold, Effect::None));
@@ -186,7 +166,7 @@ pub(super) fn registers<'f, 'h>(facts: &'f [Fact<'h>]) -> impl Iterator<Item = &
 }
 
 /// An unanswered compare-and-set can only have had its effect where it found the value that it expected.
-fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
+pub(super) fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
     match operation {
         Operation::Write { value, .. } => (Found::Untold, Effect::Put(Content::of(value))),
         Operation::Delete { .. } | Operation::Take { .. } | Operation::Clear => {
@@ -209,36 +189,22 @@ fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
 
 fn answered<'h>(operation: &'h Operation, outcome: &'h Outcome) -> Option<(Found<'h>, Effect<'h>)> {
     match operation {
-        Operation::Read { .. } => match outcome {
-            Outcome::Found(value) => {
-                Some((Found::Exactly(Content::of_option(value.as_ref())), Effect::None))
-            }
-            // A register has one content: of siblings, and of what sets and texts hold, no guarantee
-            // about registers says anything.
-            Outcome::Siblings(_) | Outcome::Elements(_) => Some((Found::Untold, Effect::None)),
-            Outcome::Done
-            | Outcome::Counted(_)
-            | Outcome::Swapped(_)
-            | Outcome::Indeterminate
-            | Outcome::Refused(_)
-            | Outcome::Transacted(_)
-            | Outcome::Custom(_) => None,
-        },
-        Operation::Take { .. } => match outcome {
-            Outcome::Found(Some(value)) => {
-                Some((Found::Exactly(Content::of(value)), Effect::Put(Content::Nothing)))
-            }
-            Outcome::Found(None) => Some((Found::Exactly(Content::Nothing), Effect::None)),
-            Outcome::Siblings(_) => Some(unanswered(operation)),
-            Outcome::Done
-            | Outcome::Counted(_)
-            | Outcome::Swapped(_)
-            | Outcome::Indeterminate
-            | Outcome::Refused(_)
-            | Outcome::Elements(_)
-            | Outcome::Transacted(_)
-            | Outcome::Custom(_) => None,
-        },
+        // A register has one content: of siblings, and of what sets and texts hold, no guarantee
+        // about registers says anything.
+        Operation::Read { .. }
+            if matches!(outcome, Outcome::Siblings(_) | Outcome::Elements(_)) =>
+        {
+            Some(unanswered(operation))
+        }
+        Operation::Take { .. } if matches!(outcome, Outcome::Siblings(_)) => {
+            Some(unanswered(operation))
+        }
+        Operation::Read { .. } | Operation::Take { .. } => {
+            let Outcome::Found(value) = outcome else { return None };
+            let takes = operation.is_update() && value.is_some();
+            let effect = if takes { Effect::Put(Content::Nothing) } else { Effect::None };
+            Some((Found::Exactly(Content::of_option(value.as_ref())), effect))
+        }
         Operation::Add { amount, .. } => {
             let Outcome::Counted(sum) = outcome else { return None };
             Some((Found::Counted(sum.checked_sub(*amount)?), Effect::Add(*amount)))

@@ -19,11 +19,7 @@ use super::sessions::observations;
 /// a regular register for several writers (MWR-weak, Shao et al. 2011; Lamport 1986 for one), else
 /// (k+1)-regularity (Aiyer et al. 2005).
 pub(super) fn misses_at_most(facts: &[Fact<'_>], versions: u8) -> bool {
-    registers(facts).all(|register| {
-        let mut observations =
-            (0..register.len()).filter(|index| register[*index].is_observation());
-        observations.all(|index| is_fresh(register, index, versions))
-    })
+    each_observation(facts, |register, index| is_fresh(register, index, versions))
 }
 
 /// Whether each observation with no concurrent update found what a regular register would show
@@ -31,19 +27,15 @@ pub(super) fn misses_at_most(facts: &[Fact<'_>], versions: u8) -> bool {
 ///
 /// An unanswered update is concurrent with all that comes after it.
 pub(super) fn is_safe(facts: &[Fact<'_>]) -> bool {
-    registers(facts).all(|register| {
-        let mut observations =
-            (0..register.len()).filter(|index| register[*index].is_observation());
-        observations.all(|index| {
-            let observation = &register[index];
-            let is_disturbed = register.iter().enumerate().any(|(other, fact)| {
-                other != index
-                    && fact.is_update()
-                    && !fact.precedes(observation)
-                    && !observation.precedes(fact)
-            });
-            is_disturbed || is_fresh(register, index, 0)
-        })
+    each_observation(facts, |register, index| {
+        let observation = &register[index];
+        let is_disturbed = register.iter().enumerate().any(|(other, fact)| {
+            other != index
+                && fact.is_update()
+                && !fact.precedes(observation)
+                && !observation.precedes(fact)
+        });
+        is_disturbed || is_fresh(register, index, 0)
     })
 }
 
@@ -53,6 +45,13 @@ pub(super) fn is_safe(facts: &[Fact<'_>]) -> bool {
 /// A repeated write cannot be told from the first, so this is about additions.
 pub(super) fn shows_no_effect_twice(facts: &[Fact<'_>]) -> bool {
     observations(facts).all(|index| Explanations::of(facts, index).next().is_some())
+}
+
+/// Whether `holds` of each observation: it gets the facts of the register, and the index among them.
+fn each_observation(facts: &[Fact<'_>], holds: impl Fn(&[Fact<'_>], usize) -> bool) -> bool {
+    registers(facts).all(|register| {
+        (0..register.len()).all(|index| !register[index].is_observation() || holds(register, index))
+    })
 }
 
 fn is_fresh(register: &[Fact<'_>], index: usize, versions: u8) -> bool {
@@ -83,16 +82,12 @@ fn is_fresh(register: &[Fact<'_>], index: usize, versions: u8) -> bool {
 /// The possible sums of the unanswered additions.
 fn unanswered_sums<'f, 'h: 'f>(updates: impl Iterator<Item = &'f Fact<'h>>) -> BTreeSet<i128> {
     let mut sums = BTreeSet::new();
-    for update in updates {
-        match update.effect {
-            Effect::Add(amount) if !update.is_settled() => {
-                let amount = i128::from(amount);
-                let more: Vec<i128> = sums.iter().map(|sum| sum + amount).collect();
-                sums.extend(more);
-                sums.insert(amount);
-            }
-            Effect::None | Effect::Put(_) | Effect::Add(_) => {}
-        }
+    for update in updates.filter(|update| !update.is_settled()) {
+        let Effect::Add(amount) = update.effect else { continue };
+        let amount = i128::from(amount);
+        let more: Vec<i128> = sums.iter().map(|sum| sum + amount).collect();
+        sums.extend(more);
+        sums.insert(amount);
     }
     sums
 }

@@ -7,9 +7,7 @@ use super::causality::{is_causal, is_causal_across_notification};
 use super::facts::facts_of;
 use super::freshness::{is_safe, misses_at_most, shows_no_effect_twice};
 use super::history::History;
-use super::sessions::{
-    reads_its_writes, reads_monotonically, writes_follow_reads, writes_monotonically,
-};
+use super::sessions::{Rule, sessions_keep};
 use super::total_order::{has_consistent_prefixes, is_linearizable, is_sequential};
 use super::transaction::{is_parallel_snapshot_isolated, is_serializable, is_snapshot_isolated};
 
@@ -94,10 +92,10 @@ impl Guarantee {
             Self::Sequential => is_sequential(&facts),
             Self::CausalAcrossNotification => is_causal_across_notification(&facts, history),
             Self::Causal => is_causal(&facts),
-            Self::ReadYourWrites => reads_its_writes(&facts),
-            Self::MonotonicReads => reads_monotonically(&facts),
-            Self::MonotonicWrites => writes_monotonically(&facts),
-            Self::WritesFollowReads => writes_follow_reads(&facts),
+            Self::ReadYourWrites => sessions_keep(&facts, Rule::ReadYourWrites),
+            Self::MonotonicReads => sessions_keep(&facts, Rule::MonotonicReads),
+            Self::MonotonicWrites => sessions_keep(&facts, Rule::MonotonicWrites),
+            Self::WritesFollowReads => sessions_keep(&facts, Rule::WritesFollowReads),
             Self::ConsistentPrefix => has_consistent_prefixes(&facts),
             Self::Regular => misses_at_most(&facts, 0),
             Self::Safe => is_safe(&facts),

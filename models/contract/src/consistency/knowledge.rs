@@ -1,7 +1,9 @@
 //! Knowledge of clients: the updates that a client had seen when it sent a request.
 
+use super::facts::unanswered;
+use super::register::{Content, Effect};
 use super::{History, OperationId, writers_of};
-use crate::vocabulary::{Operation, Outcome, Value};
+use crate::vocabulary::Outcome;
 
 /// Whether the client of `later` had seen update `id` by then, or `later` itself found it.
 #[must_use]
@@ -16,25 +18,7 @@ pub fn has_seen(history: &History, later: OperationId, id: OperationId) -> bool 
 /// Whether read `found` showed siblings, and what update `id` wrote among them.
 fn shows_siblings_of(history: &History, found: OperationId, id: OperationId) -> bool {
     let (Some(read), Some(update)) = (history.get(found), history.get(id)) else { return false };
-    match (read.outcome(), written(&update.operation)) {
-        (Some(Outcome::Siblings(values)), Some(value)) => values.contains(value),
-        (_, _) => false,
-    }
-}
-
-const fn written(operation: &Operation) -> Option<&Value> {
-    match operation {
-        Operation::Write { value, .. } | Operation::CompareAndSet { value, .. } => Some(value),
-        Operation::Read { .. }
-        | Operation::Delete { .. }
-        | Operation::Add { .. }
-        | Operation::AddReplica(_)
-        | Operation::RemoveReplica(_)
-        | Operation::Take { .. }
-        | Operation::Clear
-        | Operation::Edit { .. }
-        | Operation::Transact { .. }
-        | Operation::Certify(_)
-        | Operation::Custom(_) => None,
-    }
+    let Some(Outcome::Siblings(values)) = read.outcome() else { return false };
+    let (_, effect) = unanswered(&update.operation);
+    values.iter().any(|value| effect == Effect::Put(Content::of(value)))
 }

@@ -14,9 +14,10 @@ impl Relation {
     /// abandoned comes before nothing, and what one operation did at several registers is in no order.
     pub(super) fn direct_session_order(facts: &[Fact<'_>]) -> Self {
         let mut relation = Self::empty(facts.len());
-        let order = in_session_order(facts);
+        let mut order: Vec<usize> = (0..facts.len()).collect();
+        order.sort_unstable_by_key(|index| facts[*index].id);
         let mut previous: &[usize] = &[];
-        for operation in operations(facts, &order) {
+        for operation in order.chunk_by(|one, next| facts[*one].id == facts[*next].id) {
             let first = &facts[operation[0]];
             let follows = |earlier: &&usize| facts[**earlier].id.session == first.id.session;
             for earlier in previous.iter().filter(follows) {
@@ -24,25 +25,6 @@ impl Relation {
             }
             if !first.abandoned {
                 previous = operation;
-            }
-        }
-        relation
-    }
-
-    /// Each fact after all that session order puts before it.
-    pub(super) fn session_order(facts: &[Fact<'_>]) -> Self {
-        let mut relation = Self::empty(facts.len());
-        let order = in_session_order(facts);
-        let mut earlier = OperationSet::empty(facts.len());
-        let mut session = None;
-        for operation in operations(facts, &order) {
-            let first = &facts[operation[0]];
-            if session.replace(first.id.session) != Some(first.id.session) {
-                earlier = OperationSet::empty(facts.len());
-            }
-            operation.iter().for_each(|index| relation.before[*index].extend(&earlier));
-            if !first.abandoned {
-                operation.iter().for_each(|index| earlier.insert(*index));
             }
         }
         relation
@@ -136,17 +118,6 @@ enum Visit {
     Ahead,
     OnPath,
     Done,
-}
-
-fn in_session_order(facts: &[Fact<'_>]) -> Vec<usize> {
-    let mut order: Vec<usize> = (0..facts.len()).collect();
-    order.sort_unstable_by_key(|index| facts[*index].id);
-    order
-}
-
-/// The facts of one operation after the other, out of all in session order.
-fn operations<'o>(facts: &[Fact<'_>], order: &'o [usize]) -> impl Iterator<Item = &'o [usize]> {
-    order.chunk_by(|one, next| facts[*one].id == facts[*next].id)
 }
 
 /// One row to change and another to read.

@@ -13,52 +13,41 @@
 //! An addition and a compare-and-set observe first and update afterwards: what they found is judged
 //! like a read, at any place in the order where it fits, and their effect like a write.
 
-use super::explanation::{Explanation, explanations_exist};
+use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;
 use super::relation::Relation;
 use super::set::OperationSet;
 
-/// Whether every session sees its own updates: those it made earlier, and was told of.
-pub(super) fn reads_its_writes(facts: &[Fact<'_>]) -> bool {
-    each_session_agrees(facts, Rule::ReadYourWrites)
+/// A session guarantee.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Rule {
+    /// Every session sees its own updates: those it made earlier, and was told of.
+    ReadYourWrites,
+    /// Every session keeps seeing what it has seen.
+    MonotonicReads,
+    /// Every session that has seen an update keeps seeing what the update's session did before.
+    MonotonicWrites,
+    /// Every session that has seen an update keeps seeing what the update's session had seen
+    /// before, and so on from update to update.
+    WritesFollowReads,
 }
 
-/// Whether every session keeps seeing what it has seen.
-pub(super) fn reads_monotonically(facts: &[Fact<'_>]) -> bool {
-    each_session_agrees(facts, Rule::MonotonicReads)
-}
-
-/// Whether every session that has seen an update keeps seeing what the update's session did before.
-pub(super) fn writes_monotonically(facts: &[Fact<'_>]) -> bool {
-    each_session_agrees(facts, Rule::MonotonicWrites)
-}
-
-/// Whether every session that has seen an update keeps seeing what the update's session had seen
-/// before, and so on from update to update.
-pub(super) fn writes_follow_reads(facts: &[Fact<'_>]) -> bool {
-    let judge = Judge::new(facts, Rule::WritesFollowReads);
-    // Which updates another one follows depends on what other sessions read: all are judged at
-    // once.
-    explanations_exist(facts, observations(facts), |chosen| {
-        let mut causes = Relation::empty(facts.len());
-        for explanation in chosen {
-            for follower in judge.followers(explanation.observation) {
-                for update in explanation.updates() {
-                    causes.add(update, follower);
-                }
-            }
-        }
-        causes.close()
-            && judge.sessions().all(|session| {
-                let own: Vec<&Explanation> = judge.of_session(chosen, session).collect();
-                judge.an_order_exists(&own, &causes)
-            })
-    })
-}
-
-fn each_session_agrees(facts: &[Fact<'_>], rule: Rule) -> bool {
-    let judge = Judge::new(facts, rule);
-    judge.sessions().all(|session| {
+/// Whether all sessions keep `rule`.
+pub(super) fn sessions_keep(facts: &[Fact<'_>], rule: Rule) -> bool {
+    let previous = Relation::direct_session_order(facts);
+    let mut earlier = previous.clone();
+    let is_closed = earlier.close();
+    debug_assert!(is_closed, "session order has no cycle");
+    let judge = Judge { facts, rule, earlier, previous };
+    if rule == Rule::WritesFollowReads {
+        // Which updates another one follows depends on what other sessions read: all are judged at
+        // once.
+        return explanations_exist(facts, observations(facts), |chosen| {
+            judge.writes_follow(chosen)
+        });
+    }
+    let sessions = facts.iter().map(|fact| fact.id.session + 1).max().unwrap_or(0);
+    (0..sessions).all(|session| {
         let own = observations(facts).filter(|index| facts[*index].id.session == session);
         explanations_exist(facts, own, |chosen| {
             let own: Vec<&Explanation> = chosen.iter().collect();
@@ -72,14 +61,6 @@ pub(super) fn observations(facts: &[Fact<'_>]) -> impl Iterator<Item = usize> {
     (0..facts.len()).filter(|index| facts[*index].is_observation() && !facts[*index].abandoned)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Rule {
-    ReadYourWrites,
-    MonotonicReads,
-    MonotonicWrites,
-    WritesFollowReads,
-}
-
 struct Judge<'f, 'h> {
     facts: &'f [Fact<'h>],
     rule: Rule,
@@ -88,28 +69,18 @@ struct Judge<'f, 'h> {
     previous: Relation,
 }
 
-impl<'f, 'h> Judge<'f, 'h> {
-    fn new(facts: &'f [Fact<'h>], rule: Rule) -> Self {
-        Self {
-            facts,
-            rule,
-            earlier: Relation::session_order(facts),
-            previous: Relation::direct_session_order(facts),
+impl Judge<'_, '_> {
+    /// Whether writes follow reads, if these are the explanations.
+    fn writes_follow(&self, chosen: &[Explanation]) -> bool {
+        let mut causes = Relation::empty(self.facts.len());
+        for explanation in chosen {
+            for follower in self.followers(explanation.observation) {
+                for update in explanation.updates() {
+                    causes.add(update, follower);
+                }
+            }
         }
-    }
-
-    fn sessions(&self) -> impl Iterator<Item = usize> {
-        0..self.facts.iter().map(|fact| fact.id.session + 1).max().unwrap_or(0)
-    }
-
-    fn of_session<'e>(
-        &self,
-        explanations: &'e [Explanation],
-        session: usize,
-    ) -> impl Iterator<Item = &'e Explanation> {
-        explanations
-            .iter()
-            .filter(move |explanation| self.facts[explanation.observation].id.session == session)
+        causes.close() && each_session(self.facts, chosen, |own| self.an_order_exists(own, &causes))
     }
 
     /// The updates that a session made knowing what it observed.
@@ -131,11 +102,8 @@ impl<'f, 'h> Judge<'f, 'h> {
             order.extend(causes);
         }
         for explanation in own {
-            let observation = &self.facts[explanation.observation];
             for required in self.required(explanation, own, causes).iter() {
-                let fact = &self.facts[required];
-                let concerns = fact.is_update() && fact.register == observation.register;
-                if !concerns || explanation.includes(required) {
+                if !explanation.leaves_out(self.facts, required) {
                     continue;
                 }
                 // It was shown and does not determine the content: something replaced it. Its own

@@ -307,21 +307,19 @@ impl fmt::Display for Outcome {
             Self::Elements(values) => write_list(f, values, " "),
             Self::Transacted(found) if found.is_empty() => write!(f, "done"),
             Self::Transacted(found) => {
-                for (index, value) in found.iter().enumerate() {
-                    f.write_str(if index == 0 { "" } else { " and " })?;
-                    match value {
-                        Some(value) => write!(f, "{value}")?,
-                        None => f.write_str("nothing")?,
-                    }
-                }
-                Ok(())
+                let found: Vec<_> = found.iter().cloned().map(Self::Found).collect();
+                write_list(f, &found, " and ")
             }
             Self::Custom(answer) => f.write_str(&custom::words(answer)),
         }
     }
 }
 
-fn write_list(f: &mut fmt::Formatter<'_>, values: &[Value], between: &str) -> fmt::Result {
+fn write_list(
+    f: &mut fmt::Formatter<'_>,
+    values: &[impl fmt::Display],
+    between: &str,
+) -> fmt::Result {
     for (index, value) in values.iter().enumerate() {
         write!(f, "{}{value}", if index == 0 { "" } else { between })?;
     }

@@ -82,6 +82,12 @@ impl<'h> Transaction<'h> {
     }
 }
 
+/// The number of registers up to the last one that `transactions` concern.
+fn registers(transactions: &[Transaction<'_>]) -> usize {
+    let parts = transactions.iter().flat_map(|transaction| &transaction.parts);
+    parts.map(|part| part.register + 1).max().unwrap_or(0)
+}
+
 /// The transactions of a history.
 fn transactions<'h>(facts: &[Fact<'h>]) -> Vec<Transaction<'h>> {
     let mut facts = facts.to_vec();

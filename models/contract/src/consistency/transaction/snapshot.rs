@@ -1,6 +1,6 @@
 //! The search for one order of commits.
 
-use super::Transaction;
+use super::{Transaction, registers};
 use crate::consistency::facts::Fact;
 use crate::consistency::register::Content;
 
@@ -18,11 +18,9 @@ pub(super) enum Snapshot {
 ///
 /// Those that write nothing change nothing for the others: each needs some moment that holds what it found.
 pub(super) fn commit_order_exists(transactions: &[Transaction<'_>], snapshot: Snapshot) -> bool {
-    let parts = transactions.iter().flat_map(|transaction| &transaction.parts);
-    let registers = parts.map(|part| part.register + 1).max().unwrap_or(0);
     let (updates, readers): (Vec<_>, Vec<_>) =
         transactions.iter().partition(|transaction| transaction.is_update());
-    let moments = vec![vec![Content::Nothing; registers]];
+    let moments = vec![vec![Content::Nothing; registers(transactions)]];
     Search { updates, readers, snapshot, committed: Vec::new(), moments }.succeeds()
 }
 

@@ -29,8 +29,7 @@ pub(super) fn legal_order_exists(facts: &[Fact<'_>], precedence: Precedence) -> 
         .iter()
         .map(|fact| Fact { register: fact.register - first_register, ..*fact })
         .collect();
-    let plan = Plan::new(&facts, precedence);
-    Search { plan: &plan }.finds_an_order()
+    Plan::new(&facts, precedence).finds_an_order()
 }
 
 /// How far each chain has come, and what the registers hold then.
@@ -71,25 +70,21 @@ impl<'h> Met<'h> {
     }
 }
 
-struct Search<'p, 'f, 'h> {
-    plan: &'p Plan<'f, 'h>,
-}
-
-impl<'f, 'h> Search<'_, 'f, 'h> {
+impl<'h> Plan<'_, 'h> {
     fn finds_an_order(&self) -> bool {
         let mut met = Met::default();
         let mut steps: Vec<Step<'h>> = Vec::new();
         let mut next = Some(Situation {
             progress: Progress {
-                placed: vec![0; self.plan.chains.len()].into_boxed_slice(),
-                contents: vec![Content::Nothing; self.plan.registers].into_boxed_slice(),
+                placed: vec![0; self.chains.len()].into_boxed_slice(),
+                contents: vec![Content::Nothing; self.registers].into_boxed_slice(),
             },
-            taken: OperationSet::empty(self.plan.alone.len()),
+            taken: OperationSet::empty(self.alone.len()),
         });
         loop {
             if let Some(mut situation) = next.take() {
                 let horizons = self.place_effectless(&mut situation);
-                if (0..self.plan.chains.len()).all(|chain| self.next(&situation, chain).is_none()) {
+                if (0..self.chains.len()).all(|chain| self.next(&situation, chain).is_none()) {
                     return true;
                 }
                 if met.is_news(&situation) {
@@ -109,11 +104,11 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
 
     /// The next operation of `chain`.
     fn next(&self, situation: &Situation<'h>, chain: usize) -> Option<usize> {
-        self.plan.chains[chain].get(situation.progress.placed[chain] as usize).copied()
+        self.chains[chain].get(situation.progress.placed[chain] as usize).copied()
     }
 
     fn is_left(&self, situation: &Situation<'h>, index: usize) -> bool {
-        match self.plan.places[index] {
+        match self.places[index] {
             Place::InChain { chain, position } => position >= situation.progress.placed[chain],
             Place::Alone { number } => !situation.taken.contains(number),
         }
@@ -122,10 +117,10 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
     /// For each scope, when the first of the operations left to place returned. What was invoked
     /// later cannot be placed yet.
     fn horizons(&self, situation: &Situation<'h>) -> Vec<Phase> {
-        let mut horizons = vec![Phase(u32::MAX); self.plan.scopes];
-        for index in (0..self.plan.chains.len()).filter_map(|chain| self.next(situation, chain)) {
-            let horizon = &mut horizons[self.plan.scope_of[index]];
-            if let Some(returned) = self.plan.facts[index].returned {
+        let mut horizons = vec![Phase(u32::MAX); self.scopes];
+        for index in (0..self.chains.len()).filter_map(|chain| self.next(situation, chain)) {
+            let horizon = &mut horizons[self.scope_of[index]];
+            if let Some(returned) = self.facts[index].returned {
                 *horizon = returned.min(*horizon);
             }
         }
@@ -136,10 +131,10 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
         loop {
             let horizons = self.horizons(situation);
             let mut is_done = true;
-            for chain in 0..self.plan.chains.len() {
+            for chain in 0..self.chains.len() {
                 while let Some(index) = self.next(situation, chain)
-                    && self.plan.facts[index].invoked <= horizons[self.plan.scope_of[index]]
-                    && !self.plan.facts[index].is_update()
+                    && self.facts[index].invoked <= horizons[self.scope_of[index]]
+                    && !self.facts[index].is_update()
                     && self.fits(situation, index)
                 {
                     situation.progress.placed[chain] += 1;
@@ -153,27 +148,27 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
     }
 
     fn fits(&self, situation: &Situation<'h>, index: usize) -> bool {
-        let fact = &self.plan.facts[index];
+        let fact = &self.facts[index];
         fact.on(situation.progress.contents[fact.register]).is_some()
     }
 
     /// The updates worth placing next: the one that returned first comes last, and unanswered ones come
     /// before all others.
     fn candidates(&self, situation: &Situation<'h>, horizons: &[Phase]) -> Vec<usize> {
-        let facts = self.plan.facts;
+        let facts = self.facts;
         let is_open = |index: &usize| {
             let fact = &facts[*index];
             fact.is_update()
-                && fact.invoked <= horizons[self.plan.scope_of[*index]]
+                && fact.invoked <= horizons[self.scope_of[*index]]
                 && self.fits(situation, *index)
                 && !self.replaces_what_is_needed(situation, *index)
         };
-        let chains = 0..self.plan.chains.len();
+        let chains = 0..self.chains.len();
         let mut settled: Vec<usize> =
             chains.filter_map(|chain| self.next(situation, chain)).filter(is_open).collect();
         settled.sort_by_key(|index| std::cmp::Reverse(facts[*index].returned));
         let mut candidates: Vec<usize> = Vec::new();
-        for index in self.plan.alone.iter().copied() {
+        for index in self.alone.iter().copied() {
             let fact = &facts[index];
             let does_the_same = |other: &usize| {
                 let other = &facts[*other];
@@ -195,35 +190,35 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
     /// Whether placing the operation at `index` replaces a content that a settled operation has yet
     /// to find and that nothing left to place leaves behind.
     fn replaces_what_is_needed(&self, situation: &Situation<'h>, index: usize) -> bool {
-        let fact = &self.plan.facts[index];
+        let fact = &self.facts[index];
         let content = situation.progress.contents[fact.register];
         if fact.on(content) == Some(content) {
             return false;
         }
-        let Some(uses) = self.plan.uses(fact.register, content) else { return false };
+        let Some(uses) = self.uses(fact.register, content) else { return false };
         let is_left = |other: &usize| *other != index && self.is_left(situation, *other);
-        let must_be_placed = |other: &usize| self.plan.facts[*other].is_settled();
+        let must_be_placed = |other: &usize| self.facts[*other].is_settled();
         uses.finders.iter().filter(|other| must_be_placed(other)).any(is_left)
             && !uses.sources.iter().any(is_left)
     }
 
     /// Whether no operation has yet to find the content that the one at `index` leaves behind.
     fn is_unneeded(&self, situation: &Situation<'h>, index: usize) -> bool {
-        let finders = self.plan.finders_of(&self.plan.facts[index]);
+        let finders = self.finders_of(&self.facts[index]);
         finders.is_some_and(|finders| {
             !finders.iter().any(|other| *other != index && self.is_left(situation, *other))
         })
     }
 
     fn place(&self, situation: &Situation<'h>, index: usize) -> Situation<'h> {
-        let fact = &self.plan.facts[index];
+        let fact = &self.facts[index];
         let mut next = situation.clone();
         if is_write(fact) {
             self.place_unneeded_before(&mut next, index);
         }
         let content = fact.on(next.progress.contents[fact.register]);
         next.progress.contents[fact.register] = content.expect("a candidate can take effect");
-        match self.plan.places[index] {
+        match self.places[index] {
             Place::InChain { chain, .. } => next.progress.placed[chain] += 1,
             Place::Alone { number } => next.taken.insert(number),
         }
@@ -233,12 +228,12 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
     /// Places the writes that the one at `index` replaces before any operation could find them.
     fn place_unneeded_before(&self, situation: &mut Situation<'h>, index: usize) {
         let horizons = self.horizons(situation);
-        for chain in 0..self.plan.chains.len() {
+        for chain in 0..self.chains.len() {
             if let Some(other) = self.next(situation, chain)
                 && other != index
-                && is_write(&self.plan.facts[other])
-                && self.plan.facts[other].register == self.plan.facts[index].register
-                && self.plan.facts[other].invoked <= horizons[self.plan.scope_of[other]]
+                && is_write(&self.facts[other])
+                && self.facts[other].register == self.facts[index].register
+                && self.facts[other].invoked <= horizons[self.scope_of[other]]
                 && self.is_unneeded(situation, other)
             {
                 situation.progress.placed[chain] += 1;
@@ -249,11 +244,5 @@ impl<'f, 'h> Search<'_, 'f, 'h> {
 
 /// Whether it replaces the content without reading it.
 fn is_write(fact: &Fact<'_>) -> bool {
-    match (fact.found, fact.effect) {
-        (Found::Untold, Effect::Put(_)) => true,
-        (
-            Found::Untold | Found::Exactly(_) | Found::Other(_) | Found::Counted(_),
-            Effect::None | Effect::Put(_) | Effect::Add(_),
-        ) => false,
-    }
+    matches!((fact.found, fact.effect), (Found::Untold, Effect::Put(_)))
 }
