@@ -59,9 +59,12 @@ impl Operation {
     pub const fn is_failed(&self) -> bool {
         matches!(self.outcome, Outcome::Failed(_))
     }
-}
 
-impl Operation {
+    /// The line of its end, or its only one.
+    pub(crate) fn last_line(&self) -> u32 {
+        self.lines.1.unwrap_or(self.lines.0)
+    }
+
     /// The operation as text. Of a longer transaction, only the steps on these keys.
     #[must_use]
     pub fn about(&self, keys: &[Value]) -> String {
@@ -173,6 +176,16 @@ pub struct Revision {
 }
 
 impl History {
+    /// An empty history of a format that has times and sessions.
+    pub(crate) fn timed(format: &'static str) -> Self {
+        Self { format, has_time: true, has_sessions: true, ..Self::default() }
+    }
+
+    /// The operations with these indices.
+    pub(crate) fn pick(&self, indices: &[usize]) -> impl Iterator<Item = &Operation> {
+        indices.iter().map(|index| &self.operations[*index])
+    }
+
     /// The time from the return of an operation to the call of another one, in nanoseconds, if the file has times of day.
     #[must_use]
     pub fn gap(&self, first: &Operation, second: &Operation) -> Option<i128> {
@@ -249,7 +262,7 @@ impl History {
                 let place = before.filter(|one| one.session == operation.session).count() + 1;
                 format!("transaction {place} of client {}", operation.process)
             }
-            (first, last) => self.place(last.unwrap_or(first)),
+            _ => self.place(operation.last_line()),
         }
     }
 

@@ -85,6 +85,24 @@ pub struct Evidence {
     pub stuck: Option<usize>,
 }
 
+impl Evidence {
+    /// An anomaly of some operations, with one reason.
+    pub(crate) fn new(anomaly: &str, operations: Vec<usize>, reason: String) -> Self {
+        Self { anomaly: anomaly.to_owned(), operations, reasons: vec![reason], ..Self::default() }
+    }
+
+    /// The same at a key.
+    pub(crate) fn at(self, key: Option<&Value>) -> Self {
+        Self { key: key.cloned(), ..self }
+    }
+}
+
+impl From<Evidence> for Verdict {
+    fn from(evidence: Evidence) -> Self {
+        Self::Broken(Box::new(evidence))
+    }
+}
+
 impl Judgement {
     /// The verdict on the guarantees of the question: broken if one is, else undecided if one is.
     #[must_use]

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::rc::Rc;
 
+use rustc_hash::FxHashMap;
+
 /// One value of a history.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Value {
@@ -55,8 +57,7 @@ impl Value {
     pub fn number(&self) -> Option<i64> {
         match self {
             Self::Int(number) => Some(*number),
-            Self::Text(text) => text.strip_prefix(':').unwrap_or(text).parse().ok(),
-            _ => None,
+            _ => self.word()?.parse().ok(),
         }
     }
 
@@ -71,6 +72,17 @@ impl Value {
     #[must_use]
     pub const fn is_nil(&self) -> bool {
         matches!(self, Self::Nil)
+    }
+}
+
+/// Numbers for values, from 0 in the order of appearance.
+#[derive(Default)]
+pub(crate) struct Numbers<'v>(FxHashMap<&'v Value, u32>);
+
+impl<'v> Numbers<'v> {
+    pub(crate) fn of(&mut self, value: &'v Value) -> u32 {
+        let next = self.0.len() as u32;
+        *self.0.entry(value).or_insert(next)
     }
 }
 

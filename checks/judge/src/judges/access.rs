@@ -1,7 +1,8 @@
 //! What operations on registers read and write.
 
 use crate::history::{History, Operation, Outcome};
-use crate::value::Value;
+use crate::linear::Step;
+use crate::value::{Numbers, Value};
 
 /// The effect of an operation on a register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,6 +17,42 @@ pub(super) enum Access<'h> {
     Swap(&'h Value, &'h Value),
 }
 
+impl<'h> Access<'h> {
+    /// The value that it wrote, or may have.
+    pub(super) const fn written(self) -> Option<&'h Value> {
+        match self {
+            Self::Write(value) | Self::Swap(_, value) => Some(value),
+            Self::Read(_) | Self::ReadOther(_) => None,
+        }
+    }
+
+    /// The same with numbers for values, as a search needs it.
+    pub(super) fn step(self, numbers: &mut Numbers<'h>) -> Step {
+        match self {
+            Self::Read(value) => Step::Read(numbers.of(value)),
+            Self::ReadOther(value) => Step::ReadOther(numbers.of(value)),
+            Self::Write(value) => Step::Write(numbers.of(value)),
+            Self::Swap(from, to) => Step::Swap(numbers.of(from), numbers.of(to)),
+        }
+    }
+}
+
+/// The value that an operation tried to write, whatever its outcome.
+pub(super) fn attempted(operation: &Operation) -> Option<&Value> {
+    match &*operation.function {
+        "write" | "put" | "set" => Some(&operation.input),
+        "delete" => Some(&Value::Nil),
+        "cas" | "compare-and-set" => operation.input.elements()?.get(1),
+        _ => None,
+    }
+}
+
+/// The value that a read returned.
+pub(super) fn shown<'h>(history: &History, read: &'h Operation) -> Option<&'h Value> {
+    let Access::Read(value) = access(history, read)? else { return None };
+    Some(value)
+}
+
 /// The known effect of an operation, if there is one.
 pub(super) fn access<'h>(history: &History, operation: &'h Operation) -> Option<Access<'h>> {
     match &*operation.function {
@@ -25,10 +62,6 @@ pub(super) fn access<'h>(history: &History, operation: &'h Operation) -> Option<
             Value::Bool(true) | Value::Int(_) => Some(Access::ReadOther(&Value::Nil)),
             _ => None,
         },
-        "write" | "put" | "set" => {
-            (!operation.is_failed()).then_some(Access::Write(&operation.input))
-        }
-        "delete" => (!operation.is_failed()).then_some(Access::Write(&Value::Nil)),
         "cas" | "compare-and-set" => {
             let [from, to] = operation.input.elements()? else { return None };
             match &operation.outcome {
@@ -38,7 +71,7 @@ pub(super) fn access<'h>(history: &History, operation: &'h Operation) -> Option<
                 _ => Some(Access::Swap(from, to)),
             }
         }
-        _ => None,
+        _ => attempted(operation).filter(|_| !operation.is_failed()).map(Access::Write),
     }
 }
 

@@ -9,7 +9,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
     let history = case.history;
     let mut first: Option<(usize, i64)> = None;
     let mut wrong = None;
-    let (mut reads, mut negative) = (0, 0);
+    let mut negative = 0;
     for (index, operation) in history.operations.iter().enumerate() {
         let Some(Value::Map(accounts)) = operation.answer() else { continue };
         if &*operation.function == "transfer" {
@@ -18,28 +18,19 @@ pub(super) fn judge(case: &mut Case<'_>) {
         let balances: Option<Vec<i64>> =
             accounts.iter().map(|(_, balance)| balance.number()).collect();
         let Some(balances) = balances else { continue };
-        reads += 1;
         negative += usize::from(balances.iter().any(|balance| *balance < 0));
         let total = balances.iter().fold(0_i64, |sum, balance| sum.saturating_add(*balance));
         let (read, expected) = *first.get_or_insert((index, total));
         if total != expected && wrong.is_none() {
-            wrong = Some(Evidence {
-                anomaly: "wrong total".to_owned(),
-                operations: vec![read, index],
-                reasons: vec![format!("The accounts add up to {total}; before it was {expected}.")],
-                ..Evidence::default()
-            });
+            let reason = format!("The accounts add up to {total}; before it was {expected}.");
+            wrong = Some(Evidence::new("wrong total", vec![read, index], reason));
         }
     }
-    if let Some((_, total)) = first {
-        case.assumed.push(format!("The total is {total}, as in the first read."));
-    }
+    let Some((_, total)) = first else { return case.nothing("no read of all accounts") };
+    case.assumed.push(format!("The total is {total}, as in the first read."));
     if negative > 0 {
         case.measured
             .push(format!("Balances are below 0 in {negative} reads, which is not judged."));
     }
-    if reads == 0 {
-        return case.nothing("no read of all accounts");
-    }
-    case.broken_if(Guarantee::ConstantTotal, wrong);
+    case.broken_if(Guarantee::ConstantTotal, &|| wrong.clone());
 }

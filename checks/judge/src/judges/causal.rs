@@ -1,11 +1,12 @@
 //! Causal and sequential consistency of registers with unique values.
 
 use super::facts::{Fact, Source};
+use super::transactional;
 use crate::budget::Budget;
 use crate::guarantee::Guarantee;
 use crate::history::History;
 use crate::judgement::{Evidence, Verdict};
-use crate::transactions::{Decision, End, Observed, Transaction, Version, Versions, level};
+use crate::transactions::{End, Observed, Transaction, Version, Versions};
 use crate::value::Value;
 
 /// A partial order of facts.
@@ -125,59 +126,53 @@ impl Before {
 /// precedes a read, and is not the one that it returns, precedes that one (Bouajjani et al. 2017).
 pub(super) fn causal(history: &History, facts: &[Fact], budget: &Budget) -> Verdict {
     let causes = Order::of_causes(facts);
+    let saturated = |session| saturate(history, facts, &causes, session, budget);
     // One order for all sessions is more than necessary, but usually exists.
-    match saturate(facts, &causes, None, budget) {
-        Saturated::Fits => return Verdict::Kept,
-        Saturated::Spent => return spent(),
-        Saturated::Contradicts(_) => {}
+    let for_all = saturated(None);
+    if !matches!(for_all, Verdict::Broken(_)) {
+        return for_all;
     }
-    let mut sessions: Vec<usize> = facts.iter().map(|fact| fact.session).collect();
-    sessions.dedup();
-    for session in sessions {
-        match saturate(facts, &causes, Some(session), budget) {
-            Saturated::Fits => {}
-            Saturated::Spent => return spent(),
-            Saturated::Contradicts(conflict) => {
-                return Verdict::Broken(Box::new(evidence(history, facts, conflict)));
-            }
-        }
-    }
-    Verdict::Kept
+    let sessions = facts.chunk_by(|one, next| one.session == next.session);
+    let mut verdicts = sessions.map(|own| saturated(Some(own[0].session)));
+    verdicts.find(|verdict| *verdict != Verdict::Kept).unwrap_or(Verdict::Kept)
 }
 
 fn spent() -> Verdict {
     Verdict::Undecided("time or memory ran out".to_owned())
 }
 
-enum Saturated {
-    Fits,
-    /// A write precedes the read, and follows the write that it returns.
-    Contradicts(Option<(usize, usize)>),
-    Spent,
+/// The writes of each key.
+fn writes_by_key(facts: &[Fact]) -> Vec<Vec<usize>> {
+    let mut writes = vec![Vec::new(); facts.iter().map(|fact| fact.key + 1).max().unwrap_or(0)];
+    for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
+        writes[fact.key].push(index);
+    }
+    writes
 }
 
 /// Adds the consequences of the reads of one session, or of all.
-fn saturate(facts: &[Fact], causes: &Order, session: Option<usize>, budget: &Budget) -> Saturated {
+fn saturate(
+    history: &History,
+    facts: &[Fact],
+    causes: &Order,
+    session: Option<usize>,
+    budget: &Budget,
+) -> Verdict {
     let mut order = causes.clone();
     let mut last = None;
     let counts = |fact: &Fact| session.is_none_or(|session| fact.session == session);
-    let mut writes: Vec<Vec<usize>> = Vec::new();
-    for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
-        writes.resize(writes.len().max(fact.key + 1), Vec::new());
-        writes[fact.key].push(index);
-    }
+    let writes = writes_by_key(facts);
     loop {
-        let Some(sorted) = order.sorted() else { return Saturated::Contradicts(last) };
+        let Some(sorted) = order.sorted() else { return broken(history, facts, last) };
         let Some(before) = order.before(&sorted, budget).filter(|_| !budget.is_spent()) else {
-            return Saturated::Spent;
+            return spent();
         };
         let mut grew = false;
         for (reader, fact) in facts.iter().enumerate().filter(|(_, fact)| counts(fact)) {
             let Some(source) = fact.read else { continue };
-            let writes = writes.get(fact.key).map(Vec::as_slice).unwrap_or_default();
-            for write in writes.iter().copied().filter(|write| before.contains(*write, reader)) {
+            for &write in writes[fact.key].iter().filter(|write| before.contains(**write, reader)) {
                 match source {
-                    Source::Initial => return Saturated::Contradicts(Some((write, reader))),
+                    Source::Initial => return broken(history, facts, Some((write, reader))),
                     Source::Write(shown) if shown == write || before.contains(write, shown) => {}
                     Source::Write(shown) => {
                         order.add(write, shown);
@@ -190,12 +185,13 @@ fn saturate(facts: &[Fact], causes: &Order, session: Option<usize>, budget: &Bud
             }
         }
         if !grew {
-            return Saturated::Fits;
+            return Verdict::Kept;
         }
     }
 }
 
-fn evidence(history: &History, facts: &[Fact], conflict: Option<(usize, usize)>) -> Evidence {
+/// The verdict if a write precedes the read, and follows the write that it returns.
+fn broken(history: &History, facts: &[Fact], conflict: Option<(usize, usize)>) -> Verdict {
     let all = &history.operations;
     let Some((write, reader)) = conflict else { return cycle() };
     let mut operations = vec![facts[write].operation, facts[reader].operation];
@@ -206,21 +202,13 @@ fn evidence(history: &History, facts: &[Fact], conflict: Option<(usize, usize)>)
         "`{}` depends on `{}`, and shows what was there before it.",
         all[facts[reader].operation], all[facts[write].operation]
     );
-    Evidence {
-        anomaly: "causality violated".to_owned(),
-        key: all[facts[reader].operation].key.clone(),
-        operations,
-        reasons: vec![reason],
-        ..Evidence::default()
-    }
+    let key = all[facts[reader].operation].key.as_ref();
+    Evidence::new("causality violated", operations, reason).at(key).into()
 }
 
-fn cycle() -> Evidence {
-    Evidence {
-        anomaly: "causal cycle".to_owned(),
-        reasons: vec!["Operations come before their own causes.".to_owned()],
-        ..Evidence::default()
-    }
+fn cycle() -> Verdict {
+    let reason = "Operations come before their own causes.".to_owned();
+    Evidence::new("causal cycle", Vec::new(), reason).into()
 }
 
 /// For "writes follow reads": pairs of a write and a read that must not miss it, since the client has seen a write
@@ -243,13 +231,9 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<(usize, us
             }
         }
     }
-    let sorted = order.sorted().ok_or_else(|| Verdict::Broken(Box::new(cycle())))?;
+    let sorted = order.sorted().ok_or_else(cycle)?;
     let before = order.before(&sorted, budget).ok_or_else(spent)?;
-    let mut writes: Vec<Vec<usize>> = Vec::new();
-    for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
-        writes.resize(writes.len().max(fact.key + 1), Vec::new());
-        writes[fact.key].push(index);
-    }
+    let writes = writes_by_key(facts);
     let mut required = Vec::new();
     // The causal past of the session.
     let mut known = vec![0_u64; before.words];
@@ -262,9 +246,8 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<(usize, us
             let row = &before.bits[write * before.words..][..before.words];
             known.iter_mut().zip(row).for_each(|(known, word)| *known |= word);
         }
-        let writes = writes.get(fact.key).map(Vec::as_slice).unwrap_or_default();
         let is_known = |write: &usize| known[write / 64] >> (write % 64) & 1 == 1;
-        let missed = writes.iter().copied().filter(is_known);
+        let missed = writes[fact.key].iter().copied().filter(is_known);
         let missed = missed.filter(|write| source != Source::Write(*write) && *write != index);
         required.extend(missed.map(|write| (write, index)));
     }
@@ -298,12 +281,5 @@ pub(super) fn sequential(history: &History, facts: &[Fact], budget: &Budget) -> 
         };
         observed.keys[fact.key].all[version].readers.push(index as u32);
     }
-    match level(history, &observed, Guarantee::Sequential, budget) {
-        Decision::Kept => Verdict::Kept,
-        Decision::Undecided(reason) => Verdict::Undecided(reason),
-        Decision::Cycle { edges, guessed } => {
-            let cycle = super::transactional::evidence(history, &observed, &edges, guessed);
-            Verdict::Broken(Box::new(cycle))
-        }
-    }
+    transactional::verdict(history, &observed, Guarantee::Sequential, budget)
 }

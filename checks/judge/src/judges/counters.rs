@@ -1,11 +1,12 @@
 //! Counters: bounds for each read, and linearizability by search.
 
 use super::Case;
-use super::objects::{Part, linearizable};
+use super::objects::{Part, each_key};
 use crate::guarantee::Guarantee;
 use crate::history::{History, Operation, Outcome};
 use crate::judgement::{Evidence, Verdict};
 use crate::linear::{Counter, Gauge, Step};
+use crate::value::Value;
 
 /// The amount of an addition.
 fn amount(operation: &Operation) -> Option<i64> {
@@ -42,14 +43,14 @@ pub(super) fn is_reset(history: &History) -> bool {
 pub(super) fn shows_sums(history: &History) -> bool {
     let mut adds = history.operations.iter().filter(|one| amount(one).is_some());
     adds.any(|add| {
-        let answer = add.answer().and_then(crate::value::Value::number);
+        let answer = add.answer().and_then(Value::number);
         answer.is_some() && answer != add.input.number()
     })
 }
 
 /// The value before the first addition, if a client read it.
 fn early(history: &History, operations: &[usize]) -> Option<i64> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let changes = |one: &&Operation| amount(one).is_some() || reset(one).is_some();
     let first = all().filter(changes).map(|one| one.call).min();
     let mut reads = all().filter(|read| read.returned < first.or(Some(u64::MAX)));
@@ -59,7 +60,7 @@ fn early(history: &History, operations: &[usize]) -> Option<i64> {
 /// The value before the first addition, if the counter would have been negative when it was first read. Accounts have
 /// something on them before clients withdraw.
 fn before_withdrawals(history: &History, operations: &[usize]) -> Option<i64> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let read = all().filter(|one| shown(one).is_some()).min_by_key(|one| one.call)?;
     let sum = all().filter_map(|one| Some((one, amount(one)?)));
     let is_before = |one: &Operation| one.returned.is_some_and(|end| end < read.call);
@@ -74,9 +75,9 @@ fn before_withdrawals(history: &History, operations: &[usize]) -> Option<i64> {
 
 /// The value before the additions that came first, if they answered with the sum after them.
 fn before_sums(history: &History, operations: &[usize]) -> Option<i64> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let told = |add: &Operation| {
-        let sum = add.answer().and_then(crate::value::Value::number)?;
+        let sum = add.answer().and_then(Value::number)?;
         Some((sum.checked_sub(amount(add)?)?, sum))
     };
     let first = all().filter(|add| told(add).is_some()).filter_map(|add| add.returned).min()?;
@@ -99,7 +100,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
         return case.nothing("no read");
     }
     let is_reset = is_reset(history);
-    let given = case.question.initial.as_ref().and_then(crate::value::Value::number);
+    let given = case.question.initial.as_ref().and_then(Value::number);
     let initial = |operations: &[usize]| {
         let sums = || before_sums(history, operations).filter(|_| shows_sums);
         let known = given.or_else(|| early(history, operations)).or_else(sums);
@@ -117,43 +118,31 @@ pub(super) fn judge(case: &mut Case<'_>) {
     if shows_sums {
         case.assumed.push("Additions answer with the new sum.".to_owned());
     }
-    if case.wants(Guarantee::CounterBounds) && is_reset {
+    if is_reset {
         let reason = "clients set the counter, so additions give no bounds".to_owned();
-        case.answer(Guarantee::CounterBounds, Verdict::Undecided(reason));
-    } else if case.wants(Guarantee::CounterBounds) {
-        let outside = history
-            .by_key()
-            .into_iter()
-            .find_map(|operations| outside(history, &operations, initial(&operations)));
-        case.broken_if(Guarantee::CounterBounds, outside);
-    }
-    if case.wants(Guarantee::Linearizable) {
-        let mut parts = history.by_key().into_iter().map(|operations| {
-            let counter = Counter { initial: initial(&operations) };
-            let mut part = if is_reset { Part::new(Gauge(counter)) } else { Part::new(counter) };
-            for index in operations {
-                let operation = &history.operations[index];
-                let add = amount(operation).filter(|_| !operation.is_failed());
-                let sum = operation.answer().and_then(crate::value::Value::number);
-                let action = match (add, sum.filter(|_| shows_sums)) {
-                    // Steps stay small: the sum after a greater amount is not looked at.
-                    (Some(add), Some(sum)) => {
-                        Some(i32::try_from(add).map_or(Step::Add(add), |add| Step::AddTo(add, sum)))
-                    }
-                    (Some(add), None) => Some(Step::Add(add)),
-                    (None, _) => {
-                        let reset = reset(operation).filter(|_| !operation.is_failed());
-                        reset.map(Step::Reset).or_else(|| shown(operation).map(Step::Sum))
-                    }
-                };
-                if let Some(action) = action {
-                    part.add(index, operation, action);
-                }
-            }
-            part
+        case.answer(&[Guarantee::CounterBounds], &Verdict::Undecided(reason));
+    } else {
+        case.broken_if(Guarantee::CounterBounds, &|| {
+            history.by_key().iter().find_map(|key| outside(history, key, initial(key)))
         });
-        let verdict = linearizable(history, &case.budget, &mut parts, &mut case.orders);
-        case.answer(Guarantee::Linearizable, verdict);
+    }
+    let part = |operations: &[usize]| {
+        let counter = Counter { initial: initial(operations) };
+        let part = if is_reset { Part::new(Gauge(counter)) } else { Part::new(counter) };
+        part.with(history, operations, &mut |one| step(one, shows_sums))
+    };
+    case.decide(Guarantee::Linearizable, &|case| each_key(case, &part));
+}
+
+/// The possible effect of an operation.
+fn step(operation: &Operation, shows_sums: bool) -> Option<Step> {
+    let sum = operation.answer().and_then(Value::number).filter(|_| shows_sums);
+    match (amount(operation), sum) {
+        _ if operation.is_failed() => None,
+        // Steps stay small: the sum after a greater amount is not looked at.
+        (Some(add), Some(sum)) if let Ok(add) = add.try_into() => Some(Step::AddTo(add, sum)),
+        (Some(add), _) => Some(Step::Add(add)),
+        (None, _) => reset(operation).map(Step::Reset).or_else(|| shown(operation).map(Step::Sum)),
     }
 }
 
@@ -181,27 +170,23 @@ impl Sums {
 
 /// The first read that no choice of pending additions explains.
 fn outside(history: &History, operations: &[usize], initial: i64) -> Option<Evidence> {
-    let all = || operations.iter().map(|index| (*index, &history.operations[*index]));
-    let adds = || {
-        all().filter(|(_, one)| !one.is_failed()).filter_map(|(_, one)| Some((one, amount(one)?)))
-    };
+    let possible = || history.pick(operations).filter(|one| !one.is_failed());
+    let adds = || possible().filter_map(|one| Some((one, amount(one)?)));
     let begun = Sums::new(adds().map(|(add, amount)| (add.call, amount)).collect());
     let done = adds().filter(|(add, _)| add.outcome != Outcome::Unknown);
     let done = Sums::new(done.filter_map(|(add, amount)| Some((add.returned?, amount))).collect());
-    all().find_map(|(index, read)| {
+    operations.iter().zip(history.pick(operations)).find_map(|(index, read)| {
         let shown = shown(read)?;
         let (sure_more, sure_less) = done.before(read.call);
         let (may_more, may_less) = begun.before(read.returned?.saturating_add(1));
         let least = initial.saturating_add(sure_more).saturating_add(may_less);
         let most = initial.saturating_add(may_more).saturating_add(sure_less);
-        (!(least..=most).contains(&shown)).then(|| Evidence {
-            anomaly: if shown < least { "lost addition" } else { "unexplained sum" }.to_owned(),
-            key: read.key.clone(),
-            operations: vec![index],
-            reasons: vec![
-                format!("It shows {shown}; possible are {least} to {most}, if the counter began at {initial}."),
-            ],
-            ..Evidence::default()
+        (!(least..=most).contains(&shown)).then(|| {
+            let anomaly = if shown < least { "lost addition" } else { "unexplained sum" };
+            let reason = format!(
+                "It shows {shown}; possible are {least} to {most}, if the counter began at {initial}."
+            );
+            Evidence::new(anomaly, vec![*index], reason).at(read.key.as_ref())
         })
     })
 }

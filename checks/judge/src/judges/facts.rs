@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use super::access::{Access, access};
 use super::initial::Initial;
 use crate::history::{History, Outcome};
-use crate::judgement::Evidence;
+use crate::judgement::{Evidence, Verdict};
 use crate::value::Value;
 
 /// The origin of a value.
@@ -35,7 +35,7 @@ pub(super) struct Fact {
 /// Why session guarantees cannot be judged.
 pub(super) enum Obstacle {
     /// A read returns a value that no operation can have written.
-    Unexplained(Box<Evidence>),
+    Unexplained(Verdict),
     /// A value is written more than once, so a read does not identify its writer.
     Ambiguous(String),
 }
@@ -50,7 +50,7 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
         let key = *keys.entry(operation.key.as_ref()).or_insert(next);
         let Some(access) = access(history, operation) else { continue };
         known.push((index, key, access));
-        if let Access::Write(value) | Access::Swap(_, value) = access
+        if let Some(value) = access.written()
             && (writers.insert((key, value), index).is_some()
                 || value == initial.of(operation.key.as_ref()))
         {
@@ -77,18 +77,18 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
         let answered = operation.outcome != Outcome::Unknown;
         let read = match access {
             Access::Read(value) | Access::Swap(value, _) if answered => {
-                let writer =
-                    writers.get(&(*key, value)).map(|writer| Source::Write(places[writer]));
-                let source = writer.or_else(|| {
-                    (*value == initial.of(operation.key.as_ref())).then_some(Source::Initial)
-                });
-                Some(source.ok_or_else(|| {
-                    Obstacle::Unexplained(Box::new(unexplained(history, *index, value)))
-                })?)
+                Some(match writers.get(&(*key, value)) {
+                    Some(writer) => Source::Write(places[writer]),
+                    None if *value == initial.of(operation.key.as_ref()) => Source::Initial,
+                    None => {
+                        let evidence = unexplained(history, *index, value);
+                        return Err(Obstacle::Unexplained(evidence.into()));
+                    }
+                })
             }
             _ => None,
         };
-        let writes = matches!(access, Access::Write(_) | Access::Swap(..));
+        let writes = access.written().is_some();
         Ok(Fact { operation: *index, session: operation.session, key: *key, read, writes })
     });
     facts.collect()
@@ -96,11 +96,7 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
 
 /// The evidence for a read of a value that no operation can have written yet.
 pub(super) fn unexplained(history: &History, index: usize, value: &Value) -> Evidence {
-    Evidence {
-        anomaly: "unexplained read".to_owned(),
-        key: history.operations[index].key.clone(),
-        operations: vec![index],
-        reasons: vec![format!("{value} is read, and no write of it can have taken effect.")],
-        ..Evidence::default()
-    }
+    let reason = format!("{value} is read, and no write of it can have taken effect.");
+    let key = history.operations[index].key.as_ref();
+    Evidence::new("unexplained read", vec![index], reason).at(key)
 }

@@ -64,9 +64,9 @@ impl<'h> Key<'h> {
         let mut by_value = Vec::new();
         let mut returned = Vec::new();
         for (index, found) in all {
-            let (Access::Write(value) | Access::Swap(_, value)) = found else { continue };
+            let Some(value) = found.written() else { continue };
             let write = &history.operations[*index];
-            by_value.push((*value, write.call, write.returned.unwrap_or(u64::MAX)));
+            by_value.push((value, write.call, write.returned.unwrap_or(u64::MAX)));
             returned.extend(write.returned.map(|returned| (returned, write.call, *index)));
         }
         let intervals: Vec<(u64, u64)> =
@@ -134,18 +134,12 @@ fn evidence(
     };
     let writes = if missed == 1 { "write" } else { "writes" };
     // The returned write, if there is one, shows the age of the value.
-    let old = (0..all.len()).find(|index| {
-        all[*index].key == all[read].key
-            && matches!(access(history, &all[*index]), Some(Access::Write(value) | Access::Swap(_, value)) if value == shown)
+    let old = all.iter().position(|one| {
+        one.key == all[read].key && access(history, one).and_then(Access::written) == Some(shown)
     });
-    Evidence {
-        anomaly: "stale read".to_owned(),
-        key: all[read].key.clone(),
-        operations: old.into_iter().chain([latest, read]).collect(),
-        reasons: vec![
-            format!("`{}` misses {missed} acknowledged {writes} of its key.", all[read]),
-            format!("`{}` returned before the read was called.", all[latest]),
-        ],
-        ..Evidence::default()
-    }
+    let operations = old.into_iter().chain([latest, read]).collect();
+    let reason = format!("`{}` misses {missed} acknowledged {writes} of its key.", all[read]);
+    let mut evidence = Evidence::new("stale read", operations, reason).at(all[read].key.as_ref());
+    evidence.reasons.push(format!("`{}` returned before the read was called.", all[latest]));
+    evidence
 }

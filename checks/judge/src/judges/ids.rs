@@ -19,11 +19,9 @@ pub(super) fn judge(case: &mut Case<'_>) {
     }
     let twice = known.iter().filter(|(_, operations)| operations.len() > 1);
     let first = twice.min_by_key(|(_, operations)| operations[1]);
-    let evidence = first.map(|(id, operations)| Evidence {
-        anomaly: "duplicate id".to_owned(),
-        operations: operations.clone(),
-        reasons: vec![format!("{id} was handed out {} times.", operations.len())],
-        ..Evidence::default()
+    let evidence = first.map(|(id, operations)| {
+        let reason = format!("{id} was handed out {} times.", operations.len());
+        Evidence::new("duplicate id", operations.clone(), reason)
     });
-    case.broken_if(Guarantee::UniqueIds, evidence);
+    case.broken_if(Guarantee::UniqueIds, &|| evidence.clone());
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Case;
-use super::access::{Access, access};
+use super::access::{Access, access, attempted, shown};
 use crate::history::{History, Operation};
 use crate::transactions::{Action, Transaction};
 use crate::value::Value;
@@ -189,20 +189,13 @@ fn is_empty(value: &Value) -> bool {
     }
 }
 
-fn shown<'h>(history: &History, read: &'h Operation) -> Option<&'h Value> {
-    match access(history, read) {
-        Some(Access::Read(value)) => Some(value),
-        _ => None,
-    }
-}
-
 fn writes(operation: &Operation) -> bool {
     !matches!(&*operation.function, "read" | "get" | "exists")
 }
 
 /// The value that was read before any write was called. A failed write may have been visible, too.
 fn early<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let first = all().filter(|one| writes(one)).map(|write| write.call).min().unwrap_or(u64::MAX);
     let mut early = all().filter(|read| read.returned.is_some_and(|returned| returned < first));
     early.find_map(|read| shown(history, read))
@@ -210,7 +203,7 @@ fn early<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
 
 /// A value that no client ever wrote, and that may have been read before the first write took effect.
 fn first_unwritten<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let writes = || all().filter(|one| writes(one));
     let first = writes().map(|write| write.returned.unwrap_or(u64::MAX)).min()?;
     let names = |write: &Operation, value: &Value| {
@@ -223,25 +216,16 @@ fn first_unwritten<'h>(history: &'h History, operations: &[usize]) -> Option<&'h
 /// A value that was there before any client tried to write it: an empty one that was read, or one that a compare-and-set
 /// replaced.
 fn empty<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
-    let all = || operations.iter().map(|index| &history.operations[*index]);
+    let all = || history.pick(operations);
     let found = |one: &'h Operation| match access(history, one)? {
         Access::Read(value) if is_empty(value) => Some(value),
         Access::Swap(value, _) if one.answer().is_some() => Some(value),
         _ => None,
     };
-    let mut reads = all().filter(|one| found(one).is_some()).peekable();
-    reads.peek()?;
-    let writes = |one: &Operation, value: &Value| match &*one.function {
-        "write" | "put" | "set" => one.input == *value,
-        "delete" => value.is_nil(),
-        "cas" | "compare-and-set" => {
-            one.input.elements().is_some_and(|pair| pair.get(1) == Some(value))
-        }
-        _ => false,
-    };
-    reads.find_map(|read| {
+    all().find_map(|read| {
         let value = found(read)?;
-        let is_written = all().any(|one| Some(one.call) < read.returned && writes(one, value));
+        let writes = |one| attempted(one) == Some(value);
+        let is_written = all().any(|one| Some(one.call) < read.returned && writes(one));
         (!is_written).then_some(value)
     })
 }

@@ -48,8 +48,8 @@ pub(super) fn circular<'p>(
     let reasons: Vec<String> = reasons.collect();
     let key = read.get(&(cycle[0].from, cycle[0].to))?.key;
     let operations = cycle.iter().map(|edge| edge.from as usize).collect();
-    let found = evidence("G1c, circular information flow", key, operations, String::new());
-    Some(Evidence { reasons, ..found })
+    let anomaly = "G1c, circular information flow".to_owned();
+    Some(Evidence { anomaly, operations, reasons, ..Evidence::default() }.at(Some(key)))
 }
 
 /// A message with two offsets.
@@ -62,7 +62,7 @@ pub(super) fn duplicate(sent: &[Sent<'_>], polled: &[Polled<'_>]) -> Option<Evid
         let (first, other) = *known.entry((key, value)).or_insert((offset, operation));
         (first != offset).then(|| {
             let reason = format!("{value} is at offset {first} and at offset {offset}.");
-            evidence("duplicate message", key, vec![other, operation], reason)
+            Evidence::new("duplicate message", vec![other, operation], reason).at(Some(key))
         })
     })
 }
@@ -78,7 +78,8 @@ pub(super) fn sends(history: &History, sent: &[Sent<'_>]) -> Option<Evidence> {
         let reason = format!(
             "The client sent the message at offset {offset} after the one at offset {before}."
         );
-        Some(evidence("reordered sends", sent.key, vec![first, sent.operation], reason))
+        let operations = vec![first, sent.operation];
+        Some(Evidence::new("reordered sends", operations, reason).at(Some(sent.key)))
     })
 }
 
@@ -127,21 +128,6 @@ pub(super) fn polls(
             );
             ("skipped message", reason)
         };
-        Some(evidence(anomaly, one.key, vec![first, one.operation], reason))
+        Some(Evidence::new(anomaly, vec![first, one.operation], reason).at(Some(one.key)))
     })
-}
-
-pub(super) fn evidence(
-    anomaly: &str,
-    key: &Value,
-    operations: Vec<usize>,
-    reason: String,
-) -> Evidence {
-    Evidence {
-        anomaly: anomaly.to_owned(),
-        key: Some(key.clone()),
-        operations,
-        reasons: vec![reason],
-        ..Evidence::default()
-    }
 }

@@ -2,15 +2,16 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::log_order::{Polled, Sent, evidence};
+use super::log_order::{Polled, Sent};
 use super::{Case, log_order};
 use crate::guarantee::Guarantee;
-use crate::history::{Operation, Outcome};
+use crate::history::Operation;
 use crate::judgement::Evidence;
 use crate::value::Value;
 
 pub(super) fn judge(case: &mut Case<'_>) {
-    let operations = &case.history.operations;
+    let history = case.history;
+    let operations = &history.operations;
     let mut sent = Vec::new();
     let mut polled = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
@@ -29,40 +30,24 @@ pub(super) fn judge(case: &mut Case<'_>) {
         (0..operations.len()).filter(|index| operations[*index].answer().is_some()).collect();
     let sender = |polled: &Polled<'_>| senders.get(&(polled.key, polled.value)).copied();
     effective.extend(polled.iter().filter_map(sender).map(|sent| sent.operation));
-    if case.wants(Guarantee::NoUnwrittenReads) {
-        let unwritten = polled.iter().find(|polled| sender(polled).is_none());
-        let found = unwritten.map(|polled| {
-            let reason = format!("{} is polled, and no client sent it.", polled.value);
-            evidence("unwritten read", polled.key, vec![polled.operation], reason)
+    case.broken_if(Guarantee::NoUnwrittenReads, &|| {
+        let one = polled.iter().find(|polled| sender(polled).is_none())?;
+        let reason = format!("{} is polled, and no client sent it.", one.value);
+        Some(Evidence::new("unwritten read", vec![one.operation], reason).at(Some(one.key)))
+    });
+    case.broken_if(Guarantee::ReadCommitted, &|| {
+        let reads = || polled.iter().filter_map(|one| Some((sender(one)?.operation, one)));
+        let aborted = reads().find(|(sent, _)| operations[*sent].is_failed()).map(|(sent, one)| {
+            let reason = format!("{} is polled, and sending it failed.", one.value);
+            Evidence::new("G1a, aborted read", vec![sent, one.operation], reason).at(Some(one.key))
         });
-        case.broken_if(Guarantee::NoUnwrittenReads, found);
-    }
-    if case.wants(Guarantee::ReadCommitted) {
-        let aborted = polled.iter().find_map(|polled| {
-            let sent = sender(polled)?.operation;
-            operations[sent].is_failed().then_some((polled, sent))
-        });
-        let found = aborted.map(|(polled, sent)| {
-            let reason = format!("{} is polled, and sending it failed.", polled.value);
-            evidence("G1a, aborted read", polled.key, vec![sent, polled.operation], reason)
-        });
-        let reads = polled.iter().filter_map(|one| Some((sender(one)?.operation, one)));
-        let found = found.or_else(|| offsets(&sent, &polled));
-        let found = found.or_else(|| log_order::circular(case.history, reads));
-        case.broken_if(Guarantee::ReadCommitted, found);
-    }
-    if case.wants(Guarantee::NoLostWrites) {
-        case.broken_if(Guarantee::NoLostWrites, lost(&sent, &polled, &effective));
-    }
-    if case.wants(Guarantee::NoDuplicates) {
-        case.broken_if(Guarantee::NoDuplicates, log_order::duplicate(&sent, &polled));
-    }
-    if case.wants(Guarantee::MonotonicWrites) {
-        case.broken_if(Guarantee::MonotonicWrites, log_order::sends(case.history, &sent));
-    }
-    if case.wants(Guarantee::MonotonicReads) {
-        case.broken_if(Guarantee::MonotonicReads, log_order::polls(case.history, &sent, &polled));
-    }
+        let found = aborted.or_else(|| offsets(&sent, &polled));
+        found.or_else(|| log_order::circular(history, reads()))
+    });
+    case.broken_if(Guarantee::NoLostWrites, &|| lost(&sent, &polled, &effective));
+    case.broken_if(Guarantee::NoDuplicates, &|| log_order::duplicate(&sent, &polled));
+    case.broken_if(Guarantee::MonotonicWrites, &|| log_order::sends(history, &sent));
+    case.broken_if(Guarantee::MonotonicReads, &|| log_order::polls(history, &sent, &polled));
 }
 
 fn read_steps<'h>(
@@ -71,19 +56,15 @@ fn read_steps<'h>(
     sent: &mut Vec<Sent<'h>>,
     polled: &mut Vec<Polled<'h>>,
 ) {
-    let steps = match &operation.outcome {
-        Outcome::Ok(answer) => answer,
-        _ => &operation.input,
-    };
+    let steps = operation.answer().unwrap_or(&operation.input);
     for step in steps.elements().unwrap_or_default() {
         match step.elements().unwrap_or_default() {
             [name, key, value] if name.word() == Some("send") => {
                 // An acknowledged message is a pair of offset and value.
-                let pair = match value.elements() {
-                    Some([offset, value]) => offset.number().map(|offset| (offset, value)),
-                    _ => None,
+                let (offset, value) = match value.elements() {
+                    Some([offset, value]) if offset.number().is_some() => (offset.number(), value),
+                    _ => (None, value),
                 };
-                let (offset, value) = pair.map_or((None, value), |(at, value)| (Some(at), value));
                 sent.push(Sent { operation: index, key, value, offset });
             }
             [name, Value::Map(keys)] if name.word() == Some("poll") => {
@@ -110,7 +91,7 @@ fn offsets(sent: &[Sent<'_>], polled: &[Polled<'_>]) -> Option<Evidence> {
         let (other, first) = *known.entry((key, offset)).or_insert((value, operation));
         (other != value).then(|| {
             let reason = format!("Offset {offset} holds {other} and {value}.");
-            evidence("inconsistent offsets", key, vec![first, operation], reason)
+            Evidence::new("inconsistent offsets", vec![first, operation], reason).at(Some(key))
         })
     })
 }
@@ -137,7 +118,7 @@ fn lost(
                 "{} took effect at offset {offset}; offset {last} was polled, and it never was.",
                 sent.value
             );
-            evidence("lost write", sent.key, vec![sent.operation, poll], reason)
+            Evidence::new("lost write", vec![sent.operation, poll], reason).at(Some(sent.key))
         })
     })
 }

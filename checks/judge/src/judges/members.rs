@@ -1,14 +1,12 @@
 //! Sets from which clients remove elements, or which they ask about single ones: linearizable or not.
 
-use rustc_hash::FxHashMap;
-
 use super::Case;
-use super::objects::{Part, linearizable};
+use super::objects::{Part, each_key};
 use crate::guarantee::Guarantee;
 use crate::history::{History, Operation};
 use crate::judgement::{Evidence, Verdict};
 use crate::linear::{Member, Members, Step};
-use crate::value::Value;
+use crate::value::{Numbers, Value};
 
 /// Whether clients do more than adding elements and reading all.
 pub(super) fn applies(history: &History) -> bool {
@@ -29,19 +27,18 @@ pub(super) fn judge(case: &mut Case<'_>) {
         let note = "Additions and removals answer whether they changed the set.";
         case.assumed.push(note.to_owned());
     }
-    if case.wants(Guarantee::Linearizable) {
-        let mut parts = history.by_key().into_iter().map(|all| part(history, &all, tells));
-        let mut verdict = linearizable(history, &case.budget, &mut parts, &mut case.orders);
+    case.decide(Guarantee::Linearizable, &|case| {
+        let mut verdict = each_key(case, &|operations| part(history, operations, tells));
         if let Verdict::Broken(evidence) = &mut verdict {
             evidence.anomaly = anomaly(history, evidence).to_owned();
         }
-        case.answer(Guarantee::Linearizable, verdict);
-    }
+        verdict
+    });
 }
 
 /// The name of the anomaly: the last operation shows an element that was removed, or misses one.
 fn anomaly(history: &History, evidence: &Evidence) -> &'static str {
-    let all = || evidence.operations.iter().map(|one| &history.operations[*one]);
+    let all = || history.pick(&evidence.operations);
     let Some(last) = all().max_by_key(|one| one.call) else { return "no order" };
     let shows = |element: &Value| match last.answer() {
         Some(answer) if &*last.function == "contains" => {
@@ -80,11 +77,7 @@ fn tells_changes(history: &History) -> bool {
 }
 
 fn part(history: &History, operations: &[usize], tells: bool) -> Part<'static> {
-    let mut numbers: FxHashMap<&Value, u32> = FxHashMap::default();
-    let mut number = |value| {
-        let next = numbers.len() as u32;
-        *numbers.entry(value).or_insert(next)
-    };
+    let mut numbers = Numbers::default();
     let mut read: Vec<Box<[u32]>> = Vec::new();
     let mut steps = Vec::new();
     for index in operations {
@@ -107,7 +100,7 @@ fn part(history: &History, operations: &[usize], tells: bool) -> Part<'static> {
             _ => {
                 let Some(shown) = answer else { continue };
                 let shown = shown.elements().unwrap_or_default();
-                let mut content: Vec<u32> = shown.iter().map(&mut number).collect();
+                let mut content: Vec<u32> = shown.iter().map(|one| numbers.of(one)).collect();
                 content.sort_unstable();
                 content.dedup();
                 steps.push((*index, Step::Get(read.len() as u32)));
@@ -115,7 +108,7 @@ fn part(history: &History, operations: &[usize], tells: bool) -> Part<'static> {
                 continue;
             }
         };
-        steps.push((*index, Step::Member(number(&operation.input), change)));
+        steps.push((*index, Step::Member(numbers.of(&operation.input), change)));
     }
     let mut part = Part::new(Members::new(read));
     for (index, step) in steps {

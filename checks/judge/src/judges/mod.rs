@@ -26,7 +26,7 @@ mod transactional;
 use crate::budget::Budget;
 use crate::data::{Data, infer, separate_keys};
 use crate::guarantee::Guarantee;
-use crate::history::History;
+use crate::history::{History, Outcome};
 use crate::input::Unusable;
 use crate::judgement::{Answer, Evidence, Judgement, Question, Verdict};
 use crate::value::Value;
@@ -51,10 +51,7 @@ struct Case<'a> {
 /// If it has operations or values that do not fit its kind of data.
 pub fn judge(history: &mut History, question: &Question) -> Result<Judgement, Unusable> {
     let judgement = judge_as_is(history, question)?;
-    let is_ordered = matches!(
-        judgement.data,
-        Data::ListAppend | Data::RwRegister | Data::Log | Data::Revisions | Data::Bank | Data::Ids
-    );
+    let is_ordered = !is_plain(judgement.data) || judgement.data == Data::Ids;
     let has_one_client = history.operations.iter().all(|one| one.session == 0);
     let is_broken = |answer: &Answer| matches!(answer.verdict, Verdict::Broken(_));
     if history.has_time || is_ordered || has_one_client || !judgement.answers.iter().any(is_broken)
@@ -87,11 +84,7 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
         unify_numbers(history, question.initial.as_ref());
     }
     let mut assumed = history.notes.clone();
-    let is_plain = !matches!(
-        data,
-        Data::ListAppend | Data::RwRegister | Data::Log | Data::Revisions | Data::Bank
-    );
-    if is_plain && separate_keys(history, question.keys) {
+    if is_plain(data) && separate_keys(history, question.keys) {
         assumed.push("Values [k v] are independent keys with their values.".to_owned());
         data = question.data.map_or_else(|| infer(history), Ok)?;
     }
@@ -122,6 +115,11 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
     Ok(case.finish())
 }
 
+/// Whether each operation is about one key, which its value may name.
+const fn is_plain(data: Data) -> bool {
+    !matches!(data, Data::ListAppend | Data::RwRegister | Data::Log | Data::Revisions | Data::Bank)
+}
+
 /// Refuses unknown operations, since they may have changed data.
 fn check(history: &History, data: Data) -> Result<(), Unusable> {
     let known = data.functions();
@@ -140,25 +138,11 @@ fn check(history: &History, data: Data) -> Result<(), Unusable> {
             return Err(Unusable::at(operation.lines.0, reason));
         }
         let input = &operation.input;
-        let answer = operation.answer().filter(|answer| !answer.is_nil());
-        let unreadable = match (function, data, answer) {
-            ("read" | "get", Data::Counter, Some(answer)) if answer.number().is_none() => {
-                Some(("a whole number", answer))
-            }
-            ("contains", _, Some(answer)) if members::told(answer).is_none() => {
-                Some(("true or false", answer))
-            }
-            ("contains", _, None) if operation.answer().is_some() => {
-                Some(("true or false", &Value::Nil))
-            }
-            ("read" | "get", Data::Set, Some(answer)) if answer.elements().is_none() => {
-                Some(("a list of elements", answer))
-            }
-            _ => None,
-        };
-        if let Some((expected, answer)) = unreadable {
+        if let Some(answer) = operation.answer()
+            && let Some(expected) = expected_answer(function, data, answer)
+        {
             let reason = format!("`{function}` answers {expected}; found `{answer}`");
-            return Err(Unusable::at(operation.lines.1.unwrap_or(operation.lines.0), reason));
+            return Err(Unusable::at(operation.last_line(), reason));
         }
         let expected = match function {
             "cas" | "compare-and-set" if input.elements().is_none_or(|pair| pair.len() != 2) => {
@@ -175,6 +159,17 @@ fn check(history: &History, data: Data) -> Result<(), Unusable> {
         return Err(Unusable::at(operation.lines.0, reason));
     }
     Ok(())
+}
+
+/// The expected form of an answer that cannot be read.
+fn expected_answer(function: &str, data: Data, answer: &Value) -> Option<&'static str> {
+    match (function, data) {
+        ("contains", _) if members::told(answer).is_none() => Some("true or false"),
+        _ if answer.is_nil() => None,
+        ("read" | "get", Data::Counter) if answer.number().is_none() => Some("a whole number"),
+        ("read" | "get", Data::Set) if answer.elements().is_none() => Some("a list of elements"),
+        _ => None,
+    }
 }
 
 /// The guarantees that can be judged for a kind of data, the strongest first.
@@ -228,25 +223,21 @@ pub const fn questions(data: Data) -> &'static [Guarantee] {
 
 /// The default guarantees: the strongest that the history has information about.
 fn usual(data: Data, history: &History) -> &'static [Guarantee] {
+    let all = questions(data);
     match data {
         Data::ListAppend | Data::RwRegister => {
-            let all = questions(data);
             let first = all.iter().position(|one| transactional::applies(history, *one));
-            all.get(first.unwrap_or(0)..).map_or(all, |rest| rest.split_at(1).0)
+            &all[first.unwrap_or(0)..][..1]
         }
         // Where a queue is drained, it may deliver twice.
-        Data::Queue if !history.operations.iter().any(|one| &*one.function == "drain") => {
-            questions(data)
-        }
-        Data::Set if members::applies(history) => questions(data).split_at(1).0,
+        Data::Queue if !queues::is_drained(history) => all,
+        Data::Set if members::applies(history) => &all[..1],
         Data::Set | Data::Queue => &[Guarantee::NoLostWrites, Guarantee::NoUnwrittenReads],
         // Additions that answer with the sum tell more than bounds.
-        Data::Counter if counters::shows_sums(history) || counters::is_reset(history) => {
-            questions(data).split_at(1).0
-        }
+        Data::Counter if counters::shows_sums(history) || counters::is_reset(history) => &all[..1],
         Data::Counter => &[Guarantee::CounterBounds],
-        Data::Log => questions(data),
-        _ => questions(data).split_at(1).0,
+        Data::Log => all,
+        _ => &all[..1],
     }
 }
 
@@ -258,22 +249,28 @@ impl Case<'_> {
 
     /// Answers that the history has no relevant observation.
     fn nothing(&mut self, what: &str) {
-        for guarantee in questions(self.data) {
-            if self.wants(*guarantee) {
-                let reason = format!("{what}: there is nothing to judge");
-                self.answer(*guarantee, Verdict::Undecided(reason));
-            }
+        let reason = format!("{what}: there is nothing to judge");
+        self.answer(questions(self.data), &Verdict::Undecided(reason));
+    }
+
+    /// Gives one verdict on those of some guarantees that the question includes.
+    fn answer(&mut self, guarantees: &[Guarantee], verdict: &Verdict) {
+        for guarantee in guarantees {
+            self.decide(*guarantee, &|_| verdict.clone());
         }
     }
 
-    fn answer(&mut self, guarantee: Guarantee, verdict: Verdict) {
-        self.answers.push(Answer { guarantee, verdict });
+    /// Computes the verdict on a guarantee, if the question includes it.
+    fn decide(&mut self, guarantee: Guarantee, verdict: &dyn Fn(&mut Self) -> Verdict) {
+        if self.wants(guarantee) {
+            let verdict = verdict(self);
+            self.answers.push(Answer { guarantee, verdict });
+        }
     }
 
     /// Answers that a guarantee is broken, or kept if there is no evidence.
-    fn broken_if(&mut self, guarantee: Guarantee, evidence: Option<Evidence>) {
-        let verdict = evidence.map_or(Verdict::Kept, |found| Verdict::Broken(Box::new(found)));
-        self.answer(guarantee, verdict);
+    fn broken_if(&mut self, guarantee: Guarantee, evidence: &dyn Fn() -> Option<Evidence>) {
+        self.decide(guarantee, &|_| evidence().map_or(Verdict::Kept, Verdict::from));
     }
 
     fn finish(mut self) -> Judgement {
@@ -299,11 +296,10 @@ fn tested(history: &History) -> String {
     let mut unknown = 0;
     let mut failed = 0;
     for operation in &history.operations {
-        unknown += usize::from(operation.outcome == crate::history::Outcome::Unknown);
+        unknown += usize::from(operation.outcome == Outcome::Unknown);
         failed += usize::from(operation.is_failed());
         if operation.answer().is_some() {
-            let known = counts.iter().position(|(name, _)| *name == &*operation.function);
-            match known {
+            match counts.iter().position(|(name, _)| *name == &*operation.function) {
                 Some(known) => counts[known].1 += 1,
                 None if counts.len() < KINDS => counts.push((&operation.function, 1)),
                 None => {}
@@ -321,9 +317,4 @@ fn tested(history: &History) -> String {
         parts.push(format!("{unknown} of unknown outcome"));
     }
     parts.join(", ")
-}
-
-/// The key of an operation, if the history has several.
-fn key_of(history: &History, operation: usize) -> Option<Value> {
-    history.operations[operation].key.clone()
 }

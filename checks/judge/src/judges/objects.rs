@@ -2,8 +2,8 @@
 
 use rustc_hash::FxHashMap;
 
+use super::Case;
 use super::shrink::smallest;
-use super::{Case, key_of};
 use crate::budget::Budget;
 use crate::clock::length;
 use crate::guarantee::Guarantee;
@@ -33,6 +33,21 @@ impl<'a> Part<'a> {
         self.calls.push(Call { step, begin: operation.call, end });
         self.operations.push(index);
     }
+
+    /// Adds those of some operations that have a possible effect.
+    pub(super) fn with<'h>(
+        mut self,
+        history: &'h History,
+        operations: &[usize],
+        step: &mut dyn FnMut(&'h Operation) -> Option<Step>,
+    ) -> Self {
+        for (index, operation) in operations.iter().zip(history.pick(operations)) {
+            if let Some(step) = step(operation) {
+                self.add(*index, operation, step);
+            }
+        }
+        self
+    }
 }
 
 /// The share of the remaining time for each step towards smaller evidence.
@@ -49,6 +64,12 @@ struct Broken<'a> {
     core: Option<Vec<usize>>,
     /// Whether all that returned before `stuck` have an order.
     is_first: bool,
+}
+
+/// The verdict on the parts that the operations of each key make.
+pub(super) fn each_key<'p>(case: &mut Case<'_>, part: &dyn Fn(&[usize]) -> Part<'p>) -> Verdict {
+    let mut parts = case.history.by_key().into_iter().map(|operations| part(&operations));
+    linearizable(case.history, &case.budget, &mut parts, &mut case.orders)
 }
 
 /// Judges each key, and explains the one that is the first to have no order. Found orders are kept.
@@ -83,7 +104,7 @@ pub(super) fn linearizable(
     if count > 1 {
         evidence.reasons.push(format!("So it is with {bad} of {count} keys."));
     }
-    Verdict::Broken(Box::new(evidence))
+    evidence.into()
 }
 
 impl Broken<'_> {
@@ -126,17 +147,16 @@ fn explain(history: &History, broken: Broken<'_>, budget: &Budget) -> Evidence {
     let Broken { part, stuck, order, core, is_first } = broken;
     let core = smallest(&*part.object, &part.calls, (stuck, core), &budget.share(SHARE));
     let operations: Vec<usize> = core.iter().map(|call| part.operations[*call]).collect();
-    let last = operations.iter().copied().max_by_key(|one| history.operations[*one].call);
-    let last = last.unwrap_or(part.operations[stuck]);
+    let operation = &history.operations[part.operations[stuck]];
+    let last = history.pick(&operations).max_by_key(|one| one.call).unwrap_or(operation);
     let until = is_first.then(|| {
-        let operation = &history.operations[part.operations[stuck]];
-        let place = history.place(operation.lines.1.unwrap_or(operation.lines.0));
+        let place = history.place(operation.last_line());
         format!("All is well until {place}, where `{operation}` returns.")
     });
     Evidence {
         until,
         anomaly: "no order".to_owned(),
-        key: key_of(history, last),
+        key: last.key.clone(),
         reasons: precedences(history, &operations),
         order: order.iter().map(|call| part.operations[*call]).collect(),
         stuck: Some(part.operations[stuck]),
@@ -146,7 +166,7 @@ fn explain(history: &History, broken: Broken<'_>, budget: &Budget) -> Evidence {
 }
 
 /// Sentences about operations that returned before others were called, without implied ones.
-pub(super) fn precedences(history: &History, operations: &[usize]) -> Vec<String> {
+fn precedences(history: &History, operations: &[usize]) -> Vec<String> {
     /// The greatest number of such sentences.
     const MOST: usize = 8;
     /// Clocks of different machines may differ by so many nanoseconds.
@@ -185,29 +205,19 @@ pub(super) fn precedences(history: &History, operations: &[usize]) -> Vec<String
 /// Judges mutexes: held by one client at a time.
 pub(super) fn judge_mutexes(case: &mut Case<'_>) {
     let history = case.history;
-    let mut parts = history.by_key().into_iter().map(|operations| {
-        let mut part = Part::new(Mutex);
-        for index in operations {
-            let operation = &history.operations[index];
-            let action = match &*operation.function {
-                "acquire" | "lock" => Step::Acquire,
-                "release" | "unlock" => Step::Release,
-                _ => continue,
-            };
-            if !operation.is_failed() {
-                part.add(index, operation, action);
-            }
-        }
-        part
-    });
-    let mut verdict = linearizable(history, &case.budget, &mut parts, &mut case.orders);
-    if let Verdict::Broken(evidence) = &mut verdict {
-        let mut keys = history.by_key().into_iter();
-        if let Some(found) = keys.find_map(|operations| two_holders(history, &operations)) {
-            **evidence = found;
-        }
+    let step = |operation: &Operation| match &*operation.function {
+        _ if operation.is_failed() => None,
+        "acquire" | "lock" => Some(Step::Acquire),
+        "release" | "unlock" => Some(Step::Release),
+        _ => None,
+    };
+    let part = |key: &[usize]| Part::new(Mutex).with(history, key, &mut |one| step(one));
+    let mut verdict = each_key(case, &part);
+    if matches!(verdict, Verdict::Broken(_)) {
+        let found = history.by_key().iter().find_map(|key| two_holders(history, key));
+        verdict = found.map_or(verdict, Verdict::from);
     }
-    case.answer(Guarantee::Linearizable, verdict);
+    case.answer(&[Guarantee::Linearizable], &verdict);
 }
 
 /// Two clients that hold a mutex at once: the second acquired it before the first one called release.
@@ -233,17 +243,8 @@ fn two_holders(history: &History, operations: &[usize]) -> Option<Evidence> {
     let pair = held.windows(2).find(|pair| pair[1].0 < pair[0].1)?;
     let [(.., first), (.., second)] = pair else { return None };
     let (one, other) = (&all[*first], &all[*second]);
-    let line = other.lines.1.unwrap_or(other.lines.0);
-    Some(Evidence {
-        anomaly: "two holders".to_owned(),
-        key: key_of(history, *second),
-        operations: vec![*first, *second],
-        reasons: vec![format!(
-            "Clients {} and {} both hold it from {} on.",
-            one.process,
-            other.process,
-            history.place(line)
-        )],
-        ..Evidence::default()
-    })
+    let place = history.place(other.last_line());
+    let reason =
+        format!("Clients {} and {} both hold it from {place} on.", one.process, other.process);
+    Some(Evidence::new("two holders", vec![*first, *second], reason).at(other.key.as_ref()))
 }

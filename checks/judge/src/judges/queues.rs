@@ -3,13 +3,13 @@
 use rustc_hash::FxHashMap;
 
 use super::Case;
-use super::objects::{Part, linearizable};
+use super::objects::{Part, each_key};
 use crate::data::Data;
 use crate::guarantee::Guarantee;
 use crate::history::{History, Operation, Outcome};
 use crate::judgement::{Evidence, Verdict};
 use crate::linear::{Fifo, Step};
-use crate::value::Value;
+use crate::value::{Numbers, Value};
 
 /// The elements that an operation dequeued.
 fn taken(operation: &Operation) -> &[Value] {
@@ -49,36 +49,34 @@ pub(super) fn judge(case: &mut Case<'_>) {
     });
     let elements: Vec<(&Value, Element)> =
         elements.into_iter().map(|((_, value), element)| (value, element)).collect();
-    if case.wants(Guarantee::NoUnwrittenReads) {
-        case.broken_if(Guarantee::NoUnwrittenReads, unwritten(&elements));
-    }
-    if case.wants(Guarantee::NoLostWrites) {
-        let verdict = lost(history, &elements);
-        case.answer(Guarantee::NoLostWrites, verdict);
-    }
+    case.broken_if(Guarantee::NoUnwrittenReads, &|| unwritten(&elements));
+    case.decide(Guarantee::NoLostWrites, &|_| lost(history, &elements));
     let twice = elements.iter().filter(|(_, one)| one.dequeued.len() > one.enqueued.len().max(1));
     let twice = twice.count();
     if twice > 0 {
         case.measured.push(format!("{twice} elements were delivered more than once."));
     }
-    if case.wants(Guarantee::Linearizable) {
-        let verdict = match case.data {
-            Data::Fifo => first_in_first_out(case),
-            _ => unordered(history, &elements),
-        };
-        case.answer(Guarantee::Linearizable, verdict);
-    }
+    case.decide(Guarantee::Linearizable, &|case| match case.data {
+        Data::Fifo => first_in_first_out(case),
+        _ => unordered(history, &elements),
+    });
 }
 
-fn evidence(anomaly: &str, operations: Vec<usize>, reason: String) -> Evidence {
-    let anomaly = anomaly.to_owned();
-    Evidence { anomaly, operations, reasons: vec![reason], ..Evidence::default() }
+/// Whether a client takes all elements at once.
+pub(super) fn is_drained(history: &History) -> bool {
+    history.operations.iter().any(|one| &*one.function == "drain")
+}
+
+/// The dequeues and drains without an answer.
+fn unanswered(history: &History) -> impl Iterator<Item = &Operation> {
+    let all = history.operations.iter();
+    all.filter(|one| one.outcome == Outcome::Unknown && &*one.function != "enqueue")
 }
 
 fn unwritten(elements: &[(&Value, Element)]) -> Option<Evidence> {
     let (value, element) = elements.iter().find(|(_, element)| element.enqueued.is_empty())?;
     let reason = format!("{value} came out, and no client enqueued it.");
-    Some(evidence("unwritten read", vec![element.dequeued[0]], reason))
+    Some(Evidence::new("unwritten read", vec![element.dequeued[0]], reason))
 }
 
 /// Lost elements: acknowledged and never dequeued, unless an unanswered dequeue may have taken them.
@@ -109,10 +107,8 @@ fn lost(history: &History, elements: &[(&Value, Element)]) -> Verdict {
         );
         return Verdict::Undecided(reason);
     };
-    let all = || history.operations.iter();
-    let pending =
-        all().filter(|one| one.outcome == Outcome::Unknown && &*one.function != "enqueue").count();
-    if all().any(|one| one.outcome == Outcome::Unknown && &*one.function == "drain") {
+    let pending = unanswered(history).count();
+    if unanswered(history).any(|one| &*one.function == "drain") {
         return Verdict::Undecided("a drain has no answer: it may hold what is missing".to_owned());
     }
     if lost.len() <= pending {
@@ -127,7 +123,7 @@ fn lost(history: &History, elements: &[(&Value, Element)]) -> Verdict {
          an answer).",
         lost.len()
     );
-    Verdict::Broken(Box::new(evidence("lost write", vec![*enqueue], reason)))
+    Evidence::new("lost write", vec![*enqueue], reason).into()
 }
 
 /// Whether an operation empties a queue, or found it empty.
@@ -159,9 +155,7 @@ fn last_empty(history: &History) -> FxHashMap<Option<&Value>, u64> {
 /// An element that was in the queue from the beginning to the end of a dequeue that found nothing.
 fn overlooked(history: &History, elements: &[(&Value, Element)]) -> Option<Evidence> {
     let all = &history.operations;
-    let is_pending =
-        |one: &Operation| one.outcome == Outcome::Unknown && &*one.function != "enqueue";
-    let has_pending = all.iter().any(is_pending);
+    let has_pending = unanswered(history).next().is_some();
     let empty = |index: &usize| {
         &*all[*index].function == "dequeue" && all[*index].answer() == Some(&Value::Nil)
     };
@@ -180,7 +174,7 @@ fn overlooked(history: &History, elements: &[(&Value, Element)]) -> Option<Evide
         let mut within = within.filter(|one| all[**one].key == all[*enqueue].key);
         let found = within.find(|one| all[**one].returned.is_some_and(|end| end < until))?;
         let reason = format!("{value} was in the queue, and a dequeue found nothing.");
-        Some(evidence("overlooked element", vec![*enqueue, *found], reason))
+        Some(Evidence::new("overlooked element", vec![*enqueue, *found], reason))
     })
 }
 
@@ -193,52 +187,37 @@ fn unordered(history: &History, elements: &[(&Value, Element)]) -> Verdict {
         if element.dequeued.len() > enqueued.clone().count() {
             let operations = element.enqueued.iter().chain(&element.dequeued).copied().collect();
             let reason = format!("{value} came out more often than it went in.");
-            return Some(evidence("duplicate delivery", operations, reason));
+            return Some(Evidence::new("duplicate delivery", operations, reason));
         }
         // The n-th dequeue of a value needs n earlier enqueues.
-        let mut ends: Vec<(u64, usize)> = element
-            .dequeued
-            .iter()
-            .filter_map(|index| Some((history.operations[*index].returned?, *index)))
-            .collect();
+        let end = |index: &usize| Some((history.operations[*index].returned?, *index));
+        let mut ends: Vec<(u64, usize)> = element.dequeued.iter().filter_map(end).collect();
         let mut begins: Vec<u64> = enqueued.map(|index| history.operations[*index].call).collect();
         ends.sort_unstable();
         begins.sort_unstable();
         let early = ends.iter().zip(begins).find(|((end, _), begin)| end < begin);
         early.map(|((_, index), _)| {
             let reason = format!("{value} came out before it went in.");
-            evidence("future read", vec![*index, element.enqueued[0]], reason)
+            Evidence::new("future read", vec![*index, element.enqueued[0]], reason)
         })
     });
-    let found = found.or_else(|| overlooked(history, elements));
-    found.map_or(Verdict::Kept, |found| Verdict::Broken(Box::new(found)))
+    found.or_else(|| overlooked(history, elements)).map_or(Verdict::Kept, Verdict::from)
 }
 
 fn first_in_first_out(case: &mut Case<'_>) -> Verdict {
     let history = case.history;
-    let drains = history.operations.iter().any(|one| &*one.function == "drain");
-    if drains {
+    if is_drained(history) {
         let reason = "a drain takes many elements at once: its order is not judged".to_owned();
         return Verdict::Undecided(reason);
     }
-    let mut parts = history.by_key().into_iter().map(|operations| {
-        let mut numbers: FxHashMap<&Value, u32> = FxHashMap::default();
-        let mut number = |value| {
-            let next = numbers.len() as u32;
-            *numbers.entry(value).or_insert(next)
-        };
-        let mut part = Part::new(Fifo::default());
-        for index in operations {
-            let operation = &history.operations[index];
-            let action = match (&*operation.function, operation.answer()) {
-                ("enqueue", _) if !operation.is_failed() => Step::Enqueue(number(&operation.input)),
-                ("dequeue", Some(Value::Nil)) => Step::Empty,
-                ("dequeue", Some(element)) => Step::Dequeue(number(element)),
-                _ => continue,
-            };
-            part.add(index, operation, action);
-        }
-        part
-    });
-    linearizable(history, &case.budget, &mut parts, &mut case.orders)
+    each_key(case, &|operations| {
+        let mut numbers = Numbers::default();
+        let part = Part::new(Fifo::default());
+        part.with(history, operations, &mut |one| match (&*one.function, one.answer()) {
+            ("enqueue", _) if !one.is_failed() => Some(Step::Enqueue(numbers.of(&one.input))),
+            ("dequeue", Some(Value::Nil)) => Some(Step::Empty),
+            ("dequeue", Some(element)) => Some(Step::Dequeue(numbers.of(element))),
+            _ => None,
+        })
+    })
 }

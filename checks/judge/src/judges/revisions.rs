@@ -18,9 +18,8 @@ pub(super) fn judge(case: &mut Case<'_>) {
     if !history.operations.iter().any(|operation| operation.answer().is_some()) {
         return case.nothing("no operation was answered");
     }
-    let verdict = Log::new(history).judge();
     case.assumed.push("Answers name revisions, and these are the order.".to_owned());
-    case.answer(Guarantee::Linearizable, verdict);
+    case.decide(Guarantee::Linearizable, &|_| Log::new(history).judge());
 }
 
 struct Log<'h> {
@@ -73,6 +72,14 @@ fn place(operation: &Operation, output: &Value, revision: i64) -> u64 {
     2 * revision.max(0).cast_unsigned() + u64::from(!changes_something(operation, output))
 }
 
+/// The operations that were answered with a revision, each with its answer and that revision.
+fn acknowledged(history: &History) -> impl Iterator<Item = (usize, &Operation, &Value, i64)> {
+    history.operations.iter().enumerate().filter_map(|(index, operation)| {
+        let output = operation.answer()?;
+        Some((index, operation, output, number(output, &["Revision"])?))
+    })
+}
+
 impl<'h> Log<'h> {
     fn new(history: &'h History) -> Self {
         let mut changes: BTreeMap<i64, Changes<'h>> = BTreeMap::new();
@@ -81,9 +88,7 @@ impl<'h> Log<'h> {
             changes.entry(revision.number).or_default().push(change);
         }
         let mut makers = BTreeMap::new();
-        for (index, operation) in history.operations.iter().enumerate() {
-            let Some(output) = operation.answer() else { continue };
-            let Some(revision) = number(output, &["Revision"]) else { continue };
+        for (index, operation, output, revision) in acknowledged(history) {
             if changes_something(operation, output) {
                 makers.insert(revision, index);
                 changes
@@ -95,39 +100,31 @@ impl<'h> Log<'h> {
     }
 
     fn judge(&self) -> Verdict {
-        let claimed = self.claimed();
-        let found = self.duplicate().or_else(|| match &claimed {
-            Ok(claimed) => self.against_time(claimed),
-            Err(evidence) => Some(Evidence::clone(evidence)),
+        let found = self.duplicate().or_else(|| match self.claimed() {
+            Ok(claimed) => self.against_time(&claimed),
+            Err(evidence) => Some(*evidence),
         });
         if let Some(evidence) = found {
-            return Verdict::Broken(Box::new(evidence));
+            return evidence.into();
         }
-        let known = self.acknowledged().map(|(.., revision)| revision);
+        let known = acknowledged(self.history).map(|(.., revision)| revision);
         let last = known.chain(self.changes.keys().copied()).max().unwrap_or(1);
         if let Some(gap) = (2..=last).find(|revision| !self.changes.contains_key(revision)) {
             let reason = format!("revision {gap} is unknown: give the folder with `watch.json`");
             return Verdict::Undecided(reason);
         }
-        self.contents().map_or(Verdict::Kept, |found| Verdict::Broken(Box::new(found)))
+        self.contents().map_or(Verdict::Kept, Verdict::from)
     }
 
     /// Two operations that were acknowledged with the same new revision.
     fn duplicate(&self) -> Option<Evidence> {
-        self.acknowledged().find_map(|(index, operation, output, revision)| {
+        acknowledged(self.history).find_map(|(index, operation, output, revision)| {
             let maker = *self.makers.get(&revision)?;
             let is_second = maker != index && changes_something(operation, output);
             is_second.then(|| {
                 let reason = format!("Both made revision {revision}.");
-                evidence("duplicate revision", vec![maker, index], reason)
+                Evidence::new("duplicate revision", vec![maker, index], reason)
             })
-        })
-    }
-
-    fn acknowledged(&self) -> impl Iterator<Item = (usize, &'h Operation, &'h Value, i64)> {
-        self.history.operations.iter().enumerate().filter_map(|(index, operation)| {
-            let output = operation.answer()?;
-            Some((index, operation, output, number(output, &["Revision"])?))
         })
     }
 
@@ -138,27 +135,26 @@ impl<'h> Log<'h> {
             let call = self.history.operations[*maker].call;
             Moment::both((call, None), 2 * revision.max(&0).cast_unsigned(), *maker)
         });
-        let moments = self.acknowledged().flat_map(|(index, operation, output, revision)| {
-            let place = place(operation, output, revision);
-            Moment::both((operation.call, operation.returned), place, index)
-        });
+        let moments =
+            acknowledged(self.history).flat_map(|(index, operation, output, revision)| {
+                let place = place(operation, output, revision);
+                Moment::both((operation.call, operation.returned), place, index)
+            });
         let (first, second) = contradiction(moments.chain(open).collect())?;
         let reason = format!(
             "Revision {} was known before an operation began that answered with {}.",
             first.rank / 2,
             second.rank / 2
         );
-        Some(evidence("stale read", vec![first.operation, second.operation], reason))
+        Some(Evidence::new("stale read", vec![first.operation, second.operation], reason))
     }
 
     /// For each revision without an acknowledged operation, one without an answer that can have created it. Of
     /// several with the same effect, the one that was called first.
     fn claimed(&self) -> Result<Vec<(i64, usize)>, Box<Evidence>> {
-        let all = self.history.operations.iter().enumerate();
-        let mut open: Vec<usize> = all
-            .filter(|(_, operation)| operation.outcome == Outcome::Unknown)
-            .map(|(index, _)| index)
-            .collect();
+        let all = &self.history.operations;
+        let is_open = |index: &usize| all[*index].outcome == Outcome::Unknown;
+        let mut open: Vec<usize> = (0..all.len()).filter(is_open).collect();
         let mut claimed = Vec::new();
         for (revision, changes) in &self.changes {
             // A lease that runs out deletes its keys.
@@ -167,13 +163,13 @@ impl<'h> Log<'h> {
                 continue;
             }
             let can_make = |index: &usize| {
-                let input = &self.history.operations[*index].input;
+                let input = &all[*index].input;
                 same(&writes(input, false), changes) || same(&writes(input, true), changes)
             };
             let Some(maker) = open.iter().position(can_make) else {
                 let key = changes.first().map(|(key, _)| key.to_string()).unwrap_or_default();
                 let reason = format!("Revision {revision} changes {key}, and no client did that.");
-                return Err(Box::new(evidence("unwritten change", Vec::new(), reason)));
+                return Err(Box::new(Evidence::new("unwritten change", Vec::new(), reason)));
             };
             claimed.push((*revision, open.remove(maker)));
         }
@@ -187,7 +183,7 @@ impl<'h> Log<'h> {
 
     /// Checks that each read returns the state of its revision, and each condition was evaluated on it.
     fn contents(&self) -> Option<Evidence> {
-        let all: Vec<_> = self.acknowledged().collect();
+        let all: Vec<_> = acknowledged(self.history).collect();
         let mut answers: Vec<usize> = (0..all.len()).collect();
         by_key(&mut answers, &|answer| {
             let (_, operation, output, revision) = all[answer];
@@ -213,7 +209,7 @@ impl<'h> Log<'h> {
             let wrong = wrong.or_else(|| wrong_condition(operation, output, &state));
             if let Some(reason) = wrong {
                 let reason = format!("At revision {revision}: {reason}");
-                return Some(evidence("wrong answer", vec![index], reason));
+                return Some(Evidence::new("wrong answer", vec![index], reason));
             }
         }
         None
@@ -222,11 +218,6 @@ impl<'h> Log<'h> {
 
 fn same(one: &Changes<'_>, other: &Changes<'_>) -> bool {
     one.len() == other.len() && one.iter().all(|change| other.contains(change))
-}
-
-fn evidence(anomaly: &str, operations: Vec<usize>, reason: String) -> Evidence {
-    let anomaly = anomaly.to_owned();
-    Evidence { anomaly, operations, reasons: vec![reason], ..Evidence::default() }
 }
 
 fn wrong_range(

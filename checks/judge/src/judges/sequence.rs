@@ -5,13 +5,13 @@ use std::collections::BinaryHeap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::access::{Access, access};
+use super::access::access;
 use super::initial::Initial;
 use crate::budget::Budget;
 use crate::history::{History, Outcome};
 use crate::judgement::{Evidence, Verdict};
 use crate::linear::{Effect, Object, Register, State, Step};
-use crate::value::Value;
+use crate::value::{Numbers, Value};
 
 /// An operation of a client.
 struct Next {
@@ -65,20 +65,13 @@ pub(super) fn sequential(history: &History, initial: &Initial, budget: &Budget) 
             }
         }
     }
-    Verdict::Broken(Box::new(Evidence {
-        anomaly: "no order of all clients".to_owned(),
-        reasons: vec![format!("All {} ways to order the clients contradict an answer.", all.len())],
-        ..Evidence::default()
-    }))
+    let reason = format!("All {} ways to order the clients contradict an answer.", all.len());
+    Evidence::new("no order of all clients", Vec::new(), reason).into()
 }
 
 impl Sequence {
     fn new(history: &History, initial: &Initial) -> (Self, Vec<State>) {
-        let mut numbers: FxHashMap<&Value, u32> = FxHashMap::default();
-        let mut number = |value| {
-            let next = numbers.len() as u32;
-            *numbers.entry(value).or_insert(next)
-        };
+        let mut numbers = Numbers::default();
         let register = Register { initial: 0 };
         let mut values: Vec<State> = Vec::new();
         let mut keys: FxHashMap<Option<&Value>, usize> = FxHashMap::default();
@@ -87,15 +80,10 @@ impl Sequence {
             let next = keys.len();
             let key = *keys.entry(operation.key.as_ref()).or_insert(next);
             if key == next {
-                values.push(number(initial.of(operation.key.as_ref())).into());
+                values.push(numbers.of(initial.of(operation.key.as_ref())).into());
             }
-            let step = match access(history, operation) {
-                Some(Access::Read(value)) => Step::Read(number(value)),
-                Some(Access::ReadOther(value)) => Step::ReadOther(number(value)),
-                Some(Access::Write(value)) => Step::Write(number(value)),
-                Some(Access::Swap(from, to)) => Step::Swap(number(from), number(to)),
-                None => continue,
-            };
+            let Some(access) = access(history, operation) else { continue };
+            let step = access.step(&mut numbers);
             let optional = operation.outcome == Outcome::Unknown;
             sessions.resize_with(sessions.len().max(operation.session + 1), Vec::new);
             sessions[operation.session].push(Next { key, step, call: operation.call, optional });

@@ -4,13 +4,16 @@
 //! the returned one. The guarantee holds if these orders, together with the order of each client's writes (and with what
 //! each write follows, if that is the guarantee), have no cycle. Each client may see its own order.
 
+use std::collections::BTreeMap;
+
 use rustc_hash::FxHashMap;
 
 use super::causal::{self, Order};
 use super::facts::{Fact, Obstacle, Source, facts};
 use super::initial::Initial;
 use super::sequence::sequential;
-use super::{Case, freshness, key_of};
+use super::{Case, freshness};
+use crate::budget::Budget;
 use crate::guarantee::Guarantee;
 use crate::history::History;
 use crate::judgement::{Evidence, Verdict};
@@ -25,40 +28,29 @@ const RULES: [Guarantee; 4] = [
 /// Judges all guarantees weaker than linearizability.
 pub(super) fn judge(case: &mut Case<'_>, initial: &Initial) {
     let history = case.history;
-    if case.wants(Guarantee::Regular) {
-        let found = freshness::stale(history, initial);
-        if let Some((missed @ 1.., _)) = &found {
-            case.measured
-                .push(format!("Reads miss up to {missed} acknowledged writes of their key."));
+    case.decide(Guarantee::Regular, &|case| {
+        let Some((missed, found)) = freshness::stale(history, initial) else {
+            return Verdict::Kept;
+        };
+        if missed > 0 {
+            let sentence = format!("Reads miss up to {missed} acknowledged writes of their key.");
+            case.measured.push(sentence);
         }
-        case.broken_if(Guarantee::Regular, found.map(|(_, evidence)| evidence));
-    }
+        found.into()
+    });
     let facts = match facts(history, initial) {
         Ok(facts) => facts,
         Err(Obstacle::Ambiguous(reason)) => return judge_repeated(case, initial, &reason),
-        Err(Obstacle::Unexplained(evidence)) => {
-            for guarantee in RULES.into_iter().chain([Guarantee::Causal, Guarantee::Sequential]) {
-                if case.wants(guarantee) {
-                    case.answer(guarantee, Verdict::Broken(evidence.clone()));
-                }
-            }
-            return;
+        Err(Obstacle::Unexplained(broken)) => {
+            case.answer(&RULES, &broken);
+            return case.answer(&[Guarantee::Causal, Guarantee::Sequential], &broken);
         }
     };
     for rule in RULES {
-        if case.wants(rule) {
-            let verdict = keeps(history, &facts, rule, &case.budget);
-            case.answer(rule, verdict);
-        }
+        case.decide(rule, &|case| keeps(history, &facts, rule, &case.budget));
     }
-    if case.wants(Guarantee::Causal) {
-        let verdict = causal::causal(history, &facts, &case.budget);
-        case.answer(Guarantee::Causal, verdict);
-    }
-    if case.wants(Guarantee::Sequential) {
-        let verdict = causal::sequential(history, &facts, &case.budget);
-        case.answer(Guarantee::Sequential, verdict);
-    }
+    case.decide(Guarantee::Causal, &|case| causal::causal(history, &facts, &case.budget));
+    case.decide(Guarantee::Sequential, &|case| causal::sequential(history, &facts, &case.budget));
 }
 
 /// With repeated values, a single order of all operations is searched, which implies all weaker guarantees.
@@ -68,28 +60,19 @@ fn judge_repeated(case: &mut Case<'_>, initial: &Initial, reason: &str) {
         Verdict::Kept => Verdict::Kept,
         _ => Verdict::Undecided(reason.to_owned()),
     };
-    for guarantee in RULES.into_iter().chain([Guarantee::Causal]) {
-        if case.wants(guarantee) {
-            case.answer(guarantee, weaker.clone());
-        }
-    }
-    if case.wants(Guarantee::Sequential) {
-        case.answer(Guarantee::Sequential, sequential);
-    }
+    case.answer(&RULES, &weaker);
+    case.answer(&[Guarantee::Causal], &weaker);
+    case.answer(&[Guarantee::Sequential], &sequential);
 }
 
 /// A write that a read must not miss.
+#[derive(Clone, Copy)]
 struct Required {
     write: usize,
     reader: usize,
 }
 
-fn keeps(
-    history: &History,
-    facts: &[Fact],
-    rule: Guarantee,
-    budget: &crate::budget::Budget,
-) -> Verdict {
+fn keeps(history: &History, facts: &[Fact], rule: Guarantee, budget: &Budget) -> Verdict {
     let required = match rule {
         Guarantee::WritesFollowReads => match causal::followed(facts, budget) {
             Ok(required) => required,
@@ -97,10 +80,10 @@ fn keeps(
         },
         _ => required(facts, rule),
     };
-    let mut by_session: FxHashMap<usize, Vec<Required>> = FxHashMap::default();
+    let mut by_session: BTreeMap<usize, Vec<Required>> = BTreeMap::new();
     for (write, reader) in required {
         if facts[reader].read == Some(Source::Initial) {
-            return Verdict::Broken(Box::new(missed(history, facts, rule, write, reader)));
+            return missed(history, facts, rule, Required { write, reader });
         }
         by_session.entry(facts[reader].session).or_default().push(Required { write, reader });
     }
@@ -108,20 +91,15 @@ fn keeps(
         Guarantee::WritesFollowReads => Order::of_followers(facts),
         _ => Order::of_writes(facts),
     };
-    let all = || by_session.values().flatten();
-    if is_acyclic(&order, facts, all()) {
+    if is_acyclic(&order, facts, by_session.values().flatten()) {
         return Verdict::Kept;
     }
-    let mut sessions: Vec<&usize> = by_session.keys().collect();
-    sessions.sort_unstable();
-    for session in sessions {
-        let own = &by_session[session];
+    for own in by_session.values() {
         if !is_acyclic(&order, facts, own.iter()) {
             // The first read that creates a cycle.
             let count = (1..=own.len()).collect::<Vec<_>>();
             let at = count.partition_point(|count| is_acyclic(&order, facts, own[..*count].iter()));
-            let Required { write, reader } = own[at.min(own.len() - 1)];
-            return Verdict::Broken(Box::new(missed(history, facts, rule, write, reader)));
+            return missed(history, facts, rule, own[at.min(own.len() - 1)]);
         }
     }
     Verdict::Kept
@@ -133,7 +111,7 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<(usize, usize)> {
     #[derive(Default)]
     struct Known {
         last: FxHashMap<usize, usize>,
-        seen: FxHashMap<usize, usize>,
+        seen: BTreeMap<usize, usize>,
     }
     let mut writes: FxHashMap<(usize, usize), Vec<usize>> = FxHashMap::default();
     for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
@@ -164,9 +142,7 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<(usize, usize)> {
                 }
             };
             known.last.get(&fact.key).copied().into_iter().for_each(&mut add);
-            let mut seen: Vec<_> = known.seen.iter().collect();
-            seen.sort_unstable();
-            for (writer, until) in seen {
+            for (writer, until) in &known.seen {
                 let earlier =
                     writes.get(&(*writer, fact.key)).map(Vec::as_slice).unwrap_or_default();
                 let count = earlier.partition_point(|write| write < until);
@@ -201,14 +177,8 @@ fn is_acyclic<'r>(
     graph.is_acyclic()
 }
 
-fn missed(
-    history: &History,
-    facts: &[Fact],
-    rule: Guarantee,
-    write: usize,
-    reader: usize,
-) -> Evidence {
-    let [write, reader] = [write, reader].map(|fact| facts[fact].operation);
+fn missed(history: &History, facts: &[Fact], rule: Guarantee, required: Required) -> Verdict {
+    let [write, reader] = [required.write, required.reader].map(|fact| facts[fact].operation);
     let why = match rule {
         Guarantee::ReadYourWrites => "the same client had written it before",
         Guarantee::MonotonicReads => "the same client had seen it before",
@@ -216,11 +186,7 @@ fn missed(
         _ => "the client had seen a write that followed it",
     };
     let all = &history.operations;
-    Evidence {
-        anomaly: format!("{rule} violated"),
-        key: key_of(history, reader),
-        operations: vec![write, reader],
-        reasons: vec![format!("`{}` misses `{}`: {why}.", all[reader], all[write])],
-        ..Evidence::default()
-    }
+    let reason = format!("`{}` misses `{}`: {why}.", all[reader], all[write]);
+    let found = Evidence::new(&format!("{rule} violated"), vec![write, reader], reason);
+    found.at(all[reader].key.as_ref()).into()
 }

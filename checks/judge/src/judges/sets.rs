@@ -32,13 +32,9 @@ pub(super) fn judge(case: &mut Case<'_>) {
     if keys.iter().all(|key| key.reads.is_empty()) {
         return case.nothing("no read");
     }
-    if case.wants(Guarantee::NoUnwrittenReads) {
-        case.broken_if(Guarantee::NoUnwrittenReads, keys.iter().find_map(Key::unwritten));
-    }
-    if case.wants(Guarantee::NoLostWrites) {
-        case.broken_if(Guarantee::NoLostWrites, keys.iter().find_map(Key::lost));
-    }
-    if case.wants(Guarantee::Linearizable) {
+    case.broken_if(Guarantee::NoUnwrittenReads, &|| keys.iter().find_map(Key::unwritten));
+    case.broken_if(Guarantee::NoLostWrites, &|| keys.iter().find_map(Key::lost));
+    case.decide(Guarantee::Linearizable, &|_| {
         let verdicts = keys.iter().map(Key::linearizable);
         // Broken before undecided before kept.
         let worst = verdicts.max_by_key(|verdict| match verdict {
@@ -46,8 +42,8 @@ pub(super) fn judge(case: &mut Case<'_>) {
             Verdict::Undecided(_) => 1,
             Verdict::Kept => 0,
         });
-        case.answer(Guarantee::Linearizable, worst.unwrap_or(Verdict::Kept));
-    }
+        worst.unwrap_or(Verdict::Kept)
+    });
 }
 
 impl<'h> Key<'h> {
@@ -56,25 +52,19 @@ impl<'h> Key<'h> {
         let mut key = Self { history, adds, reads, order: Vec::new(), repeated: false };
         for index in operations {
             let operation = &history.operations[*index];
-            match &*operation.function {
-                "add" => {
-                    let known = key.adds.insert(&operation.input, *index);
-                    if let Some(known) = known {
-                        key.repeated = true;
-                        // After a failed addition, another one of the same element may have succeeded.
-                        if !history.operations[known].is_failed() {
-                            key.adds.insert(&operation.input, known);
-                        }
-                    } else {
-                        key.order.push(&operation.input);
+            if &*operation.function == "add" {
+                let first = key.adds.entry(&operation.input).or_insert(*index);
+                if first == index {
+                    key.order.push(&operation.input);
+                } else {
+                    key.repeated = true;
+                    // After a failed addition, another one of the same element may have succeeded.
+                    if history.operations[*first].is_failed() {
+                        *first = *index;
                     }
                 }
-                _ => {
-                    if let Some(elements) = operation.answer().and_then(Value::elements) {
-                        let elements = elements.iter().collect();
-                        key.reads.push(Read { operation: *index, elements });
-                    }
-                }
+            } else if let Some(elements) = operation.answer().and_then(Value::elements) {
+                key.reads.push(Read { operation: *index, elements: elements.iter().collect() });
             }
         }
         key
@@ -85,25 +75,17 @@ impl<'h> Key<'h> {
     }
 
     fn evidence(&self, anomaly: &str, operations: Vec<usize>, reason: String) -> Evidence {
-        Evidence {
-            anomaly: anomaly.to_owned(),
-            key: operations.first().and_then(|first| self.operation(*first).key.clone()),
-            operations,
-            reasons: vec![reason],
-            ..Evidence::default()
-        }
+        let key = self.operation(operations[0]).key.as_ref();
+        Evidence::new(anomaly, operations, reason).at(key)
     }
 
     fn unwritten(&self) -> Option<Evidence> {
         self.reads.iter().find_map(|read| {
             let is_unknown = |element: &&&Value| !self.adds.contains_key(**element);
-            let mut unknown: Vec<&&Value> = read.elements.iter().filter(is_unknown).collect();
-            unknown.sort_unstable();
-            let first = unknown.first()?;
-            let reason = format!(
-                "{first} is read, and no client added it ({} such elements).",
-                unknown.len()
-            );
+            let unknown = || read.elements.iter().filter(is_unknown);
+            let (first, count) = (unknown().min()?, unknown().count());
+            let reason =
+                format!("{first} is read, and no client added it ({count} such elements).");
             Some(self.evidence("unwritten read", vec![read.operation], reason))
         })
     }
@@ -142,7 +124,7 @@ impl<'h> Key<'h> {
     /// each addition.
     fn linearizable(&self) -> Verdict {
         if let Some(evidence) = self.unwritten().or_else(|| self.aborted()) {
-            return Verdict::Broken(Box::new(evidence));
+            return evidence.into();
         }
         if self.repeated {
             return Verdict::Undecided("elements are added more than once".to_owned());
@@ -159,7 +141,7 @@ impl<'h> Key<'h> {
                     "One read shows {element} and misses another element; the other is the reverse."
                 );
                 let operations = vec![pair[0].operation, pair[1].operation];
-                return Verdict::Broken(Box::new(self.evidence("long fork", operations, reason)));
+                return self.evidence("long fork", operations, reason).into();
             }
         }
         let mut rank: Vec<(usize, usize)> = Vec::new();
@@ -178,7 +160,7 @@ impl<'h> Key<'h> {
         let hidden = self.order.iter().filter(|element| !shown.contains(*element));
         let hidden = hidden.map(|element| self.adds[element]);
         rank.extend(hidden.filter(|add| self.is_acknowledged(*add)).map(|add| (add, group + 2)));
-        self.against_time(&rank).map_or(Verdict::Kept, |found| Verdict::Broken(Box::new(found)))
+        self.against_time(&rank).map_or(Verdict::Kept, Verdict::from)
     }
 
     fn aborted(&self) -> Option<Evidence> {

@@ -1,7 +1,5 @@
 //! Transactions that write a value to a key more than once: a read does not tell its writer, so an order is searched.
 
-use rustc_hash::FxHashMap;
-
 use super::initial::Initial;
 use super::objects::{Part, linearizable};
 use crate::budget::Budget;
@@ -9,7 +7,7 @@ use crate::history::History;
 use crate::judgement::Verdict;
 use crate::linear::{Access, Step, Store};
 use crate::transactions::{Action, End, Transaction};
-use crate::value::Value;
+use crate::value::Numbers;
 
 /// Searches for one order of all transactions that keeps real time.
 pub(super) fn strict_serializable(
@@ -18,32 +16,26 @@ pub(super) fn strict_serializable(
     initial: &Initial,
     budget: &Budget,
 ) -> Verdict {
-    let mut keys: FxHashMap<&Value, u32> = FxHashMap::default();
-    let mut numbers: FxHashMap<&Value, u32> = FxHashMap::default();
-    let mut number = |value| {
-        let next = numbers.len() as u32;
-        *numbers.entry(value).or_insert(next)
-    };
+    let (mut keys, mut numbers) = (Numbers::default(), Numbers::default());
     let mut start = Vec::new();
     let mut accesses = Vec::with_capacity(transactions.len());
     for transaction in transactions {
         let mut access = Access::default();
         let mut known: Vec<u32> = Vec::new();
         for step in &transaction.steps {
-            let next = keys.len() as u32;
-            let key = *keys.entry(&step.key).or_insert(next);
-            if key == next {
-                start.push(number(initial.of(Some(&step.key))));
+            let key = keys.of(&step.key);
+            if key as usize == start.len() {
+                start.push(numbers.of(initial.of(Some(&step.key))));
             }
             match &step.action {
                 Action::Write(value) | Action::Append(value) => {
                     access.writes.retain(|(written, _)| *written != key);
-                    access.writes.push((key, number(value)));
+                    access.writes.push((key, numbers.of(value)));
                     known.push(key);
                 }
                 // Later reads show the same, or what it wrote itself.
                 Action::Read(Some(value)) if !known.contains(&key) => {
-                    access.reads.push((key, number(value)));
+                    access.reads.push((key, numbers.of(value)));
                     known.push(key);
                 }
                 Action::Read(_) => {}

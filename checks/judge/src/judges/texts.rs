@@ -8,11 +8,11 @@ use crate::guarantee::Guarantee;
 use crate::history::{History, Operation};
 use crate::judgement::Verdict;
 use crate::linear::{Step, Text, TextValues};
-use crate::value::Value;
+use crate::value::{Numbers, Value};
 
 /// Values as sequences of letters: characters of a text, or elements of a list.
 #[derive(Default)]
-struct Letters<'h>(FxHashMap<&'h Value, u32>);
+struct Letters<'h>(Numbers<'h>);
 
 impl<'h> Letters<'h> {
     /// A value alone, as it is put or read.
@@ -27,8 +27,7 @@ impl<'h> Letters<'h> {
 
     /// Elements are numbered beyond all characters.
     fn element(&mut self, value: &'h Value) -> u32 {
-        let next = char::MAX as u32 + 1 + self.0.len() as u32;
-        *self.0.entry(value).or_insert(next)
+        char::MAX as u32 + 1 + self.0.of(value)
     }
 }
 
@@ -62,7 +61,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
     });
     let mut verdict = linearizable(history, &case.budget, &mut parts, &mut case.orders);
     if let Verdict::Broken(evidence) = &mut verdict {
-        let all = || evidence.operations.iter().map(|one| &history.operations[*one]);
+        let all = || history.pick(&evidence.operations);
         let shown = all().max_by_key(|one| one.call).and_then(Operation::answer).cloned();
         let is_missing = |one: &Operation| match &shown {
             Some(Value::List(elements)) => !elements.contains(&one.input),
@@ -73,15 +72,14 @@ pub(super) fn judge(case: &mut Case<'_>) {
             "lost write".clone_into(&mut evidence.anomaly);
         }
     }
-    case.answer(Guarantee::Linearizable, verdict);
+    case.answer(&[Guarantee::Linearizable], &verdict);
 }
 
 fn key(history: &History, operations: &[usize]) -> Key {
     let mut letters = Letters::default();
     // If lists are read, appended values are elements; otherwise they are text.
-    let reads_lists = operations
-        .iter()
-        .any(|index| matches!(history.operations[*index].answer(), Some(Value::List(_))));
+    let reads_lists =
+        history.pick(operations).any(|one| matches!(one.answer(), Some(Value::List(_))));
     let mut parts = Vec::new();
     let mut read = Vec::new();
     let mut steps = Vec::new();
@@ -112,11 +110,6 @@ fn key(history: &History, operations: &[usize]) -> Key {
         steps.push((*index, step));
     }
     let values = TextValues::new(read.clone());
-    for (_, step) in &mut steps {
-        if let Step::Get(place) = step {
-            *place = values.place(&read[*place as usize]).unwrap_or_default();
-        }
-    }
     // Equal parts get the same number, since they have the same effect.
     let mut known: FxHashMap<&[u32], u32> = FxHashMap::default();
     let first: Vec<u32> = (0..)
@@ -124,8 +117,10 @@ fn key(history: &History, operations: &[usize]) -> Key {
         .map(|(index, part)| *known.entry(part.as_slice()).or_insert(index))
         .collect();
     for (_, step) in &mut steps {
-        if let Step::Put(part) | Step::Append(part) = step {
-            *part = first[*part as usize];
+        match step {
+            Step::Get(place) => *place = values.place(&read[*place as usize]).unwrap_or_default(),
+            Step::Put(part) | Step::Append(part) => *part = first[*part as usize],
+            _ => {}
         }
     }
     Key { values, parts, steps }

@@ -2,15 +2,17 @@
 
 use super::initial::Initial;
 use super::{Case, initial, stores};
+use crate::budget::Budget;
 use crate::data::Data;
 use crate::guarantee::Guarantee;
 use crate::history::History;
 use crate::input::Unusable;
 use crate::judgement::{Evidence, Verdict};
 use crate::transactions::{
-    Action, Decision, Direct, Edge, Observed, Transaction, Why, anomaly, level, observe_lists,
+    Action, Decision, Edge, Observed, Transaction, Why, anomaly, level, observe_lists,
     observe_registers, transactions,
 };
+use crate::value::Value;
 
 pub(super) fn judge(case: &mut Case<'_>) -> Result<(), Unusable> {
     let all = transactions(case.history)?;
@@ -26,27 +28,23 @@ pub(super) fn judge(case: &mut Case<'_>) -> Result<(), Unusable> {
         initial = Initial::of_transactions(case, &all);
         observe_registers(all, &|key| initial.of(Some(key)))
     };
-    let levels = super::questions(case.data);
     // The strongest level first: weaker ones then need no work.
     let mut kept: Option<Guarantee> = None;
-    for guarantee in levels.iter().copied() {
-        let wanted = case.wants(guarantee);
-        if !wanted || !applies(case.history, guarantee) {
-            if case.question.guarantee == Some(guarantee) {
+    for &guarantee in super::questions(case.data) {
+        if !applies(case.history, guarantee) {
+            if case.question.guarantee.is_some() {
                 let reason = "the file does not tell what came first".to_owned();
-                case.answer(guarantee, Verdict::Undecided(reason));
+                case.answer(&[guarantee], &Verdict::Undecided(reason));
             }
-            continue;
+        } else if kept.is_some_and(|kept| kept.implies(guarantee)) {
+            case.answer(&[guarantee], &Verdict::Kept);
+        } else if case.wants(guarantee) {
+            let verdict = decide(case, &observed, &initial, guarantee);
+            if verdict == Verdict::Kept {
+                kept = Some(guarantee);
+            }
+            case.answer(&[guarantee], &verdict);
         }
-        let verdict = if kept.is_some_and(|kept| kept.implies(guarantee)) {
-            Verdict::Kept
-        } else {
-            decide(case, &observed, &initial, guarantee)
-        };
-        if verdict == Verdict::Kept && kept.is_none_or(|kept| !kept.implies(guarantee)) {
-            kept = Some(guarantee);
-        }
-        case.answer(guarantee, verdict);
     }
     Ok(())
 }
@@ -86,7 +84,8 @@ fn decide(
     let direct = observed.direct.iter().filter(|direct| guarantee.implies(direct.breaks));
     // An error in a single read is more specific than a cycle.
     if let Some(direct) = direct.max_by_key(|direct| direct.breaks) {
-        return Verdict::Broken(Box::new(direct_evidence(observed, direct)));
+        let operations = direct.transactions.iter().map(|one| observed.operation(*one)).collect();
+        return Evidence::new(direct.anomaly, operations, format!("{}.", direct.reason)).into();
     }
     if guarantee == Guarantee::NoUnwrittenReads {
         return Verdict::Kept;
@@ -99,103 +98,65 @@ fn decide(
     if let Some(reason) = &observed.ambiguous {
         return Verdict::Undecided(reason.clone());
     }
-    match level(case.history, observed, guarantee, &case.budget) {
-        Decision::Kept => Verdict::Kept,
-        Decision::Undecided(reason) => Verdict::Undecided(reason),
-        Decision::Cycle { edges, guessed } => {
-            let mut found = evidence(case.history, observed, &edges, guessed);
-            match guarantee {
-                Guarantee::ReadAtomic => "fractured read".clone_into(&mut found.anomaly),
-                Guarantee::CausalTransactions => {
-                    "causality violated".clone_into(&mut found.anomaly);
-                }
-                _ => {}
-            }
-            Verdict::Broken(Box::new(found))
-        }
-    }
+    verdict(case.history, observed, guarantee, &case.budget)
 }
 
-fn direct_evidence(observed: &Observed, direct: &Direct) -> Evidence {
-    let operation = |one: &u32| observed.transactions[*one as usize].operation;
-    Evidence {
-        anomaly: direct.anomaly.to_owned(),
-        operations: direct.transactions.iter().map(operation).collect(),
-        reasons: vec![format!("{}.", direct.reason)],
-        ..Evidence::default()
-    }
+/// The verdict that the order of transactions gives.
+pub(super) fn verdict(
+    history: &History,
+    observed: &Observed,
+    guarantee: Guarantee,
+    budget: &Budget,
+) -> Verdict {
+    let (edges, guessed) = match level(history, observed, guarantee, budget) {
+        Decision::Kept => return Verdict::Kept,
+        Decision::Undecided(reason) => return Verdict::Undecided(reason),
+        Decision::Cycle { edges, guessed } => (edges, guessed),
+    };
+    let anomaly = match guarantee {
+        Guarantee::ReadAtomic => "fractured read".to_owned(),
+        Guarantee::CausalTransactions => "causality violated".to_owned(),
+        _ => anomaly(&edges),
+    };
+    Evidence { anomaly, ..evidence(history, observed, &edges, guessed) }.into()
 }
 
 /// The evidence for a cycle, with a sentence for each edge.
-pub(super) fn evidence(
-    history: &History,
-    observed: &Observed,
-    edges: &[Edge],
-    guessed: bool,
-) -> Evidence {
-    let operation = |one: u32| observed.transactions[one as usize].operation;
-    let name = |one: u32| history.name(operation(one));
-    let mut reasons: Vec<String> = edges
-        .iter()
-        .map(|edge| {
-            let (from, to) = (name(edge.from), name(edge.to));
-            let key = |key: u32| {
-                let key = &observed.keys[key as usize].key;
-                if key.is_nil() { "the register".to_owned() } else { key.to_string() }
-            };
-            match edge.why {
-                Why::Overwritten { key: one } => {
-                    format!("{from} wrote {} before {to} did.", key(one))
-                }
-                Why::Forced { key: one, reader: Some(reader) } => format!(
-                    "{from} wrote {} before {to} did: {} came after {from} and read what {to} wrote.",
-                    key(one),
-                    name(reader)
-                ),
-                Why::Forced { key: one, reader: None } => {
-                    format!("{from} wrote {} before {to} did: no other order fits.", key(one))
-                }
-                Why::Read { key: one } => format!("{to} read {} as {from} wrote it.", key(one)),
-                Why::Missed { key: one } => {
-                    format!("{from} read {} without the write of {to}.", key(one))
-                }
-                Why::Session => format!("{from} and {to} are of one client, in this order."),
-                Why::Time => format!("{from} returned before {to} was called."),
-                Why::Within => format!("{from} began before it committed."),
+fn evidence(history: &History, observed: &Observed, edges: &[Edge], guessed: bool) -> Evidence {
+    let mut found = Evidence::default();
+    let name = |one: u32| history.name(observed.operation(one));
+    for edge in edges {
+        let (from, to) = (name(edge.from), name(edge.to));
+        let key = edge.why.key().map(|key| &observed.keys[key as usize].key);
+        found.keys.extend(key.cloned());
+        let key = key.filter(|key| !key.is_nil());
+        let key = key.map_or_else(|| "the register".to_owned(), Value::to_string);
+        let wrote = format!("{from} wrote {key} before {to} did");
+        let (kind, reason) = match edge.why {
+            Why::Overwritten { .. } => ("ww", format!("{wrote}.")),
+            Why::Forced { reader: None, .. } => ("ww", format!("{wrote}: no other order fits.")),
+            Why::Forced { reader: Some(reader), .. } => {
+                found.operations.push(observed.operation(reader));
+                let reader = name(reader);
+                ("ww", format!("{wrote}: {reader} came after {from} and read what {to} wrote."))
             }
-        })
-        .collect();
-    if guessed {
-        reasons
-            .push("The writes might have another order: that closes a cycle as well.".to_owned());
-    }
-    let keys = edges.iter().filter_map(|edge| match edge.why {
-        Why::Overwritten { key }
-        | Why::Forced { key, .. }
-        | Why::Read { key }
-        | Why::Missed { key } => Some(observed.keys[key as usize].key.clone()),
-        _ => None,
-    });
-    let keys = keys.collect();
-    let readers = edges.iter().filter_map(|edge| match edge.why {
-        Why::Forced { reader, .. } => reader,
-        _ => None,
-    });
-    let all = edges.iter().map(|edge| edge.from).chain(readers);
-    let mut operations: Vec<usize> = all.map(operation).collect();
-    operations.sort_unstable();
-    operations.dedup();
-    let dependencies = edges.iter().map(|edge| {
-        let kind = match edge.why {
-            Why::Overwritten { .. } | Why::Forced { .. } => "ww",
-            Why::Read { .. } => "wr",
-            Why::Missed { .. } => "rw",
-            Why::Session => "client",
-            Why::Time | Why::Within => "time",
+            Why::Read { .. } => ("wr", format!("{to} read {key} as {from} wrote it.")),
+            Why::Missed { .. } => ("rw", format!("{from} read {key} without the write of {to}.")),
+            Why::Session => {
+                ("client", format!("{from} and {to} are of one client, in this order."))
+            }
+            Why::Time => ("time", format!("{from} returned before {to} was called.")),
+            Why::Within => ("time", format!("{from} began before it committed.")),
         };
-        (operation(edge.from), operation(edge.to), kind)
-    });
-    let dependencies = dependencies.collect();
-    let anomaly = anomaly(edges);
-    Evidence { anomaly, operations, keys, reasons, dependencies, ..Evidence::default() }
+        found.reasons.push(reason);
+        found.operations.push(observed.operation(edge.from));
+        found.dependencies.push((observed.operation(edge.from), observed.operation(edge.to), kind));
+    }
+    if guessed {
+        let reason = "The writes might have another order: that closes a cycle as well.";
+        found.reasons.push(reason.to_owned());
+    }
+    found.operations.sort_unstable();
+    found.operations.dedup();
+    found
 }

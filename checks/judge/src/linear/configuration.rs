@@ -84,7 +84,7 @@ fn spends_at_most(less: &Spent, more: &Spent) -> bool {
 }
 
 /// A set of configurations without dominated ones.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Frontier {
     all: Vec<Configuration>,
     by_state: FxHashMap<State, Vec<u32>>,
@@ -93,10 +93,6 @@ pub(super) struct Frontier {
 impl Frontier {
     /// Up to this number, configurations are compared one by one, without a table.
     const FEW: usize = 8;
-
-    pub(super) fn new() -> Self {
-        Self { all: Vec::new(), by_state: FxHashMap::default() }
-    }
 
     pub(super) fn clear(&mut self) {
         self.all.clear();

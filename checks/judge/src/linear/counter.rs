@@ -65,8 +65,4 @@ impl Object for Gauge {
             effect => effect,
         }
     }
-
-    fn forgets(&self) -> bool {
-        false
-    }
 }

@@ -16,10 +16,6 @@ impl Default for Fifo {
 }
 
 impl Object for Fifo {
-    fn initial(&self) -> State {
-        0
-    }
-
     fn apply(&self, state: State, step: Step) -> Option<State> {
         self.contents.after(state, |queue| match step {
             Step::Enqueue(element) => Some(queue.iter().copied().chain([element]).collect()),
@@ -37,9 +33,5 @@ impl Object for Fifo {
             Step::Empty => Effect::Observes,
             _ => Effect::Changes,
         }
-    }
-
-    fn forgets(&self) -> bool {
-        false
     }
 }

@@ -37,10 +37,6 @@ impl Members {
 }
 
 impl Object for Members {
-    fn initial(&self) -> State {
-        0
-    }
-
     fn apply(&self, state: State, step: Step) -> Option<State> {
         self.contents.after(state, |set| match step {
             Step::Member(element, change) => {
@@ -72,9 +68,5 @@ impl Object for Members {
             Step::Member(_, Member::Present | Member::Absent) | Step::Get(_) => Effect::Observes,
             _ => Effect::Changes,
         }
-    }
-
-    fn forgets(&self) -> bool {
-        false
     }
 }

@@ -118,7 +118,9 @@ impl Step {
 /// search is compiled once.
 pub trait Object {
     /// The state before the first operation.
-    fn initial(&self) -> State;
+    fn initial(&self) -> State {
+        0
+    }
 
     /// The state afterwards, or `None` if the answer is impossible.
     fn apply(&self, state: State, step: Step) -> Option<State>;
@@ -128,7 +130,9 @@ pub trait Object {
 
     /// Whether the next change hides the order of earlier ones. A change of unknown outcome then only takes effect if
     /// it is needed.
-    fn forgets(&self) -> bool;
+    fn forgets(&self) -> bool {
+        false
+    }
 
     /// An order, or calls without one, if that is known without a search.
     fn shortcut(&self, _: &[Call]) -> Option<Result<Vec<usize>, Vec<usize>>> {
@@ -175,11 +179,10 @@ pub enum Found {
 #[must_use]
 pub fn search(object: &dyn Object, calls: &[Call], budget: &Budget) -> Found {
     match object.shortcut(calls) {
-        Some(Ok(order)) => return Found::Order(order),
-        Some(Err(core)) => return among(object, calls, core, budget),
-        None => {}
+        Some(Ok(order)) => Found::Order(order),
+        Some(Err(core)) => among(object, calls, core, budget),
+        None => full_search(object, calls, budget),
     }
-    full_search(object, calls, budget)
 }
 
 /// The last of some calls without an order, with an order of the others.
@@ -197,7 +200,7 @@ fn among(object: &dyn Object, calls: &[Call], core: Vec<usize>, budget: &Budget)
 
 fn full_search(object: &dyn Object, calls: &[Call], budget: &Budget) -> Found {
     let events = events(calls);
-    let most = most_pending(&events);
+    let most = most_pending(calls, &events);
     if most > Slots::MOST {
         return Found::Undecided(format!(
             "{most} operations are concurrent; {} is the limit",
@@ -217,19 +220,10 @@ fn events(calls: &[Call]) -> Vec<Moment> {
 }
 
 /// The greatest number of pending calls among those that return.
-fn most_pending(events: &[Moment]) -> usize {
-    let returning = {
-        let mut returning =
-            vec![false; events.iter().map(|event| event.operation + 1).max().unwrap_or(0)];
-        events
-            .iter()
-            .filter(|event| event.ends)
-            .for_each(|event| returning[event.operation] = true);
-        returning
-    };
+fn most_pending(calls: &[Call], events: &[Moment]) -> usize {
     let mut pending = 0_usize;
     let mut most = 0;
-    for event in events.iter().filter(|event| returning[event.operation]) {
+    for event in events.iter().filter(|event| calls[event.operation].end.is_some()) {
         if event.ends {
             pending -= 1;
         } else {

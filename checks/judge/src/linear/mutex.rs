@@ -7,10 +7,6 @@ use super::{Effect, Object, State, Step};
 pub struct Mutex;
 
 impl Object for Mutex {
-    fn initial(&self) -> State {
-        0
-    }
-
     fn apply(&self, held: State, step: Step) -> Option<State> {
         match step {
             Step::Acquire => (held == 0).then_some(1),

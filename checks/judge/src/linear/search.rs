@@ -87,7 +87,7 @@ impl<'a> Search<'a> {
     }
 
     pub(super) fn run(mut self, events: &[Moment]) -> Found {
-        let mut next = Frontier::new();
+        let mut next = Frontier::default();
         for event in events {
             self.trace.advance();
             if !event.ends {
@@ -162,7 +162,7 @@ impl<'a> Search<'a> {
         // The returning call comes before others with the same effect.
         self.pending.insert(0, wanted);
         let slot = wanted.slot;
-        let mut seen = Frontier::new();
+        let mut seen = Frontier::default();
         let mut waiting = VecDeque::new();
         for mut known in std::mem::take(&mut self.frontier) {
             if known.used.contains(slot) {

@@ -28,10 +28,6 @@ impl Store {
 }
 
 impl Object for Store {
-    fn initial(&self) -> State {
-        0
-    }
-
     fn apply(&self, state: State, step: Step) -> Option<State> {
         let Step::Transaction(transaction) = step else { return None };
         let Access { reads, writes } = &self.transactions[transaction as usize];
@@ -52,9 +48,5 @@ impl Object for Store {
             }
             _ => Effect::Changes,
         }
-    }
-
-    fn forgets(&self) -> bool {
-        false
     }
 }

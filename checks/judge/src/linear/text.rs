@@ -118,8 +118,4 @@ impl Object for Text<'_> {
             _ => Effect::Observes,
         }
     }
-
-    fn forgets(&self) -> bool {
-        false
-    }
 }

@@ -45,6 +45,29 @@ impl<'b> Closure<'b> {
     }
 }
 
+/// Whether neither of two writers is known to precede the other.
+pub(super) fn is_open(moments: &Moments, closure: &Closure<'_>, a: u32, b: u32) -> bool {
+    a != b
+        && !closure.leads(moments.commit(a), moments.begin(b))
+        && !closure.leads(moments.commit(b), moments.begin(a))
+}
+
+/// Two writes of a key whose order is open.
+pub(super) fn open_pair(
+    moments: &Moments,
+    observed: &Observed,
+    closure: &Closure<'_>,
+) -> Option<(u32, u32, u32)> {
+    (0..).zip(&observed.keys).find_map(|(key, versions)| {
+        let unordered = &versions.all[versions.ordered..];
+        let writers: Vec<u32> = unordered.iter().filter_map(|version| version.writer).collect();
+        writers.iter().enumerate().find_map(|(place, a)| {
+            let other = writers[place + 1..].iter().find(|b| is_open(moments, closure, *a, **b));
+            other.map(|b| (key, *a, *b))
+        })
+    })
+}
+
 /// Adds the orders of writes that the closure implies. Returns whether there were any, or nothing if a limit was
 /// exceeded.
 pub(super) fn force(

@@ -1,8 +1,7 @@
 //! Search for an order of writes that lets all transactions fit into one order.
 
-use super::closure::{Closure, force};
-use super::frame::Frame;
-use super::frame::{Moments, moments};
+use super::closure::{Closure, force, is_open, open_pair};
+use super::frame::{Frame, Moments, moments};
 use super::graph::{Edge, Why};
 use super::observed::Observed;
 use super::schedule::{Schedule, schedule};
@@ -26,6 +25,19 @@ pub enum Decision {
     Undecided(String),
 }
 
+/// The greatest depth of a search. Each level has its own graph.
+pub(super) const DEEPEST: u32 = 200;
+
+pub(super) fn spent() -> Decision {
+    Decision::Undecided("time or memory ran out".to_owned())
+}
+
+/// A short cycle of the graph; kept if it has none.
+pub(super) fn acyclic(moments: &Moments, guessed: bool) -> Decision {
+    let edges = moments.graph.cycle().map(|cycle| moments.condensed(&cycle));
+    edges.map_or(Decision::Kept, |edges| Decision::Cycle { edges, guessed })
+}
+
 /// Searches for an order of all transactions.
 #[must_use]
 pub(super) fn decide(
@@ -46,9 +58,6 @@ struct Decider<'a> {
 
 impl Decider<'_> {
     fn decide(&self, mut moments: Moments, depth: u32) -> Decision {
-        /// The greatest depth of the search. Each level has its own graph.
-        const DEEPEST: u32 = 200;
-        let spent = || Decision::Undecided("time or memory ran out".to_owned());
         let mut first = true;
         loop {
             let Some(_held) =
@@ -56,11 +65,7 @@ impl Decider<'_> {
             else {
                 return spent();
             };
-            let Some(sorted) = moments.graph.sorted() else {
-                let cycle = moments.graph.cycle().unwrap_or_default();
-                let edges = moments.condensed(&cycle);
-                return Decision::Cycle { edges, guessed: depth > 0 };
-            };
+            let Some(sorted) = moments.graph.sorted() else { return acyclic(&moments, depth > 0) };
             let scheduled = || schedule(self.history, self.observed, &moments, self.budget);
             if first && let Schedule::Complete = scheduled() {
                 return Decision::Kept;
@@ -84,11 +89,11 @@ impl Decider<'_> {
                 Schedule::Stuck(stuck) => stuck,
             };
             let open = stuck.filter(|(_, a, b)| is_open(&moments, &closure, *a, *b));
-            let Some((key, a, b)) = open.or_else(|| self.open_pair(&moments, &closure)) else {
+            let Some(pair) = open.or_else(|| open_pair(&moments, self.observed, &closure)) else {
                 return Decision::Undecided("no schedule was found".to_owned());
             };
             drop(closure);
-            return self.split(&moments, (key, a, b), depth);
+            return self.split(&moments, pair, depth);
         }
     }
 
@@ -100,7 +105,7 @@ impl Decider<'_> {
             let versions = &self.observed.keys[key as usize].all;
             let version = versions.iter().find(|version| version.writer == Some(first));
             let readers = version.map(|version| version.readers.as_slice()).unwrap_or_default();
-            moments.write_order(key, first, readers, second);
+            moments.write_order(key, Some(first), readers, second);
             match self.decide(moments, depth + 1) {
                 cycle @ Decision::Cycle { .. } => last = Some(cycle),
                 decided => return decided,
@@ -108,25 +113,6 @@ impl Decider<'_> {
         }
         last.unwrap_or(Decision::Kept)
     }
-
-    /// Two writes of a key whose order is open.
-    fn open_pair(&self, moments: &Moments, closure: &Closure<'_>) -> Option<(u32, u32, u32)> {
-        (0..).zip(&self.observed.keys).find_map(|(key, versions)| {
-            let writers: Vec<u32> =
-                versions.all[versions.ordered..].iter().filter_map(|one| one.writer).collect();
-            writers.iter().enumerate().find_map(|(place, a)| {
-                let others = &writers[place + 1..];
-                let other = others.iter().find(|b| a != *b && is_open(moments, closure, *a, **b));
-                other.map(|b| (key, *a, *b))
-            })
-        })
-    }
-}
-
-fn is_open(moments: &Moments, closure: &Closure<'_>, a: u32, b: u32) -> bool {
-    a != b
-        && !closure.leads(moments.commit(a), moments.begin(b))
-        && !closure.leads(moments.commit(b), moments.begin(a))
 }
 
 /// The name of the anomaly for a cycle (Adya 1999).
@@ -138,17 +124,10 @@ pub fn anomaly(cycle: &[Edge]) -> String {
     let is_missed = |edge: &Edge| matches!(edge.why, Why::Missed { .. });
     let adjacent = (0..cycle.len())
         .any(|at| is_missed(&cycle[at]) && is_missed(&cycle[(at + 1) % cycle.len()]));
-    let key = |edge: &Edge| match edge.why {
-        Why::Missed { key } | Why::Overwritten { key } | Why::Forced { key, .. } => Some(key),
-        _ => None,
-    };
-    // Two transactions that both write a key, one of them over a version that it has not seen.
-    let is_lost_update = cycle.len() == 2
-        && missed > 0
-        && key(&cycle[0]).is_some()
-        && key(&cycle[0]) == key(&cycle[1]);
+    let is_pair_on_one_key = matches!(cycle, [one, other] if one.why.key() == other.why.key());
     let name = match (missed, read) {
-        _ if is_lost_update => "lost update",
+        // Two transactions that both write a key, one of them over a version that it has not seen.
+        (1.., 0) if is_pair_on_one_key => "lost update",
         (0, 0) => "G0, write cycle",
         (0, _) => "G1c, circular information flow",
         (1, _) => "G-single, read skew",

@@ -1,6 +1,5 @@
 //! Graphs of some kinds of dependencies, and their cycles.
 
-use super::decide::Decision;
 use super::frame::{Frame, Moments, moments};
 use super::graph::{Edge, Graph, Why};
 use super::observed::Observed;
@@ -24,11 +23,6 @@ pub(super) fn dependencies(
     }
     moments.graph = graph;
     moments
-}
-
-pub(super) fn only_cycle(moments: &Moments) -> Decision {
-    let cycle = moments.graph.cycle().unwrap_or_default();
-    Decision::Cycle { edges: moments.condensed(&cycle), guessed: false }
 }
 
 /// The path from a write to a reader that misses it, and back.

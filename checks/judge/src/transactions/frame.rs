@@ -56,11 +56,16 @@ impl Moments {
         self.graph.grow()
     }
 
-    /// Adds that `first` writes the key before `second`.
-    pub(super) fn write_order(&mut self, key: u32, first: u32, readers: &[u32], second: u32) {
-        let (from, to) = (self.commit(first), self.begin(second));
-        if first != second {
-            self.graph.add(from, to, Why::Overwritten { key });
+    /// Adds that `first` writes the key before `second`, and that the readers of its version miss that write.
+    pub(super) fn write_order(
+        &mut self,
+        key: u32,
+        first: Option<u32>,
+        readers: &[u32],
+        second: u32,
+    ) {
+        if let Some(first) = first.filter(|first| *first != second) {
+            self.graph.add(self.commit(first), self.begin(second), Why::Overwritten { key });
         }
         for reader in readers.iter().filter(|reader| **reader != second) {
             let (from, to) = (self.begin(*reader), self.commit(second));
@@ -127,7 +132,7 @@ fn add_key(moments: &mut Moments, observed: &Observed, key: u32) {
     for pair in ordered.windows(2) {
         let [first, second] = pair else { continue };
         let Some(second) = second.writer else { continue };
-        moments.write_order(key, first.writer.unwrap_or(second), &first.readers, second);
+        moments.write_order(key, first.writer, &first.readers, second);
     }
     let Some(last) = ordered.last().filter(|_| !unordered.is_empty()) else { return };
     // All others follow the last writer with a known position.
@@ -147,10 +152,7 @@ fn add_key(moments: &mut Moments, observed: &Observed, key: u32) {
             moments.graph.add(missed, moments.commit(writer), Why::Missed { key });
         } else {
             // The writer may overwrite what it read itself; other readers come first.
-            for reader in last.readers.iter().filter(|reader| **reader != writer) {
-                let (from, to) = (moments.begin(*reader), moments.commit(writer));
-                moments.graph.add(from, to, Why::Missed { key });
-            }
+            moments.write_order(key, None, &last.readers, writer);
         }
     }
 }

@@ -35,6 +35,17 @@ pub enum Why {
     Within,
 }
 
+impl Why {
+    /// The key, if the edge concerns one.
+    pub(crate) const fn key(self) -> Option<u32> {
+        match self {
+            Self::Overwritten { key } | Self::Forced { key, .. } => Some(key),
+            Self::Read { key } | Self::Missed { key } => Some(key),
+            Self::Session | Self::Time | Self::Within => None,
+        }
+    }
+}
+
 /// An edge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Edge {

@@ -1,8 +1,8 @@
 //! Isolation levels, from read uncommitted to strict serializable.
 
 use super::closure::Closure;
-use super::decide::{Decision, decide};
-use super::dependencies::{dependencies, missed, only_cycle};
+use super::decide::{Decision, acyclic, decide};
+use super::dependencies::{dependencies, missed};
 use super::frame::Frame;
 use super::graph::Why;
 use super::observed::Observed;
@@ -22,6 +22,8 @@ pub fn level(
 ) -> Decision {
     let frame = |split, session, time| Frame { split, session, time };
     let ordered = |frame| decide(history, observed, frame, budget);
+    let only =
+        |counts: fn(&Why) -> bool| acyclic(&dependencies(history, observed, false, counts), false);
     match guarantee {
         Guarantee::StrictSerializable | Guarantee::Linearizable => {
             ordered(frame(false, true, true))
@@ -38,22 +40,10 @@ pub fn level(
         }
         Guarantee::StrongSessionReadAtomic => visible(history, observed, Sight::Session, budget),
         Guarantee::ReadAtomic => visible(history, observed, Sight::Reads, budget),
-        Guarantee::ReadCommitted => {
-            only(history, observed, |why| !matches!(why, Why::Missed { .. }))
-        }
-        Guarantee::ReadUncommitted => {
-            only(history, observed, |why| matches!(why, Why::Overwritten { .. }))
-        }
+        Guarantee::ReadCommitted => only(|why| !matches!(why, Why::Missed { .. })),
+        Guarantee::ReadUncommitted => only(|why| matches!(why, Why::Overwritten { .. })),
         _ => Decision::Kept,
     }
-}
-
-fn only(history: &History, observed: &Observed, counts: impl Fn(&Why) -> bool) -> Decision {
-    let moments = dependencies(history, observed, false, counts);
-    moments.graph.cycle().map_or(Decision::Kept, |cycle| Decision::Cycle {
-        edges: moments.condensed(&cycle),
-        guessed: false,
-    })
 }
 
 /// Which other transactions a transaction sees.
@@ -74,15 +64,14 @@ fn visible(history: &History, observed: &Observed, sight: Sight, budget: &Budget
     let is_seen = |why: &Why| matches!(why, Why::Read { .. } | Why::Session);
     let seen = dependencies(history, observed, sessions, is_seen);
     let closure = match seen.graph.sorted() {
-        None => return only_cycle(&seen),
+        None => return acyclic(&seen, false),
         Some(sorted) if sight == Sight::Causal => match Closure::new(&seen, &sorted, budget) {
             None => return Decision::Undecided("the memory limit was reached".to_owned()),
             closure => closure,
         },
         Some(_) => None,
     };
-    let session =
-        |one: u32| history.operations[observed.transactions[one as usize].operation].session;
+    let session = |one: u32| history.operations[observed.operation(one)].session;
     let sees = |writer: u32, reader: u32| match &closure {
         Some(closure) => closure.leads(writer, reader),
         None if sessions && writer < reader && session(writer) == session(reader) => true,
@@ -106,15 +95,13 @@ fn visible(history: &History, observed: &Observed, sight: Sight, budget: &Budget
                     }
                     let Some(writer) = version.writer else {
                         // The transaction sees a write, but reads the initial value.
-                        return Decision::Cycle {
-                            edges: missed(&seen, other, *reader, key),
-                            guessed: false,
-                        };
+                        let edges = missed(&seen, other, *reader, key);
+                        return Decision::Cycle { edges, guessed: false };
                     };
                     order.graph.add(other, writer, Why::Forced { key, reader: Some(*reader) });
                 }
             }
         }
     }
-    if order.graph.sorted().is_some() { Decision::Kept } else { only_cycle(&order) }
+    acyclic(&order, false)
 }

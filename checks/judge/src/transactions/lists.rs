@@ -87,7 +87,8 @@ fn read_steps<'t>(
     type Known<'t> = (Option<&'t [Value]>, Vec<&'t Value>);
     let mut known: FxHashMap<&Value, Known<'_>> = FxHashMap::default();
     for (place, step) in transaction.steps.iter().enumerate() {
-        let (before, own) = known.entry(&step.key).or_default();
+        let name = &step.key;
+        let (before, own) = known.entry(name).or_default();
         let list = match &step.action {
             Action::Append(element) => {
                 own.push(element);
@@ -102,35 +103,25 @@ fn read_steps<'t>(
             _ => None,
         });
         for element in early {
-            direct.push(Direct {
-                anomaly: "future read",
-                breaks: Guarantee::ReadCommitted,
-                reason: format!(
-                    "{element} is read in {} before the same transaction appends it",
-                    step.key
-                ),
-                transactions: vec![index],
-            });
+            let reason =
+                format!("{element} is read in {name} before the same transaction appends it");
+            direct.push(Direct::new("future read", Guarantee::ReadCommitted, &[index], reason));
         }
         let split = list.len().checked_sub(own.len());
         let split = split.filter(|split| list[*split..].iter().eq(own.iter().copied()));
         let is_same = |split: &usize| before.is_none_or(|before| before == &list[..*split]);
         if split.filter(is_same).is_none() {
             let shown = Value::List(list.to_vec());
-            direct.push(Direct {
-                anomaly: "internal",
-                breaks: Guarantee::ReadAtomic,
-                reason: format!("it reads {} = {shown} against its own steps", step.key),
-                transactions: vec![index],
-            });
+            let reason = format!("it reads {name} = {shown} against its own steps");
+            direct.push(Direct::new("internal", Guarantee::ReadAtomic, &[index], reason));
         }
         let others = &list[..split.unwrap_or(0)];
         if split.is_some() && !own.is_empty() {
-            keys[numbers[&step.key]].shown.push((index, list));
+            keys[numbers[name]].shown.push((index, list));
         }
         if split.is_some() && *before != Some(others) {
             *before = before.or(Some(others));
-            keys[numbers[&step.key]].reads.push((index, others));
+            keys[numbers[name]].reads.push((index, others));
         }
     }
 }
@@ -149,15 +140,11 @@ impl<'t> Key<'t> {
         let other = all().find(|(_, list)| !longest.starts_with(list));
         if let Some((other, list)) = other {
             let [list, longest] = [list, longest].map(|list| Value::List(list.to_vec()));
-            direct.push(Direct {
-                anomaly: "incompatible order",
-                breaks: Guarantee::ReadUncommitted,
-                reason: format!(
-                    "{} is read as {list} and as {longest}: neither begins the other",
-                    self.name
-                ),
-                transactions: vec![*other, *reader],
-            });
+            let name = self.name;
+            let reason =
+                format!("{name} is read as {list} and as {longest}: neither begins the other");
+            let breaks = Guarantee::ReadUncommitted;
+            direct.push(Direct::new("incompatible order", breaks, &[*other, *reader], reason));
         }
         longest
     }
@@ -165,9 +152,6 @@ impl<'t> Key<'t> {
     /// Reports elements that were never appended, were aborted, or appear twice.
     fn check_elements(&self, transactions: &[Transaction], direct: &mut Vec<Direct>) {
         let mut checked: FxHashSet<&Value> = FxHashSet::default();
-        let mut found = |anomaly, breaks, reason: String, transactions| {
-            direct.push(Direct { anomaly, breaks, reason, transactions });
-        };
         let name = self.name;
         for (reader, list) in &self.reads {
             // Lists with a common prefix share elements, so each is checked once.
@@ -179,7 +163,7 @@ impl<'t> Key<'t> {
                 if !own.insert(element) {
                     let reason = format!("{name} contains {element} twice");
                     let breaks = Guarantee::ReadUncommitted;
-                    found("duplicate element", breaks, reason, vec![*reader]);
+                    direct.push(Direct::new("duplicate element", breaks, &[*reader], reason));
                 }
                 if !checked.insert(element) {
                     continue;
@@ -188,13 +172,13 @@ impl<'t> Key<'t> {
                     let reason =
                         format!("{element} is read in {name}, and no transaction appends it");
                     let breaks = Guarantee::NoUnwrittenReads;
-                    found("unwritten read", breaks, reason, vec![*reader]);
+                    direct.push(Direct::new("unwritten read", breaks, &[*reader], reason));
                     continue;
                 };
                 if transactions[*writer as usize].end == End::Aborted {
                     let reason = format!("{element} is read in {name}, and its append failed");
-                    let breaks = Guarantee::ReadCommitted;
-                    found("G1a, aborted read", breaks, reason, vec![*writer, *reader]);
+                    let (breaks, both) = (Guarantee::ReadCommitted, [*writer, *reader]);
+                    direct.push(Direct::new("G1a, aborted read", breaks, &both, reason));
                 }
             }
         }
@@ -207,15 +191,12 @@ impl<'t> Key<'t> {
             let Some(element) = list.last() else { continue };
             let Some(writer) = self.writers.get(element) else { continue };
             if writer != reader && last[writer] != element {
-                direct.push(Direct {
-                    anomaly: "G1b, intermediate read",
-                    breaks: Guarantee::ReadCommitted,
-                    reason: format!(
-                        "{} is read up to {element}, and the same transaction appends {} later",
-                        self.name, last[writer]
-                    ),
-                    transactions: vec![*writer, *reader],
-                });
+                let reason = format!(
+                    "{} is read up to {element}, and the same transaction appends {} later",
+                    self.name, last[writer]
+                );
+                let (breaks, both) = (Guarantee::ReadCommitted, [*writer, *reader]);
+                direct.push(Direct::new("G1b, intermediate read", breaks, &both, reason));
             }
         }
     }

@@ -80,6 +80,17 @@ pub struct Direct {
     pub transactions: Vec<u32>,
 }
 
+impl Direct {
+    pub(super) fn new(
+        anomaly: &'static str,
+        breaks: Guarantee,
+        all: &[u32],
+        reason: String,
+    ) -> Self {
+        Self { anomaly, breaks, reason, transactions: all.to_vec() }
+    }
+}
+
 /// All observations of transactions.
 #[derive(Clone, Debug, Default)]
 pub struct Observed {
@@ -93,6 +104,13 @@ pub struct Observed {
     pub direct: Vec<Direct>,
     /// Why versions cannot be distinguished, if so.
     pub ambiguous: Option<String>,
+}
+
+impl Observed {
+    /// The operation of the history that a transaction is.
+    pub(crate) fn operation(&self, transaction: u32) -> usize {
+        self.transactions[transaction as usize].operation
+    }
 }
 
 /// Whether a value is a list of steps such as `[:r :x 1]`.

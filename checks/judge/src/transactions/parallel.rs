@@ -1,12 +1,12 @@
 //! Parallel snapshot isolation: a transaction sees all its dependencies, and each cycle of dependencies has at least
 //! two reads of an older version (Cerone and Gotsman 2016).
 
-use super::closure::{Closure, force};
-use super::decide::Decision;
-use super::dependencies::{dependencies, missed, only_cycle};
+use super::closure::{Closure, force, open_pair};
+use super::decide::{DEEPEST, Decision, acyclic, spent};
+use super::dependencies::{dependencies, missed};
 use super::frame::Moments;
-use super::graph::Why;
-use super::observed::{Observed, Version};
+use super::graph::{Edge, Why};
+use super::observed::{Observed, Version, Versions};
 use crate::budget::Budget;
 use crate::history::History;
 
@@ -18,29 +18,19 @@ pub(super) fn parallel(history: &History, observed: &Observed, budget: &Budget) 
     decide(&moments, observed, budget, 0)
 }
 
-fn spent() -> Decision {
-    Decision::Undecided("time or memory ran out".to_owned())
-}
-
 fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> Decision {
-    /// The greatest depth of the search. Each level has its own graph.
-    const DEEPEST: u32 = 200;
     let Some(_held) = budget.hold(start.graph.size()) else { return spent() };
     let mut moments = start.clone();
-    let guessed = |decision| match decision {
-        Decision::Cycle { edges, .. } => Decision::Cycle { edges, guessed: depth > 0 },
-        decision => decision,
-    };
+    let guessed = depth > 0;
     loop {
-        let Some(sorted) = moments.graph.sorted() else { return guessed(only_cycle(&moments)) };
+        let Some(sorted) = moments.graph.sorted() else { return acyclic(&moments, guessed) };
         let closure = Closure::new(&moments, &sorted, budget);
         let Some(closure) = closure.filter(|_| !budget.is_over() && depth < DEEPEST) else {
             return spent();
         };
-        let known =
-            |versions: &super::observed::Versions| versions.all[..versions.ordered].to_vec();
-        if let Some(found) = skew(&moments, observed, &closure, known) {
-            return guessed(found);
+        let known = |versions: &Versions| versions.all[..versions.ordered].to_vec();
+        if let Some(edges) = skew(&moments, observed, &closure, known) {
+            return Decision::Cycle { edges, guessed };
         }
         match force(&mut moments, observed, &closure, budget) {
             Some(true) => continue,
@@ -50,7 +40,7 @@ fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> 
         // Any order that fits the known one is tried.
         let mut place = vec![0; moments.graph.len()];
         sorted.iter().enumerate().for_each(|(at, node)| place[*node as usize] = at);
-        let complete = |versions: &super::observed::Versions| {
+        let complete = |versions: &Versions| {
             let mut all = versions.all.clone();
             all[versions.ordered..]
                 .sort_by_key(|version| version.writer.map_or(0, |writer| place[writer as usize]));
@@ -59,7 +49,9 @@ fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> 
         if is_complete(&moments, observed, budget, complete) {
             return Decision::Kept;
         }
-        let Some((key, a, b)) = open_pair(observed, &closure) else { return Decision::Kept };
+        let Some((key, a, b)) = open_pair(&moments, observed, &closure) else {
+            return Decision::Kept;
+        };
         drop(closure);
         let mut last = Decision::Kept;
         for (first, second) in [(a, b), (b, a)] {
@@ -79,8 +71,8 @@ fn skew(
     moments: &Moments,
     observed: &Observed,
     closure: &Closure<'_>,
-    order: impl Fn(&super::observed::Versions) -> Vec<Version>,
-) -> Option<Decision> {
+    order: impl Fn(&Versions) -> Vec<Version>,
+) -> Option<Vec<Edge>> {
     for (key, versions) in (0..).zip(&observed.keys) {
         let all = order(versions);
         for (place, version) in all.iter().enumerate() {
@@ -93,9 +85,7 @@ fn skew(
             for writer in next.iter().filter_map(|next| next.writer) {
                 let sees = |reader: &&u32| **reader != writer && closure.leads(writer, **reader);
                 if let Some(reader) = version.readers.iter().find(sees) {
-                    let edges = missed(moments, writer, *reader, key);
-                    let edges = moments.condensed(&edges);
-                    return Some(Decision::Cycle { edges, guessed: false });
+                    return Some(moments.condensed(&missed(moments, writer, *reader, key)));
                 }
             }
         }
@@ -108,7 +98,7 @@ fn is_complete(
     moments: &Moments,
     observed: &Observed,
     budget: &Budget,
-    order: impl Fn(&super::observed::Versions) -> Vec<Version>,
+    order: impl Fn(&Versions) -> Vec<Version>,
 ) -> bool {
     let mut moments = moments.clone();
     for (key, versions) in (0..).zip(&observed.keys) {
@@ -121,16 +111,4 @@ fn is_complete(
     let Some(sorted) = moments.graph.sorted() else { return false };
     let closure = Closure::new(&moments, &sorted, budget);
     closure.is_some_and(|closure| skew(&moments, observed, &closure, order).is_none())
-}
-
-/// Two writes of a key whose order is open.
-fn open_pair(observed: &Observed, closure: &Closure<'_>) -> Option<(u32, u32, u32)> {
-    (0..).zip(&observed.keys).find_map(|(key, versions)| {
-        let unordered = &versions.all[versions.ordered..];
-        let writers: Vec<u32> = unordered.iter().filter_map(|version| version.writer).collect();
-        writers.iter().enumerate().find_map(|(place, a)| {
-            let is_open = |b: &&u32| a != *b && !closure.leads(*a, **b) && !closure.leads(**b, *a);
-            writers[place + 1..].iter().find(is_open).map(|b| (key, *a, *b))
-        })
-    })
 }

@@ -77,8 +77,8 @@ pub fn observe<'i>(
         key.number(&observed.effective);
     }
     for (reader, key, value) in reads {
-        let read = Read { reader, value, is_initial: value == initial(keys[key].name) };
-        keys[key].read(&read, &transactions, &mut observed.direct);
+        let is_initial = value == initial(keys[key].name);
+        observed.direct.extend(keys[key].read(reader, value, is_initial, &transactions));
     }
     if observed.ambiguous.is_some() {
         // The value may be another transaction's.
@@ -111,23 +111,15 @@ fn read_steps<'t>(
             }
             Action::Read(Some(value)) => match known.insert(&step.key, value) {
                 None => reads.push((index, numbers[&step.key], value)),
-                Some(before) if before != value => direct.push(Direct {
-                    anomaly: "internal",
-                    breaks: Guarantee::ReadAtomic,
-                    reason: format!("it reads {} = {value} after {before}", step.key),
-                    transactions: vec![index],
-                }),
+                Some(before) if before != value => {
+                    let reason = format!("it reads {} = {value} after {before}", step.key);
+                    direct.push(Direct::new("internal", Guarantee::ReadAtomic, &[index], reason));
+                }
                 Some(_) => {}
             },
             _ => {}
         }
     }
-}
-
-struct Read<'t> {
-    reader: u32,
-    value: &'t Value,
-    is_initial: bool,
 }
 
 impl Key<'_> {
@@ -143,23 +135,29 @@ impl Key<'_> {
         }
     }
 
-    fn read(&mut self, read: &Read<'_>, transactions: &[Transaction], direct: &mut Vec<Direct>) {
-        let Read { reader, value, is_initial } = *read;
+    /// Adds a reader to the version that it read, or returns why there is none.
+    fn read(
+        &mut self,
+        reader: u32,
+        value: &Value,
+        is_initial: bool,
+        all: &[Transaction],
+    ) -> Option<Direct> {
         let name = self.name;
         let Some(written) = self.writes.get(value) else {
             if is_initial {
                 self.versions[0].readers.push(reader);
-                return;
+                return None;
             }
-            direct.push(Direct {
-                anomaly: "unwritten read",
-                breaks: Guarantee::NoUnwrittenReads,
-                reason: format!("{name} = {value} is read, and no transaction writes it"),
-                transactions: vec![reader],
-            });
-            return;
+            let reason = format!("{name} = {value} is read, and no transaction writes it");
+            return Some(Direct::new(
+                "unwritten read",
+                Guarantee::NoUnwrittenReads,
+                &[reader],
+                reason,
+            ));
         };
-        let fault = if transactions[written.writer as usize].end == End::Aborted {
+        let (anomaly, fault) = if all[written.writer as usize].end == End::Aborted {
             ("G1a, aborted read", "is read, and the write failed")
         } else if written.writer == reader {
             ("future read", "is read before the same transaction writes it")
@@ -167,13 +165,9 @@ impl Key<'_> {
             ("G1b, intermediate read", "is read, and the same transaction overwrites it")
         } else {
             self.versions[written.version].readers.push(reader);
-            return;
+            return None;
         };
-        direct.push(Direct {
-            anomaly: fault.0,
-            breaks: Guarantee::ReadCommitted,
-            reason: format!("{name} = {value} {}", fault.1),
-            transactions: vec![written.writer, reader],
-        });
+        let reason = format!("{name} = {value} {fault}");
+        Some(Direct::new(anomaly, Guarantee::ReadCommitted, &[written.writer, reader], reason))
     }
 }

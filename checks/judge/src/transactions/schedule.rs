@@ -97,7 +97,7 @@ pub(super) fn schedule(
     }
     let time = |node: u32| {
         let Some(transaction) = moments.transaction(node) else { return 0 };
-        let operation = &history.operations[observed.transactions[transaction as usize].operation];
+        let operation = &history.operations[observed.operation(transaction)];
         let is_begin = moments.split && node == moments.begin(transaction);
         if is_begin { operation.call } else { operation.returned.unwrap_or(operation.call) }
     };
