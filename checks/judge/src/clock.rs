@@ -23,6 +23,11 @@ pub enum Clock {
 }
 
 impl Clock {
+    /// A time of day, or else the number.
+    pub(crate) fn written(self, at: i64) -> String {
+        self.show(at).unwrap_or_else(|| at.to_string())
+    }
+
     /// A time of day in UTC, or in the zone of the file if that is not named.
     #[must_use]
     pub fn show(self, at: i64) -> Option<String> {

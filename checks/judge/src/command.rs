@@ -90,27 +90,23 @@ impl Judge {
         if let Some(history) = self.joined() {
             let names: Vec<String> =
                 self.files.iter().map(|file| file.display().to_string()).collect();
-            let judged = history.and_then(|mut history| {
-                let judgement = judge(&mut history, &self.question())?;
-                Ok((history, judgement))
-            });
-            return match judged {
+            return match history.and_then(|history| self.judge(history)) {
                 Ok((history, judgement)) => {
                     self.report(&names.join(", "), &history, &judgement, false, out)
                 }
-                Err(unusable) => {
-                    writeln!(io::stderr(), "{unusable}")?;
-                    Ok(2)
-                }
+                Err(unusable) => writeln!(io::stderr(), "{unusable}").map(|()| 2),
             };
         }
         let mut code = 0;
         for file in &self.files {
-            let found = match self.judge(file, out)? {
-                Ok(found) => found,
+            let name = file.display().to_string();
+            let found = match self.judged(file) {
+                Ok((history, judgement)) => {
+                    self.report(&name, &history, &judgement, self.files.len() > 1, out)?
+                }
                 Err(unusable) => {
                     out.flush()?;
-                    writeln!(io::stderr(), "{}: {unusable}", file.display())?;
+                    writeln!(io::stderr(), "{name}: {unusable}")?;
                     2
                 }
             };
@@ -156,29 +152,20 @@ impl Judge {
     /// # Errors
     /// If the file cannot be used.
     pub fn judged(&self, file: &Path) -> Result<(History, Judgement), Unusable> {
-        let mut history = formats::read_as(file, &Options::new(self.columns.clone()))?;
-        let judgement = judge(&mut history, &self.question())?;
-        Ok((history, judgement))
+        self.judge(formats::read_as(file, &Options::new(self.columns.clone()))?)
     }
 
-    fn question(&self) -> Question {
-        Question {
+    fn judge(&self, mut history: History) -> Result<(History, Judgement), Unusable> {
+        let question = Question {
             guarantee: self.guarantee,
             data: self.data,
             keys: self.keys.map(|keys| keys == YesNo::Yes),
             initial: self.initial.as_deref().map(value),
             time: Some(self.time),
             memory: Some(self.memory),
-        }
-    }
-
-    fn judge(&self, file: &Path, out: &mut dyn Write) -> io::Result<Result<u8, Unusable>> {
-        let (history, judgement) = match self.judged(file) {
-            Ok(judged) => judged,
-            Err(unusable) => return Ok(Err(unusable)),
         };
-        let name = file.display().to_string();
-        self.report(&name, &history, &judgement, self.files.len() > 1, out).map(Ok)
+        let judgement = judge(&mut history, &question)?;
+        Ok((history, judgement))
     }
 
     /// Prints a report, and returns the exit code for it.
@@ -231,6 +218,6 @@ fn size(text: &str) -> Result<usize, String> {
 fn value(text: &str) -> Value {
     match text {
         "nil" | "null" => Value::Nil,
-        _ => text.parse().map_or_else(|_| Value::text(text), Value::Int),
+        _ => Value::atom(text),
     }
 }

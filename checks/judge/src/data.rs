@@ -40,7 +40,7 @@ pub enum Data {
 }
 
 impl Data {
-    const ALL: [(Self, &'static str); 13] = [
+    pub(crate) const ALL: [(Self, &'static str); 13] = [
         (Self::Register, "register"),
         (Self::Text, "text"),
         (Self::Counter, "counter"),
@@ -157,16 +157,14 @@ pub fn infer(history: &History) -> Result<Data, Unusable> {
         }
     }
     let called = |names: &[&str]| functions.iter().any(|function| names.contains(function));
-    let answered = |is: fn(&Value) -> bool| {
-        let answers = history.operations.iter().filter_map(|operation| operation.answer());
-        answers.filter(|answer| is(answer)).count() > 0
-    };
+    let answered =
+        |is: fn(&Value) -> bool| history.operations.iter().filter_map(Operation::answer).any(is);
     let is_collection = |value: &Value| value.elements().is_some();
-    Ok(if called(&["generate"]) {
+    Ok(if called(Data::Ids.functions()) {
         Data::Ids
-    } else if called(&["acquire", "release", "lock", "unlock"]) {
+    } else if called(Data::Mutex.functions()) {
         Data::Mutex
-    } else if called(&["enqueue", "dequeue", "drain"]) {
+    } else if called(Data::Queue.functions()) {
         Data::Queue
     } else if called(&["transfer"])
         || !called(&["write", "put", "set", "cas"])
@@ -223,10 +221,9 @@ fn unknown(history: &History) -> Unusable {
 /// Separates independent keys from values: `[k v]` becomes `v` at key `k`. Returns whether it did.
 pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
     let pair = |value: &Value| match value {
-        Value::List(pair) => match pair.as_slice() {
-            [key, value] if key.elements().is_none() => Some((key.clone(), value.clone())),
-            _ => None,
-        },
+        Value::List(pair) if pair.len() == 2 && pair[0].elements().is_none() => {
+            Some((pair[0].clone(), pair[1].clone()))
+        }
         _ => None,
     };
     let all_pairs = history.operations.iter().all(|operation| pair(&operation.input).is_some());

@@ -25,6 +25,16 @@ impl Unusable {
     pub fn whole(reason: impl Into<String>) -> Self {
         Self { line: None, reason: reason.into() }
     }
+
+    /// A line that has other text than expected.
+    pub(crate) fn expected(line: u32, what: &str, found: &str) -> Self {
+        Self::at(line, format!("expected {what}; found `{}`", excerpt(found)))
+    }
+
+    /// The same error with the name of its file.
+    pub(crate) fn within(self, file: &str) -> Self {
+        Self { reason: format!("{file}: {}", self.reason), ..self }
+    }
 }
 
 impl fmt::Display for Unusable {
@@ -69,15 +79,10 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, Unusable> {
     if bytes.starts_with(b"PK\x03\x04") {
         return Err(Unusable::whole("this is a zip archive; give the `history.edn` inside"));
     }
-    let utf16 = match bytes.as_slice() {
-        [0xff, 0xfe, ..] => Some(true),
-        [0xfe, 0xff, ..] => Some(false),
-        [first, 0, _, 0, ..] if *first != 0 => Some(true),
-        [0, first, 0, _, ..] if *first != 0 => Some(false),
-        _ => None,
-    };
-    if let Some(little) = utf16 {
-        return from_utf16(&bytes, little);
+    match bytes.as_slice() {
+        [0xff, 0xfe, ..] | [1..=255, 0, _, 0, ..] => return from_utf16(&bytes, u16::from_le_bytes),
+        [0xfe, 0xff, ..] | [0, 1..=255, 0, _, ..] => return from_utf16(&bytes, u16::from_be_bytes),
+        _ => {}
     }
     let mut text = String::from_utf8(bytes).map_err(|error| {
         let valid = error.utf8_error().valid_up_to();
@@ -115,12 +120,9 @@ fn unpack(bytes: &[u8]) -> Result<Vec<u8>, Unusable> {
     Ok(content)
 }
 
-fn from_utf16(bytes: &[u8], little: bool) -> Result<String, Unusable> {
+fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Unusable> {
     let (pairs, rest) = bytes.as_chunks::<2>();
-    let unit = |pair: &[u8; 2]| {
-        if little { u16::from_le_bytes(*pair) } else { u16::from_be_bytes(*pair) }
-    };
-    let text: Result<String, _> = char::decode_utf16(pairs.iter().map(unit)).collect();
+    let text: Result<String, _> = char::decode_utf16(pairs.iter().copied().map(unit)).collect();
     match text {
         Ok(text) if rest.is_empty() => Ok(text.trim_start_matches('\u{feff}').to_owned()),
         _ => Err(Unusable::whole("this looks like UTF-16 and is cut; save the file as UTF-8")),
@@ -131,9 +133,12 @@ fn from_utf16(bytes: &[u8], little: bool) -> Result<String, Unusable> {
 #[must_use]
 pub fn excerpt(text: &str) -> String {
     const SHOWN: usize = 60;
-    let line = text.lines().next().unwrap_or_default().trim_end();
-    if line.chars().count() <= SHOWN {
-        return line.to_owned();
-    }
-    line.chars().take(SHOWN).chain(['…']).collect()
+    shortened(text.lines().next().unwrap_or_default().trim_end(), SHOWN)
+}
+
+/// A text, shortened if it has more letters than `shown`.
+pub(crate) fn shortened(text: &str, shown: usize) -> String {
+    text.char_indices()
+        .nth(shown)
+        .map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
 }

@@ -107,13 +107,7 @@ impl Recording {
     #[must_use]
     pub fn history(&self) -> History {
         let events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut history = History {
-            format: "recorded by a test",
-            has_time: true,
-            has_sessions: true,
-            is_one_line: true,
-            ..History::default()
-        };
+        let mut history = History { is_one_line: true, ..History::timed("recorded by a test") };
         let mut places = vec![0; events.len()];
         let value = |value: &Option<String>| value.as_deref().map_or(Value::Nil, Value::text);
         for (at, event) in events.iter().enumerate() {

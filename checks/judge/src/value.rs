@@ -34,6 +34,11 @@ impl Value {
         Self::Text(text.into())
     }
 
+    /// A whole number, or else a text.
+    pub(crate) fn atom(text: &str) -> Self {
+        text.parse().map_or_else(|_| Self::text(text), Self::Int)
+    }
+
     /// The text without the colon of a keyword.
     #[must_use]
     pub fn word(&self) -> Option<&str> {

@@ -6,8 +6,8 @@ use crate::value::Value;
 /// The forms in a history.
 #[derive(Default)]
 struct Forms {
-    numbers: bool,
-    truths: bool,
+    /// Numbers or truth values as such.
+    plain: bool,
     /// Numbers or truth values as text.
     texts: bool,
 }
@@ -30,8 +30,7 @@ fn meaning(text: &str) -> Option<Value> {
 impl Forms {
     fn see(&mut self, value: &Value) {
         match value {
-            Value::Int(_) => self.numbers = true,
-            Value::Bool(_) => self.truths = true,
+            Value::Int(_) | Value::Bool(_) => self.plain = true,
             Value::Text(text) => self.texts |= !self.texts && meaning(text).is_some(),
             Value::List(all) | Value::Set(all) => all.iter().for_each(|value| self.see(value)),
             Value::Map(fields) => fields.iter().for_each(|(name, value)| {
@@ -72,7 +71,7 @@ pub(crate) fn unify_numbers(history: &mut History, initial: Option<&Value>) {
         forms.see(&operation.input);
         operation.answer().into_iter().for_each(|answer| forms.see(answer));
     }
-    if !(forms.texts && (forms.numbers || forms.truths)) {
+    if !(forms.texts && forms.plain) {
         return;
     }
     for operation in &mut history.operations {

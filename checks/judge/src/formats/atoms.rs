@@ -56,22 +56,18 @@ pub(super) fn number(token: &str, json: bool) -> Value {
 
 /// The letter that four hexadecimal digits after `\\u` name, or a pair of them.
 pub(super) fn unicode(characters: &mut std::str::CharIndices<'_>) -> Option<char> {
-    let mut unit = || {
-        let digits: String = characters.by_ref().take(4).map(|(_, digit)| digit).collect();
-        (digits.len() == 4).then(|| u16::from_str_radix(&digits, 16).ok()).flatten()
+    let unit = |characters: &mut std::str::CharIndices<'_>| {
+        let digits: String = characters.take(4).map(|(_, digit)| digit).collect();
+        u16::from_str_radix(&digits, 16).ok().filter(|_| digits.len() == 4)
     };
-    let first = unit()?;
+    let first = unit(characters)?;
     if !(0xd800..0xdc00).contains(&first) {
         return char::from_u32(u32::from(first)).or(Some('\u{fffd}'));
     }
     // The second half of a surrogate pair follows after another `\u`.
     let (_, backslash) = characters.next()?;
     let (_, u) = characters.next()?;
-    let mut unit = || {
-        let digits: String = characters.by_ref().take(4).map(|(_, digit)| digit).collect();
-        u16::from_str_radix(&digits, 16).ok()
-    };
-    let second = unit()?;
+    let second = unit(characters)?;
     let pair = (backslash, u) == ('\\', 'u');
     pair.then(|| char::decode_utf16([first, second]).next()?.ok()).flatten()
 }

@@ -1,7 +1,7 @@
 //! Entries with a line for each field, as YAML has them: `- client: 1`, and below it `op: write`.
 
 use super::{Entries, printed};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 /// The blocks of a text.
@@ -39,13 +39,7 @@ impl Entries for Blocks<'_> {
             }
             let line = index as u32 + 1;
             let entry = printed::fields(&fields.join(", "));
-            let wrong = || {
-                let found = excerpt(first);
-                Unusable::at(
-                    line,
-                    format!("expected a line for each field, `name: value`; found `{found}`"),
-                )
-            };
+            let wrong = || Unusable::expected(line, "a line for each field, `name: value`", first);
             return entry.map(|entry| Some((line, entry))).ok_or_else(wrong);
         }
         Ok(None)

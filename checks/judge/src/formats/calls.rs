@@ -6,7 +6,7 @@ use super::records::Record;
 use super::schema::Schema;
 use super::words::{self, is_function, known};
 use super::{printed, sql};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 impl Record {
@@ -48,14 +48,12 @@ impl Record {
         }
         self.command(name)?;
         let Some(statement) = &self.statement else { return Ok(()) };
-        let column = schema.other_column(statement);
-        column.map_or(Ok(()), |column| {
-            let reason = format!(
-                "the statements on `{}` use several columns, such as `{column}`; expected one beside the key",
-                statement.table
-            );
-            Err(Unusable::at(self.line, reason))
-        })
+        let Some(column) = schema.other_column(statement) else { return Ok(()) };
+        let reason = format!(
+            "the statements on `{}` use several columns, such as `{column}`; expected one beside the key",
+            statement.table
+        );
+        Err(Unusable::at(self.line, reason))
     }
 
     /// Reads an operation with its arguments: `SET x 1`, `write(x, 1)`, `write:x:1`, or a statement of SQL.
@@ -71,13 +69,9 @@ impl Record {
         if statements.iter().any(|statement| start.starts_with(statement))
             && name.matches(' ').count() > 2
         {
-            let Some(statement) = sql::parse(name) else {
-                let reason = format!(
-                    "expected SQL that reads or writes one column of one row, `WHERE key = …`; found `{}`",
-                    excerpt(name)
-                );
-                return Err(Unusable::at(self.line, reason));
-            };
+            let what = "SQL that reads or writes one column of one row, `WHERE key = …`";
+            let statement =
+                sql::parse(name).ok_or_else(|| Unusable::expected(self.line, what, name))?;
             self.function = Some(statement.function.into());
             self.statement = Some(statement);
             return Ok(());

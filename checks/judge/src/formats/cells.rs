@@ -28,7 +28,7 @@ pub(super) fn cell(text: &str) -> Value {
     let quoted = text.strip_prefix('b').unwrap_or(text);
     let inner = quoted.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));
     if let Some(inner) = inner {
-        return inner.parse().map_or_else(|_| Value::text(inner), Value::Int);
+        return Value::atom(inner);
     }
     // Spreadsheets write truth values in the user's language.
     match text.to_lowercase().as_str() {

@@ -2,7 +2,7 @@
 
 use super::endings::{End, end, is_no_error};
 use super::fields::Role;
-use super::schema::{Field, Schema, word};
+use super::schema::Schema;
 use super::times::{clock, moment};
 use crate::input::Unusable;
 use crate::value::Value;
@@ -10,8 +10,7 @@ use crate::value::Value;
 impl Schema {
     /// Refuses a truth value without a known name: it may be an outcome.
     pub(super) fn check_flags(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
-        for field in self.fields.iter().filter(|field| field.is_unknown) {
-            let name = word(&field.name);
+        for name in self.own_unknown() {
             let flags = sample.iter().filter_map(|(line, map)| match map.field(name)? {
                 Value::Bool(flag) => Some((*line, *flag)),
                 _ => None,
@@ -30,12 +29,10 @@ impl Schema {
 
     /// Refuses two fields that may be the times of calls and returns, if no other field tells times.
     pub(super) fn check_times(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
-        let times = [Role::Call, Role::Return, Role::Time];
-        if self.fields.iter().any(|field| times.contains(&field.role)) {
+        if self.has(Role::Call) || self.has(Role::Return) || self.has(Role::Time) {
             return Ok(());
         }
-        let names = self.fields.iter().filter(|field| field.is_unknown);
-        let names: Vec<&str> = names.map(|field| word(&field.name)).collect();
+        let names: Vec<&str> = self.own_unknown().collect();
         let is_interval = |pair: &&[&str]| {
             let rows = sample.iter().filter_map(|(_, map)| {
                 Some([map.field(pair[0])?, map.field(pair[1])?]).filter(|row| !row[1].is_nil())
@@ -58,11 +55,10 @@ impl Schema {
 
     /// Refuses a field that may name clients: locks and sessions are theirs.
     pub(super) fn check_clients(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
-        if self.name(Role::Client).is_some() || self.name(Role::Id).is_some() {
+        if self.has(Role::Client) || self.has(Role::Id) {
             return Ok(());
         }
-        for field in self.fields.iter().filter(|field| field.is_unknown) {
-            let name = word(&field.name);
+        for name in self.own_unknown() {
             let mut values: Vec<&Value> =
                 sample.iter().filter_map(|(_, map)| map.field(name)).collect();
             let is_name = values.iter().all(|value| matches!(value, Value::Text(_)));
@@ -82,19 +78,18 @@ impl Schema {
 
     /// Refuses a field that may name keys: operations on several keys would seem to contradict each other.
     pub(super) fn check_keys(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
-        let has = |role| self.fields.iter().any(|field| field.role == role);
+        let has = |role| self.has(role);
         if has(Role::Key) || has(Role::Scope) || has(Role::Input) || !has(Role::Function) {
             return Ok(());
         }
-        for field in self.fields.iter().filter(|field| field.is_unknown) {
+        for name in self.own_unknown() {
             let values = sample.iter().filter_map(|(line, map)| {
-                let value = map.field(word(&field.name))?;
+                let value = map.field(name)?;
                 matches!(value, Value::Text(_)).then_some((*line, value))
             });
             let values: Vec<(u32, &Value)> = values.collect();
             let other = values.iter().find(|(_, value)| *value != values[0].1);
             if let Some((line, _)) = other.filter(|_| 2 * values.len() >= sample.len()) {
-                let name = word(&field.name);
                 let reason = format!(
                     "is `{name}` the key of an operation? Then say `--columns key={name}`, or else `--columns \
                      ignore={name}`"
@@ -108,10 +103,9 @@ impl Schema {
     /// Whether a field without a known name says that something went wrong.
     pub(super) fn looks_like_outcome(&self, name: &Value, value: &Value) -> bool {
         let Some(name) = name.word() else { return false };
-        let is_unknown = |field: &Field| field.is_unknown && word(&field.name) == name;
         matches!(value, Value::Text(_))
             && matches!(end(value), Some(End::Failed | End::Unknown))
             && !is_no_error(value)
-            && self.fields.iter().any(is_unknown)
+            && self.own_unknown().any(|unknown| unknown == name)
     }
 }

@@ -8,6 +8,8 @@ use crate::history::{History, Operation, Outcome, Revision};
 use crate::input::{self, Unusable};
 use crate::value::Value;
 
+const FORMAT: &str = "report of etcd's robustness tests";
+
 /// Whether a map is an operation of such a report.
 pub(super) fn is_operation(map: &Value) -> bool {
     map.field("Call").is_some()
@@ -28,31 +30,15 @@ pub(super) fn is_report(folder: &Path) -> bool {
 
 /// Reads the folder of a report: all clients are one history.
 pub(super) fn read_folder(folder: &Path) -> Result<History, Unusable> {
-    let mut history = empty();
+    let mut history = History::timed(FORMAT);
     let mut found = false;
     let listing = std::fs::read_dir(folder).map_err(|error| Unusable::whole(error.to_string()))?;
     let mut clients: Vec<_> = listing.flatten().map(|entry| entry.path()).collect();
     clients.sort();
     clients.push(folder.to_path_buf());
     for client in clients.iter().filter(|client| client.is_dir()) {
-        let named = |error: Unusable, name: &str| {
-            let file = client.join(name);
-            let reason = format!("{}: {}", file.display(), error.reason);
-            Unusable { line: error.line, reason }
-        };
-        let operations = client.join("operations.json");
-        if operations.is_file() {
-            found = true;
-            let text = input::read(&operations).map_err(|error| named(error, "operations.json"))?;
-            add_operations(&mut history, &mut Reader::new(&text))
-                .map_err(|error| named(error, "operations.json"))?;
-        }
-        let watch = client.join("watch.json");
-        if watch.is_file() {
-            let text = input::read(&watch).map_err(|error| named(error, "watch.json"))?;
-            add_events(&mut history, &mut Reader::new(&text))
-                .map_err(|error| named(error, "watch.json"))?;
-        }
+        found |= read_file(&mut history, &client.join("operations.json"), add_operations)?;
+        read_file(&mut history, &client.join("watch.json"), add_events)?;
     }
     if !found {
         let reason = if folder.join("history.edn").is_file() {
@@ -65,21 +51,24 @@ pub(super) fn read_folder(folder: &Path) -> Result<History, Unusable> {
     Ok(finish(history))
 }
 
-/// Reads one file of operations, given the first.
-pub(super) fn read_maps(first: (u32, Value), reader: &mut Reader<'_>) -> Result<History, Unusable> {
-    let mut history = empty();
-    history.operations.push(operation(first.0, &first.1)?);
-    add_operations(&mut history, reader)?;
-    Ok(finish(history))
+/// Adds the content of a file to the history. Returns whether the file exists.
+fn read_file(
+    history: &mut History,
+    file: &Path,
+    add: fn(&mut History, &str) -> Result<(), Unusable>,
+) -> Result<bool, Unusable> {
+    if !file.is_file() {
+        return Ok(false);
+    }
+    let added = input::read(file).and_then(|text| add(history, &text));
+    added.map(|()| true).map_err(|error| error.within(&file.to_string_lossy()))
 }
 
-fn empty() -> History {
-    History {
-        format: "report of etcd's robustness tests",
-        has_time: true,
-        has_sessions: true,
-        ..History::default()
-    }
+/// Reads one file of operations.
+pub(super) fn read_operations(text: &str) -> Result<History, Unusable> {
+    let mut history = History::timed(FORMAT);
+    add_operations(&mut history, text)?;
+    Ok(finish(history))
 }
 
 fn finish(mut history: History) -> History {
@@ -89,7 +78,8 @@ fn finish(mut history: History) -> History {
     history
 }
 
-fn add_operations(history: &mut History, reader: &mut Reader<'_>) -> Result<(), Unusable> {
+fn add_operations(history: &mut History, text: &str) -> Result<(), Unusable> {
+    let mut reader = Reader::new(text);
     while let Some((line, map)) = reader.next()? {
         if !is_operation(&map) {
             let expected = "expected an operation with `ClientId`, `Input`, `Call` and `Output`";
@@ -124,7 +114,8 @@ fn operation(line: u32, map: &Value) -> Result<Operation, Unusable> {
     })
 }
 
-fn add_events(history: &mut History, reader: &mut Reader<'_>) -> Result<(), Unusable> {
+fn add_events(history: &mut History, text: &str) -> Result<(), Unusable> {
+    let mut reader = Reader::new(text);
     while let Some((line, map)) = reader.next()? {
         let Some(responses) = map.field("Responses") else {
             return Err(Unusable::at(line, "expected a watch with `Request` and `Responses`"));

@@ -1,5 +1,6 @@
 //! Logs of several clients, each in a file of its own, as one history.
 
+use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 
 use rustc_hash::FxHashSet;
@@ -13,36 +14,25 @@ use crate::input::{self, Unusable};
 use crate::value::Value;
 
 /// The entries of several files. Their lines are counted through.
-struct Joined<'t> {
-    files: std::vec::IntoIter<(String, Box<dyn Entries + 't>)>,
-    current: Option<(String, Box<dyn Entries + 't>)>,
-    /// For each file, its name and the number of lines before it.
-    starts: Vec<(String, u32)>,
-    lines: Vec<u32>,
+struct Joined<'t>(VecDeque<File<'t>>);
+
+struct File<'t> {
+    name: &'t str,
+    /// The number of lines before it.
+    before: u32,
+    entries: Box<dyn Entries + 't>,
 }
 
 impl Entries for Joined<'_> {
     fn next(&mut self) -> Result<Option<(u32, Value)>, Unusable> {
-        loop {
-            let Some((name, file)) = &mut self.current else {
-                let Some(next) = self.files.next() else { return Ok(None) };
-                let before = self.lines[self.starts.len()];
-                self.starts.push((next.0.clone(), before));
-                self.current = Some(next);
-                continue;
-            };
-            let before = self.starts.last().map_or(0, |(_, before)| *before);
-            let found = file.next().map_err(|error| {
-                let reason = format!("{name}: {}", error.reason);
-                Unusable { reason, ..error }
-            })?;
-            let Some((line, mut entry)) = found else {
-                self.current = None;
-                continue;
-            };
-            name_client(&mut entry, name);
-            return Ok(Some((before + line, entry)));
+        while let Some(File { name, before, entries }) = self.0.front_mut() {
+            if let Some((line, mut entry)) = entries.next().map_err(|error| error.within(name))? {
+                name_client(&mut entry, name);
+                return Ok(Some((*before + line, entry)));
+            }
+            self.0.pop_front();
         }
+        Ok(None)
     }
 }
 
@@ -131,44 +121,33 @@ pub(super) fn logs(folder: &Path) -> Vec<PathBuf> {
 ///
 /// If a file is invalid or has no times.
 pub fn read_together(paths: &[PathBuf], options: &Options) -> Result<History, Unusable> {
-    let name = |path: &Path| {
-        let name = path.file_name().unwrap_or(path.as_os_str());
-        name.to_string_lossy().into_owned()
-    };
     let texts = paths.iter().map(|path| {
-        let text = input::read(path);
-        let text = text.map_err(|error| Unusable {
-            reason: format!("{}: {}", name(path), error.reason),
-            ..error
-        })?;
-        Ok((name(path), text))
+        let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
+        let text = input::read(path).map_err(|error| error.within(&name))?;
+        Ok((name, text))
     });
     let texts: Vec<(String, String)> = texts.collect::<Result<_, Unusable>>()?;
-    let mut lines = vec![0];
-    let mut files: Vec<(String, Box<dyn Entries + '_>)> = Vec::new();
+    let (mut files, mut before) = (VecDeque::new(), 0);
     for (name, text) in &texts {
-        lines.push(lines[lines.len() - 1] + text.lines().count() as u32);
         let is_map = text.trim_start().starts_with(['{', '[']);
         let entries: Box<dyn Entries + '_> = if is_map {
             Box::new(Reader::new(text))
         } else {
-            let found = super::entries(text, options).ok_or_else(|| {
-                Unusable::whole(format!("{name}: expected JSON or a table with a header"))
-            })?;
-            found.0
+            let wrong = || Unusable::whole("expected JSON or a table with a header").within(name);
+            super::entries(text, options).ok_or_else(wrong)?.0
         };
-        files.push((name.clone(), entries));
+        files.push_back(File { name, before, entries });
+        before += text.lines().count() as u32;
     }
-    let starts = Vec::new();
-    let mut joined = Joined { files: files.into_iter(), current: None, starts, lines };
+    let starts = files.iter().map(|file| (file.name.to_owned(), file.before)).collect();
     let options = Options { by_time: true, ..options.clone() };
-    let mut history = log::read(&mut joined, &options, "logs of several clients")?;
+    let mut history = log::read(&mut Joined(files), &options, "logs of several clients")?;
     if history.clock == Clock::None {
         return Err(Unusable::whole(
             "the files have no times, so nothing tells which of their operations came first",
         ));
     }
-    history.files = joined.starts;
+    history.files = starts;
     history.notes.push("All files are one run, ordered by time.".to_owned());
     Ok(history)
 }

@@ -1,11 +1,10 @@
 //! Entries as lines of text: Jepsen's `history.txt`, its logs, which also have other lines, and the same words without
 //! colons.
 
-use super::Words;
 use super::endings::End;
 use super::notation::Reader;
 use super::pairs::{Entry, Kind, pair};
-use super::words::{self};
+use super::{Words, words};
 use crate::history::History;
 use crate::input::Unusable;
 use crate::value::Value;
@@ -22,12 +21,12 @@ pub(super) fn read(text: &str) -> Result<History, Unusable> {
     let mut is_log = false;
     let is_plain = text.lines().find_map(split).is_some_and(|parts| parts.is_plain);
     let has_keys = is_plain && text.lines().filter_map(split).any(|parts| parts.has_key());
-    for (index, text) in text.lines().enumerate() {
-        let line = index as u32 + 1;
+    for (line, text) in (1..).zip(text.lines()) {
         let Some(parts) = split(text) else {
             // Logs have lines of all kinds. In `history.txt`, every line is an entry.
             if !(is_log || text.trim().is_empty() || entries.is_empty()) {
-                return Err(Unusable::at(line, expected(text)));
+                let what = "process, type, function and value between tabs";
+                return Err(Unusable::expected(line, what, text));
             }
             continue;
         };
@@ -65,11 +64,6 @@ pub(super) fn read(text: &str) -> Result<History, Unusable> {
     Ok(history)
 }
 
-fn expected(text: &str) -> String {
-    let found = crate::input::excerpt(text);
-    format!("expected process, type, function and value between tabs; found `{found}`")
-}
-
 fn value(text: &str, line: u32) -> Result<Value, Unusable> {
     let found = Reader::edn(text).next().map_err(|error| Unusable::at(line, error.reason))?;
     Ok(found.map_or(Value::Nil, |(_, value)| value))
@@ -86,7 +80,16 @@ struct Parts<'t> {
     is_plain: bool,
 }
 
-impl Parts<'_> {
+impl<'t> Parts<'t> {
+    /// The parts of a line without colons. `rest` has the function, the value and the error.
+    fn new(process: &'t str, kind: Kind, rest: &'t str) -> Self {
+        let (function, rest) =
+            rest.trim().split_once(char::is_whitespace).unwrap_or((rest.trim(), ""));
+        let (value, error) = rest.trim().split_once('\t').unwrap_or((rest.trim(), ""));
+        let error = error.trim();
+        Self { process, kind, function, value, error, prefixed: false, is_plain: true }
+    }
+
     /// Whether a write without colons has a key before its value.
     fn has_key(&self) -> bool {
         let is_write =
@@ -115,18 +118,9 @@ fn split(line: &str) -> Option<Parts<'_>> {
     if !is_process || !after.starts_with(char::is_whitespace) {
         return None;
     }
-    let after = after.trim();
-    let (function, rest) = after.split_once(char::is_whitespace).unwrap_or((after, ""));
-    let (value, error) = rest.trim().split_once('\t').unwrap_or((rest.trim(), ""));
-    Some(Parts {
-        process,
-        kind,
-        function: function.strip_prefix(':')?,
-        value,
-        error: error.trim(),
-        prefixed: before.len() > process.len(),
-        is_plain: false,
-    })
+    let parts = Parts::new(process, kind, after);
+    let function = parts.function.strip_prefix(':')?;
+    Some(Parts { function, prefixed: before.len() > process.len(), is_plain: false, ..parts })
 }
 
 /// The parts of a line such as `0 invoke write 1`.
@@ -135,9 +129,5 @@ fn split_plain<'t>(line: &'t str, kinds: &[(&str, Kind)]) -> Option<Parts<'t>> {
     let (kind, rest) = rest.trim_start().split_once(char::is_whitespace)?;
     let is_process = process.parse::<i64>().is_ok() || process == "nemesis";
     let (_, kind) = kinds.iter().find(|(name, _)| *kind == name[1..]).filter(|_| is_process)?;
-    let (function, value) =
-        rest.trim().split_once(char::is_whitespace).unwrap_or((rest.trim(), ""));
-    let (value, error) = value.trim().split_once('\t').unwrap_or((value.trim(), ""));
-    let (kind, error) = (*kind, error.trim());
-    Some(Parts { process, kind, function, value, error, prefixed: false, is_plain: true })
+    Some(Parts::new(process, *kind, rest))
 }

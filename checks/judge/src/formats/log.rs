@@ -32,11 +32,7 @@ pub(super) fn read(
     }
     let is_doubled = is_doubled(&sample);
     if is_doubled {
-        let mut is_second = true;
-        sample.retain(|_| {
-            is_second = !is_second;
-            !is_second
-        });
+        sample = sample.into_iter().step_by(2).collect();
     }
     let mut schema = Schema::new(&sample, &options.columns)?;
     let is_one_line = matches!(sample.as_slice(), [first, .., last] if first.0 == last.0);
@@ -82,12 +78,7 @@ pub(super) fn read(
 
 /// Reads entries with the time of the call and of the return.
 fn intervals(entries: &mut Numbered<'_>, schema: &mut Schema) -> Result<History, Unusable> {
-    let mut history = History {
-        format: "operations with call and return",
-        has_time: true,
-        has_sessions: true,
-        ..History::default()
-    };
+    let mut history = History::timed("operations with call and return");
     let mut names: FxHashMap<Value, Rc<str>> = FxHashMap::default();
     let mut numbers = Vec::new();
     let silence = schema.silence();
@@ -252,11 +243,11 @@ fn events(
     let mut all = Vec::new();
     let silence = schema.silence();
     let (txn, nothing): (Rc<str>, Rc<str>) = ("txn".into(), "".into());
-    let (pairs_ids, has_functions) = (schema.pairs_ids, schema.name(Role::Function).is_some());
+    let (pairs_ids, has_functions) = (schema.pairs_ids, schema.has(Role::Function));
     while let Some((line, map)) = entries.next()? {
         let mut record = Record::default();
         record.fill(line, map, schema)?;
-        let kind = match record.end {
+        let mut kind = match record.end {
             _ if record.begins => Kind::Begin,
             Some(end) => Kind::End(end),
             None if schema.shape == Shape::Ends => Kind::End(record.end_or(silence)),
@@ -274,7 +265,6 @@ fn events(
             return Err(Unusable::at(line, reason));
         }
         refuse_statement(&record, schema)?;
-        let mut kind = kind;
         let function = match &record.function {
             Some(function) if matches!(&**function, "enter" | "leave") => {
                 let is_moment = schema.shape == Shape::Ends && kind == Kind::End(End::Ok);
@@ -285,10 +275,8 @@ fn events(
             // A file without functions has transactions.
             None if !has_functions && has_steps(&record) => Rc::clone(&txn),
             None if kind == Kind::Begin || !has_functions => {
-                return Err(Unusable::at(
-                    line,
-                    "the entry has no `op`; expected read, write or another",
-                ));
+                let reason = "the entry has no `op`; expected read, write or another";
+                return Err(Unusable::at(line, reason));
             }
             None => Rc::clone(&nothing),
         };

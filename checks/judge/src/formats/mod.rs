@@ -251,8 +251,7 @@ fn read_maps(text: &str, options: &Options) -> Result<History, Unusable> {
         return Err(Unusable::whole("the file has no entries; expected a history"));
     };
     if !matches!(first, Value::Map(_) | Value::List(_)) {
-        let found = excerpt(&first.to_string());
-        return Err(Unusable::at(line, format!("expected a map for each entry; found `{found}`")));
+        return Err(Unusable::expected(line, "a map for each entry", &first.to_string()));
     }
     let has = |name| first.field(name).is_some();
     let has_sessions = has("params") || !has("action") && !has("type") && !has("op");
@@ -265,7 +264,7 @@ fn read_maps(text: &str, options: &Options) -> Result<History, Unusable> {
         ));
     }
     if etcd::is_operation(&first) {
-        return etcd::read_maps((line, first), &mut reader);
+        return etcd::read_operations(text);
     }
     if has("action") && has("proc") && has("data")
         || has("event") && has("op_id") && has("client_id")
@@ -285,6 +284,5 @@ fn read_maps(text: &str, options: &Options) -> Result<History, Unusable> {
         }
         return log::read(&mut Known(entries.into_iter()), &options, format);
     }
-    let mut reader = Reader::new(text);
-    log::read(&mut reader, &options, format)
+    log::read(&mut Reader::new(text), &options, format)
 }

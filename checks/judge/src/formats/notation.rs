@@ -5,7 +5,7 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::atoms::{BLANK, BYTES, ENDS_EDN, ENDS_JSON, SEPARATES, cut, means, number, unicode};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 /// The greatest depth of nested values. The reader is recursive.
@@ -95,11 +95,10 @@ impl<'t> Reader<'t> {
     }
 
     fn expected(&self, what: &str) -> Unusable {
-        let found = excerpt(self.rest());
-        if found.is_empty() && self.rest().trim().is_empty() {
+        if self.rest().trim().is_empty() {
             return Unusable::at(self.line, format!("the file ends; expected {what}"));
         }
-        Unusable::at(self.line, format!("expected {what}; found `{found}`"))
+        Unusable::expected(self.line, what, self.rest())
     }
 
     /// Goes on to the next value.
@@ -243,8 +242,7 @@ impl<'t> Reader<'t> {
         self.at += 1;
         self.at += self.rest().chars().next().map_or(0, char::len_utf8);
         self.token();
-        let end = self.at;
-        Value::Other(self.text[start..end].into())
+        Value::Other(self.text[start..self.at].into())
     }
 
     /// The text up to the next blank or bracket.

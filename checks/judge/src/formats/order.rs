@@ -24,14 +24,8 @@ pub(super) fn by_time(
     options: &Options,
     clock: Clock,
 ) -> Result<bool, Unusable> {
-    let mut latest = i64::MIN;
-    let mut descents = 0;
-    for entry in entries.iter() {
-        let Some(time) = entry.time else { return Ok(false) };
-        descents += usize::from(time < latest);
-        latest = time;
-    }
-    if descents == 0 && !options.by_time {
+    let is_timed = entries.iter().all(|entry| entry.time.is_some());
+    if !is_timed || entries.is_sorted_by_key(|entry| entry.time) && !options.by_time {
         return Ok(false);
     }
     let mut last: FxHashMap<&Value, (i64, u32)> = FxHashMap::default();
@@ -44,8 +38,7 @@ pub(super) fn by_time(
         if options.trusts_lines {
             return Ok(false);
         }
-        let [before, time] =
-            [before, time].map(|time| clock.show(time).unwrap_or_else(|| time.to_string()));
+        let (before, time) = (clock.written(before), clock.written(time));
         let reason = format!(
             "the time of client {} goes back, from {before} in line {line} to {time}. If the lines are in \
              order, say `--columns ignore=` with the name of that field",
@@ -55,8 +48,7 @@ pub(super) fn by_time(
     }
     // Jepsen takes the time shortly before it writes the line, so a few entries may have changed places. In joined logs,
     // each client has its own part.
-    let mut changes = 0;
-    entries.windows(2).for_each(|pair| changes += usize::from(pair[0].process != pair[1].process));
+    let changes = entries.windows(2).filter(|pair| pair[0].process != pair[1].process).count();
     if options.trusts_lines && changes >= last.len() {
         return Ok(false);
     }
@@ -93,10 +85,7 @@ fn check_clocks(history: &History, clock: Clock) -> Result<(), Unusable> {
     if back.len() > 1 && back.len() * 5 >= history.operations.len() || &*first.process == "-" {
         return Ok(());
     }
-    let [from, to] = [before, first].map(|one| {
-        let time = one.time.unwrap_or_default();
-        clock.show(time).unwrap_or_else(|| time.to_string())
-    });
+    let [from, to] = [before, first].map(|one| clock.written(one.time.unwrap_or_default()));
     let reason = format!(
         "the clock of client {} goes back, from {from} in line {} to {to}, so the order of its operations is \
          not known. If only the lines are in another order, sort them by time",

@@ -56,14 +56,11 @@ pub(super) fn outcome(function: &str, input: &Value, answer: Option<Value>) -> O
 
 /// Whether an answer is the name of an error.
 fn is_loss(answer: &Value) -> bool {
-    answer.word().is_some_and(is_refusal)
-        || answer.word().is_some_and(|word| {
-            let word = word.to_lowercase();
-            word == "error"
-                || word == "timeout"
-                || word == "timed out"
-                || word.contains("exception")
-        }) && end(answer) == Some(End::Unknown)
+    let Some(word) = answer.word() else { return false };
+    let lower = word.to_lowercase();
+    let is_error =
+        matches!(&*lower, "error" | "timeout" | "timed out") || lower.contains("exception");
+    is_refusal(word) || is_error && end(answer) == Some(End::Unknown)
 }
 
 /// Expresses operations that no judge knows by others.

@@ -82,8 +82,7 @@ impl Client {
 ///
 /// If an end does not fit the beginning before it.
 pub(super) fn pair(entries: Vec<Entry>, format: &'static str) -> Result<History, Unusable> {
-    let history = History { format, has_time: true, has_sessions: true, ..History::default() };
-    let mut pairs = Pairs { history, ..Pairs::default() };
+    let mut pairs = Pairs { history: History::timed(format), ..Pairs::default() };
     // Entries with names instead of numbers are faults, unless all have names.
     let numbered = entries.iter().any(|entry| entry.process.number().is_some());
     let is_fault = |entry: &Entry| {
@@ -204,12 +203,8 @@ fn finish(operation: &mut Operation, entry: Entry, end: End) {
             operation.returned = Some(entry.at);
             // Old logs have the error in place of the value.
             let value = entry.value.unwrap_or_default();
-            let in_place = entry.error.is_none() && operation.input != value;
-            operation.outcome = Outcome::Failed(if in_place {
-                value
-            } else {
-                entry.error.map(|error| *error).unwrap_or_default()
-            });
+            let in_place = || if operation.input == value { Value::Nil } else { value };
+            operation.outcome = Outcome::Failed(entry.error.map_or_else(in_place, |error| *error));
         }
         // The value may have a part of the answer: a partly acknowledged transaction.
         End::Unknown => {

@@ -74,13 +74,9 @@ impl<'t> Printed<'t> {
                     self.elements('}', depth + 1).map(Value::List)
                 })
             }
-            '[' => {
+            open @ ('[' | '(') => {
                 self.at += 1;
-                self.elements(']', depth + 1).map(Value::List)
-            }
-            '(' => {
-                self.at += 1;
-                self.elements(')', depth + 1).map(Value::List)
+                self.elements(if open == '(' { ')' } else { ']' }, depth + 1).map(Value::List)
             }
             // An enumeration of Python: `<Status.OK: 1>`.
             '<' => {
@@ -120,12 +116,8 @@ impl<'t> Printed<'t> {
                 let arguments = self.elements(close, depth + 1)?;
                 Some(called(word, arguments))
             }
-            Some('{') => {
-                self.at += 1;
-                self.fields('}', depth + 1).map(|fields| structure(word, Value::Map(fields)))
-            }
-            _ if is_name && is_struct => {
-                self.at += 2;
+            Some(open) if open == '{' || is_struct => {
+                self.takes('{');
                 self.fields('}', depth + 1).map(|fields| structure(word, Value::Map(fields)))
             }
             _ => Some(cell(word)),

@@ -74,9 +74,7 @@ impl Record {
         schema: &mut Schema,
     ) -> Result<(), Unusable> {
         let Value::Map(fields) = map else {
-            let found = excerpt(&map.to_string());
-            let reason = format!("expected a map for each entry; found `{found}`");
-            return Err(Unusable::at(line, reason));
+            return Err(Unusable::expected(line, "a map for each entry", &map.to_string()));
         };
         self.line = line;
         self.read(fields, schema, false)?;
@@ -166,10 +164,8 @@ impl Record {
     /// Reads the name of an operation with its beginning or end.
     fn phrase(&mut self, value: &Value, schema: &mut Schema) -> Result<(), Unusable> {
         let Some((name, end)) = value.word().and_then(words::phrase) else {
-            let found = excerpt(&value.to_string());
-            let reason =
-                format!("expected an operation with its beginning or end; found `{found}`");
-            return Err(Unusable::at(self.line, reason));
+            let what = "an operation with its beginning or end";
+            return Err(Unusable::expected(self.line, what, &value.to_string()));
         };
         self.function = Some(schema.learn_function(value, name));
         self.begins |= end.is_none();
@@ -286,10 +282,8 @@ impl Record {
         if let (Some(call), Some(end)) = (self.call, self.returned)
             && end < call
         {
-            let times = clock.show(call).zip(clock.show(end));
-            let times = times.unwrap_or_else(|| (call.to_string(), end.to_string()));
-            let reason =
-                format!("the operation returns at {}, before its call at {}", times.1, times.0);
+            let (call, end) = (clock.written(call), clock.written(end));
+            let reason = format!("the operation returns at {end}, before its call at {call}");
             return Err(Unusable::at(self.line, reason));
         }
         self.arrange()?;

@@ -63,9 +63,11 @@ impl Schema {
         let mut names: Vec<Rc<str>> = Vec::new();
         for (_, map) in sample {
             let Value::Map(fields) = map else { continue };
-            for name in fields.iter().filter_map(|(name, _)| text(name)) {
-                if !names.contains(&name) {
-                    names.push(name);
+            for (name, _) in fields {
+                if let Value::Text(name) = name
+                    && !names.contains(name)
+                {
+                    names.push(Rc::clone(name));
                 }
             }
         }
@@ -151,7 +153,7 @@ impl Schema {
         };
         let shows = |answer, value| has(true, answer) && !has(false, answer) && !has(true, value);
         let answer = match () {
-            () if self.name(Role::Answer).is_some() => return,
+            () if self.has(Role::Answer) => return,
             () if shows(second, first) => second,
             () if shows(first, second) => first,
             () => return,
@@ -176,12 +178,11 @@ impl Schema {
 
     /// Whether a response is the time of the return: there is a call, and nothing else that tells when it ended.
     fn ends_at(&self, name: &str, values: &[&Value]) -> bool {
-        let has = |role| self.fields.iter().any(|field| field.role == role);
         let is_response =
             matches!(&*unit(word(name)).0, "response" | "resp" | "res" | "reply" | "ret");
         is_response
-            && has(Role::Call)
-            && !(has(Role::Return) || has(Role::Duration) || has(Role::Kind))
+            && self.has(Role::Call)
+            && !(self.has(Role::Return) || self.has(Role::Duration) || self.has(Role::Kind))
             && values.iter().all(|value| is_time(value))
     }
 
@@ -196,8 +197,7 @@ impl Schema {
         let (plain, digits) = unit(word(&name));
         let is_queued = matches!(&*plain, "item" | "msg") && self.has_queue();
         let candidates = if is_queued { &[Role::Value] } else { roles(&plain) };
-        let is_free =
-            |role: Role| role.is_shared() || !self.fields.iter().any(|field| field.role == role);
+        let is_free = |role: Role| role.is_shared() || !self.has(role);
         let fitting = candidates.iter().copied();
         let mut fitting = fitting.filter(|role| is_free(*role) && fits(*role, candidates, values));
         // An outcome in unknown words is an error of its line.
@@ -215,6 +215,11 @@ impl Schema {
         let role = role.unwrap_or(Role::Ignored);
         self.fields.push(Field { name, role, digits, is_unknown });
         role
+    }
+
+    /// Whether a field has this meaning.
+    pub(super) fn has(&self, role: Role) -> bool {
+        self.name(role).is_some()
     }
 
     /// The name of the field with a meaning.
@@ -272,20 +277,17 @@ impl Schema {
 
     /// The fields whose names mean nothing.
     pub(super) fn unknown(&self) -> Vec<&str> {
-        let inner = self.inner.iter().flat_map(|inner| &inner.fields);
-        let unknown = self.fields.iter().chain(inner).filter(|field| field.is_unknown);
-        unknown.map(|field| word(&field.name)).collect()
+        let inner = self.inner.iter().flat_map(|inner| inner.own_unknown());
+        self.own_unknown().chain(inner).collect()
+    }
+
+    /// The same without the fields of objects inside of entries.
+    pub(super) fn own_unknown(&self) -> impl Iterator<Item = &str> {
+        self.fields.iter().filter(|field| field.is_unknown).map(|field| word(&field.name))
     }
 }
 
 /// The name of a field without the colon of a keyword.
 pub(super) fn word(name: &str) -> &str {
     name.strip_prefix(':').unwrap_or(name)
-}
-
-fn text(name: &Value) -> Option<Rc<str>> {
-    match name {
-        Value::Text(name) => Some(Rc::clone(name)),
-        _ => None,
-    }
 }

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::history::{History, Operation, Outcome};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 /// Whether a line is `r(key,value,session,transaction)`, or `w` for a write.
@@ -47,17 +47,14 @@ pub(super) fn read_list(text: &str) -> Result<History, Unusable> {
     let mut operations: Vec<Operation> = Vec::new();
     let mut known: FxHashMap<(i64, i64), usize> = FxHashMap::default();
     let mut sessions: FxHashMap<i64, usize> = FxHashMap::default();
-    for (index, text) in text.lines().enumerate() {
-        let line = index as u32 + 1;
+    let mut zeros: FxHashSet<i64> = FxHashSet::default();
+    for (line, text) in (1..).zip(text.lines()) {
         let text = text.trim();
         if text.is_empty() {
             continue;
         }
-        let wrong = || {
-            let found = excerpt(text);
-            let expected = "expected r(key,value,session,transaction) or w(…), all numbers";
-            Unusable::at(line, format!("{expected}; found `{found}`"))
-        };
+        let what = "r(key,value,session,transaction) or w(…), all numbers";
+        let wrong = || Unusable::expected(line, what, text);
         let (open, close) = text.find('(').zip(text.rfind(')')).ok_or_else(wrong)?;
         let numbers = text.get(open + 1..close).ok_or_else(wrong)?.split(',');
         let numbers: Result<Vec<i64>, _> = numbers.map(|number| number.trim().parse()).collect();
@@ -76,47 +73,36 @@ pub(super) fn read_list(text: &str) -> Result<History, Unusable> {
             operations.len() - 1
         });
         if let Outcome::Ok(Value::List(steps)) = &mut operations[at].outcome {
-            // PolySI writes 0 for the initial value of each key.
-            let value = if value == 0 && !is_write { Value::Nil } else { Value::Int(value) };
-            steps.push(step(&words[usize::from(is_write)], Value::Int(key), value));
+            steps.push(step(&words[usize::from(is_write)], Value::Int(key), Value::Int(value)));
+        }
+        if is_write && value == 0 {
+            zeros.insert(key);
         }
     }
     let mut history = history(operations, "transactions as r(key,value,session,transaction)");
-    zero_is_a_value(&mut history);
+    // PolySI writes 0 for the initial value of each key.
+    name_initial(&mut history, &zeros);
     Ok(history)
 }
 
 /// Reads of 0 show the initial value, unless a transaction writes 0 to that key.
-fn zero_is_a_value(history: &mut History) {
-    let mut zeros = rustc_hash::FxHashSet::default();
-    let steps = |operation: &Operation| match &operation.outcome {
-        Outcome::Ok(Value::List(steps)) => steps.clone(),
-        _ => Vec::new(),
-    };
-    for operation in &history.operations {
-        for step in steps(operation) {
-            if let [_, key, Value::Int(0)] = step.elements().unwrap_or_default() {
-                zeros.insert(key.clone());
-            }
-        }
-    }
+fn name_initial(history: &mut History, written: &FxHashSet<i64>) {
     let mut initial = false;
     for operation in &mut history.operations {
         let Outcome::Ok(Value::List(steps)) = &mut operation.outcome else { continue };
         for step in steps {
             if let Value::List(parts) = step
-                && parts[2].is_nil()
+                && let [_, Value::Int(key), value @ Value::Int(0)] = parts.as_mut_slice()
+                && !written.contains(key)
             {
-                let is_written = zeros.contains(&parts[1]);
-                initial |= !is_written;
-                parts[2] = if is_written { Value::Int(0) } else { Value::Nil };
+                *value = Value::Nil;
+                initial = true;
             }
         }
     }
     if initial {
-        history
-            .notes
-            .push("A read of 0 shows the initial value where 0 is not written.".to_owned());
+        let note = "A read of 0 shows the initial value where 0 is not written.";
+        history.notes.push(note.to_owned());
     }
 }
 
@@ -125,18 +111,15 @@ pub(super) fn read_script(text: &str) -> Result<History, Unusable> {
     let words: [Rc<str>; 2] = ["r".into(), "w".into()];
     let mut operations = Vec::new();
     let mut session = 0;
-    for (index, text) in text.lines().enumerate() {
-        let line = index as u32 + 1;
+    for (line, text) in (1..).zip(text.lines()) {
         let mut rest = text.split_once("//").map_or(text, |(code, _)| code).trim();
         if rest.starts_with("---") {
             session += 1;
             continue;
         }
         while !rest.is_empty() {
-            let wrong = |found: &str| {
-                let expected = "expected transactions like [x:=1 y==2], or --- between sessions";
-                Unusable::at(line, format!("{expected}; found `{}`", excerpt(found)))
-            };
+            let what = "transactions like [x:=1 y==2], or --- between sessions";
+            let wrong = |found: &str| Unusable::expected(line, what, found);
             let body = rest.strip_prefix('[').ok_or_else(|| wrong(rest))?;
             let (body, after) = body.split_once(']').ok_or_else(|| wrong(rest))?;
             let mut steps = Vec::new();
@@ -145,8 +128,8 @@ pub(super) fn read_script(text: &str) -> Result<History, Unusable> {
                 let ((key, value), word) = write
                     .or_else(|| part.split_once("==").map(|parts| (parts, 0)))
                     .ok_or_else(|| wrong(part))?;
-                let value = if value == "?" { Value::Nil } else { atom(value) };
-                steps.push(step(&words[word], atom(key), value));
+                let value = if value == "?" { Value::Nil } else { Value::atom(value) };
+                steps.push(step(&words[word], Value::atom(key), value));
             }
             let mut operation = transaction(session, &session.to_string(), steps, line);
             if after.starts_with('!') {
@@ -157,10 +140,6 @@ pub(super) fn read_script(text: &str) -> Result<History, Unusable> {
         }
     }
     Ok(history(operations, "dbcop, script"))
-}
-
-fn atom(text: &str) -> Value {
-    text.parse().map_or_else(|_| Value::text(text), Value::Int)
 }
 
 fn abort(operation: &mut Operation) {

@@ -38,14 +38,11 @@ impl Schema {
         }
         let outcomes = self.fields.iter().filter(|field| field.role == Role::Status);
         let outcomes: Vec<&str> = outcomes.map(|field| word(&field.name)).collect();
-        self.names_success = sample.iter().any(|(_, map)| {
-            let mut outcomes = outcomes.iter().filter_map(|name| map.field(name));
-            outcomes.any(|outcome| named_end(outcome) == Some(End::Ok))
-        });
-        self.has_codes = sample.iter().any(|(_, map)| {
-            let mut outcomes = outcomes.iter().filter_map(|name| map.field(name));
-            outcomes.any(|outcome| matches!(outcome, Value::Int(200..600)))
-        });
+        let all = || {
+            sample.iter().flat_map(|(_, map)| outcomes.iter().filter_map(|name| map.field(name)))
+        };
+        self.names_success = all().any(|outcome| named_end(outcome) == Some(End::Ok));
+        self.has_codes = all().any(|outcome| matches!(outcome, Value::Int(200..600)));
         let times = [Role::Call, Role::Return, Role::Time];
         let fields = self.fields.iter().filter(|field| times.contains(&field.role));
         let names: Vec<&str> = fields.map(|field| word(&field.name)).collect();

@@ -176,6 +176,13 @@ fn is_access(name: &str) -> bool {
     matches!(name, "reads" | "readset" | "writes" | "writeset")
 }
 
+/// The elements of a list of two.
+fn pair(list: Value) -> (Value, Value) {
+    let Value::List(mut pair) = list else { return (list, Value::Nil) };
+    let second = pair.pop().unwrap_or_default();
+    (pair.pop().unwrap_or_default(), second)
+}
+
 /// The entry with all its fields side by side.
 pub(super) fn flat(entry: Value) -> Value {
     let Value::Map(fields) = entry else { return entry };
@@ -187,13 +194,6 @@ pub(super) fn flat(entry: Value) -> Value {
         let plain = name.word().map(plain).unwrap_or_default();
         let inner = match inner {
             Value::List(pairs) if nested && is_access(&plain) => {
-                let pair = |pair: Value| match pair {
-                    Value::List(mut pair) => {
-                        let value = pair.pop().unwrap_or_default();
-                        (pair.pop().unwrap_or_default(), value)
-                    }
-                    other => (other, Value::Nil),
-                };
                 Value::Map(pairs.into_iter().map(pair).collect())
             }
             inner => inner,
@@ -216,12 +216,9 @@ pub(super) fn flat(entry: Value) -> Value {
                 };
                 all.extend(attributes.iter().map(field));
             }
-            Value::List(mut pair) if nested => {
-                let end = pair.pop().unwrap_or_default();
-                all.extend(
-                    [("start", pair.pop().unwrap_or_default()), ("end", end)]
-                        .map(|(name, time)| (Value::text(name), time)),
-                );
+            interval @ Value::List(_) if nested => {
+                let (start, end) = pair(interval);
+                all.extend([(Value::text("start"), start), (Value::text("end"), end)]);
             }
             inner => all.push((name, inner)),
         }

@@ -3,7 +3,7 @@
 use super::Entries;
 use super::fields::is_field;
 use super::printed::{Printed, fields};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 /// Printed entries: one after the other, or one in each line behind other text.
@@ -78,11 +78,11 @@ impl Entries for Structures<'_> {
         if self.reader.rest().trim_matches([']', ' ', '\r', '\n']).is_empty() {
             return Ok(None);
         }
-        let found = excerpt(self.reader.rest());
+        let found = self.reader.rest();
         let is_entry = |one: &Value| matches!(one, Value::Map(_) | Value::List(_));
         let entry = self.reader.value(0).map(unnamed).filter(is_entry);
-        let wrong = || format!("expected an entry like the one before; found `{found}`");
-        entry.map(|entry| Some((self.line, entry))).ok_or_else(|| Unusable::at(self.line, wrong()))
+        let wrong = || Unusable::expected(self.line, "an entry like the one before", found);
+        entry.map(|entry| Some((self.line, entry))).ok_or_else(wrong)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Requests and responses of chaos and TiPocket: one object each, with data that depends on the test.
 
-use std::rc::Rc;
+use rustc_hash::FxHashMap;
 
 use super::endings::End;
 use super::notation::Reader;
@@ -17,10 +17,11 @@ pub(super) fn read(first: (u32, Value), reader: &mut Reader<'_>) -> Result<Histo
                       values; judge it with s2-verification";
         return Err(Unusable::whole(reason));
     }
-    let mut entries = Vec::new();
+    let mut entries: Vec<Entry> = Vec::new();
     let mut faults = Vec::new();
     let mut words = Words::default();
-    let mut asked: Vec<(Value, &str, Option<Value>, Value)> = Vec::new();
+    // The last call of each client.
+    let mut calls: FxHashMap<Value, usize> = FxHashMap::default();
     let mut next = Some(first);
     while let Some((line, map)) = next {
         let at = entries.len() as u64;
@@ -29,24 +30,31 @@ pub(super) fn read(first: (u32, Value), reader: &mut Reader<'_>) -> Result<Histo
         match map.field("action").and_then(Value::word) {
             Some("call" | "invoke") => {
                 let (function, key, value) = request(&data).ok_or_else(|| {
-                    let found = excerpt(&data.to_string());
-                    let expected = "expected `data` with `op` 0 for a read, or 1 with `value` or \
-                                    `from`, `to` and `amount`";
-                    Unusable::at(line, format!("{expected}; found `{found}`"))
+                    let what = "`data` with `op` 0 for a read, or 1 with `value` or `from`, `to` and `amount`";
+                    Unusable::expected(line, what, &data.to_string())
                 })?;
-                asked.retain(|(other, ..)| *other != process);
-                asked.push((process.clone(), function, key.clone(), value.clone()));
-                let function = words.shared(function);
-                entries.push(entry((line, at), process, Kind::Begin, (function, key, value)));
+                calls.insert(process.clone(), entries.len());
+                entries.push(Entry {
+                    line,
+                    at,
+                    time: None,
+                    process,
+                    id: None,
+                    kind: Kind::Begin,
+                    function: words.shared(function),
+                    value: Some(value),
+                    asked: None,
+                    error: None,
+                    key,
+                });
             }
             Some("return") => {
-                let known = asked.iter().find(|(other, ..)| *other == process);
-                let Some((_, function, key, value)) = known else {
+                let Some(call) = calls.get(&process).map(|call| entries[*call].clone()) else {
                     return Err(Unusable::at(line, "a return without a call"));
                 };
-                let (end, answer) = response(&data, function, value);
-                let operation = (words.shared(function), key.clone(), answer);
-                entries.push(entry((line, at), process, Kind::End(end), operation));
+                let (end, answer) = response(&data, &call.function);
+                let value = answer.or(call.value);
+                entries.push(Entry { line, at, kind: Kind::End(end), value, ..call });
             }
             Some("inject" | "recover" | "dump") => {
                 let text = excerpt(&data.to_string());
@@ -65,16 +73,6 @@ pub(super) fn read(first: (u32, Value), reader: &mut Reader<'_>) -> Result<Histo
     history.faults.extend(faults);
     history.notes.push("Operation 0 is a read, 1 is a write or a transfer.".to_owned());
     Ok(history)
-}
-
-fn entry(
-    (line, at): (u32, u64),
-    process: Value,
-    kind: Kind,
-    (function, key, value): (Rc<str>, Option<Value>, Value),
-) -> Entry {
-    let (time, id, error, value) = (None, None, None, Some(value));
-    Entry { line, at, time, process, id, kind, function, value, asked: None, error, key }
 }
 
 fn request(data: &Value) -> Option<(&'static str, Option<Value>, Value)> {
@@ -97,21 +95,22 @@ fn request(data: &Value) -> Option<(&'static str, Option<Value>, Value)> {
     Some(("write", key, value))
 }
 
-fn response(data: &Value, function: &str, asked: &Value) -> (End, Value) {
+/// The outcome, and for a read its answer.
+fn response(data: &Value, function: &str) -> (End, Option<Value>) {
     let has_error = any(data, &["error", "err"])
         .is_some_and(|error| !error.is_nil() && error.word() != Some(""));
     if any(data, &["unknown"]) == Some(&Value::Bool(true)) || has_error {
-        return (End::Unknown, asked.clone());
+        return (End::Unknown, None);
     }
     if any(data, &["ok"]) == Some(&Value::Bool(false)) {
-        return (End::Failed, asked.clone());
+        return (End::Failed, None);
     }
     if function != "read" {
-        return (End::Ok, asked.clone());
+        return (End::Ok, None);
     }
     if let Some(balances) = any(data, &["balances"]).and_then(Value::elements) {
         let accounts = (0..).map(Value::Int).zip(balances.iter().cloned());
-        return (End::Ok, Value::Map(accounts.collect()));
+        return (End::Ok, Some(Value::Map(accounts.collect())));
     }
-    (End::Ok, any(data, &["value", "val", "balance", "v"]).cloned().unwrap_or_default())
+    (End::Ok, Some(any(data, &["value", "val", "balance", "v"]).cloned().unwrap_or_default()))
 }

@@ -175,28 +175,25 @@ pub(super) fn unpack_answers(history: &mut History) -> Result<(), Unusable> {
         "commit",
         "rollback",
     ];
+    let all = &history.operations;
     let writes = |one: &&Operation| !asks(&one.function) && &*one.function != "cas";
     if !called.0.iter().all(|name| registers.contains(&&**name))
-        || !history
-            .operations
-            .iter()
-            .any(|one| one.answer().is_some_and(|answer| !is_single(answer)))
-        || !history.operations.iter().filter(writes).all(|write| is_single(&write.input))
-        || !history.operations.iter().any(|one| !asks(&one.function))
+        || all.iter().filter_map(Operation::answer).all(is_single)
+        || !all.iter().filter(writes).all(|write| is_single(&write.input))
+        || all.iter().all(|one| asks(&one.function))
     {
         return Ok(());
     }
     for operation in history.operations.iter_mut().filter(|one| asks(&one.function)) {
-        let Outcome::Ok(answer) = &mut operation.outcome else { continue };
-        let found = std::mem::take(answer);
-        *answer = only(&found).ok_or_else(|| {
-            let line = operation.lines.1.unwrap_or(operation.lines.0);
+        let Some(found) = operation.answer() else { continue };
+        let answer = only(found).ok_or_else(|| {
             let reason = format!(
                 "`{}` answers `{found}`, and clients write single values. Log the value alone, as `output`",
                 operation.function
             );
-            Unusable::at(line, reason)
+            Unusable::at(operation.last_line(), reason)
         })?;
+        operation.outcome = Outcome::Ok(answer);
     }
     Ok(())
 }
@@ -255,7 +252,7 @@ pub(super) fn check_answers(history: &mut History, schema: &Schema) -> Result<()
     let mut silent = questions().filter(|one| one.outcome == Outcome::Unknown).peekable();
     let Some(first) = silent.peek() else { return Ok(()) };
     let unknown = schema.unknown();
-    let (line, function) = (first.lines.1.unwrap_or(first.lines.0), Rc::clone(&first.function));
+    let (line, function) = (first.last_line(), Rc::clone(&first.function));
     let count = silent.count();
     if count == questions().count() || !unknown.is_empty() {
         let advice = unknown.first().map_or_else(String::new, |field| {

@@ -2,44 +2,21 @@
 
 use super::endings::{End, begins, end};
 use super::names::{plain, split};
+use crate::data::Data;
 use crate::value::Value;
 
 /// The usual name of an operation, if it is known.
 pub(super) fn function(name: &str) -> Option<&'static str> {
     // The names that judges know stay as they are.
-    let known = [
-        "read",
-        "get",
-        "write",
-        "put",
-        "set",
-        "cas",
-        "compare-and-set",
-        "delete",
-        "append",
-        "add",
-        "increment",
-        "inc",
-        "decrement",
-        "dec",
-        "enqueue",
-        "dequeue",
-        "drain",
-        "acquire",
-        "release",
-        "lock",
-        "unlock",
-        "generate",
-        "transfer",
-        "txn",
-        "send",
-        "poll",
-    ];
-    if let Some(known) = known.iter().find(|known| **known == name) {
+    let known = |name: &str| {
+        let of_data = Data::ALL.iter().flat_map(|(data, _)| data.functions());
+        of_data.chain(&["txn", "send", "poll"]).copied().find(|known| *known == name)
+    };
+    if let Some(known) = known(name) {
         return Some(known);
     }
     let plain = plain(name);
-    if let Some(known) = known.iter().find(|known| **known == plain) {
+    if let Some(known) = known(&plain) {
         return Some(known);
     }
     Some(match plain.as_str() {
@@ -48,8 +25,8 @@ pub(super) fn function(name: &str) -> Option<&'static str> {
         | "snapshot" | "findone" | "getitem" | "getobject" | "readvalue" | "getvalue"
         | "getkey" => "read",
         "lrange" | "readlist" | "getlist" => "lrange",
-        "exists" | "keyexists" | "containskey" | "haskey" => "exists",
-        "contains" | "sismember" | "ismember" | "includes" | "has" | "member" => "contains",
+        "keyexists" | "containskey" | "haskey" => "exists",
+        "sismember" | "ismember" | "includes" | "has" | "member" => "contains",
         "mget" | "multiget" | "getmany" | "batchget" => "mget",
         "mset" | "multiset" | "multiput" | "setmany" | "batchput" => "mset",
         "w" | "wrote" | "store" | "save" | "update" | "upsert" | "overwrite" | "assign"
@@ -67,7 +44,7 @@ pub(super) fn function(name: &str) -> Option<&'static str> {
         "getset" | "getandset" | "exchange" | "swap" => "exchange",
         "del" | "unset" | "rm" | "unlink" | "deleteone" | "deleteitem" | "deleteobject"
         | "deletekey" => "delete",
-        "remove" | "srem" | "discard" | "removeelement" | "removemember" => "remove",
+        "srem" | "discard" | "removeelement" | "removemember" => "remove",
         "sadd" | "addelement" | "addmember" | "addtoset" => "add",
         plain => return object(plain),
     })

@@ -39,8 +39,7 @@ pub fn json(file: &str, history: &History, judgement: &Judgement) -> Value {
 }
 
 fn evidence(history: &History, evidence: &Evidence) -> Value {
-    let operations = evidence.operations.iter().map(|index| {
-        let operation = &history.operations[*index];
+    let operations = history.pick(&evidence.operations).map(|operation| {
         json!({
             "place": history.places(operation),
             "time": operation.time.and_then(|time| history.clock.show(time)),

@@ -86,7 +86,7 @@ impl<'a> Picture<'a> {
         let mut columns = Vec::new();
         let mut rows: Vec<&str> = Vec::new();
         by_key(&mut operations, &|one| (history.operations[one].call, 0));
-        for operation in operations.iter().map(|one| &history.operations[*one]) {
+        for operation in history.pick(&operations) {
             columns.extend([operation.call].into_iter().chain(operation.returned));
             if !rows.contains(&&*operation.process) {
                 rows.push(&operation.process);
@@ -120,8 +120,7 @@ impl<'a> Picture<'a> {
         if self.operations.len() > FEW {
             return STEP.0;
         }
-        let needed = self.operations.iter().map(|one| {
-            let operation = &self.history.operations[*one];
+        let needed = self.history.pick(&self.operations).map(|operation| {
             let columns = (self.end(operation) - self.x(operation.call)).div_ceil(STEP.0);
             (operation.about(self.keys).chars().count() * LETTER + 20) / columns.max(1)
         });
@@ -190,8 +189,7 @@ impl<'a> Picture<'a> {
         };
         let stuck = if Some(index) == self.stuck { " stuck" } else { "" };
         let open = if operation.outcome == Outcome::Unknown { " open" } else { "" };
-        let place = self.order.iter().position(|one| *one == index);
-        let place = match place {
+        let place = match self.order.iter().position(|one| *one == index) {
             _ if !stuck.is_empty() => "; no place is left for it".to_owned(),
             Some(place) => format!("; number {} in the order found", place + 1),
             None => String::new(),
@@ -214,7 +212,7 @@ impl<'a> Picture<'a> {
     fn draw_order(&self, svg: &mut String) {
         let mut points = Vec::new();
         let mut least = 0;
-        for operation in self.order.iter().map(|one| &self.history.operations[*one]) {
+        for operation in self.history.pick(&self.order) {
             let x = least.max(self.x(operation.call) + 3);
             points.push((x, self.y(operation) + BAR));
             least = x + 3;

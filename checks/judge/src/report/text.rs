@@ -5,7 +5,11 @@ use std::fmt::Write;
 use super::{evidence, names, word};
 use crate::guarantee::Guarantee;
 use crate::history::{History, Operation};
+use crate::input::shortened;
 use crate::judgement::{Answer, Judgement, Verdict};
+
+/// The number of letters that are shown of a long operation.
+const SHOWN: usize = 160;
 
 /// The verdict in one line.
 #[must_use]
@@ -15,21 +19,15 @@ pub fn line(judgement: &Judgement) -> String {
     let alike: Vec<Guarantee> =
         judgement.answers.iter().filter(is_like).map(|answer| answer.guarantee).collect();
     let asked = judgement.asked.iter().copied().filter(|asked| alike.contains(asked));
-    let mut line = format!("{}: {}", word(overall), names(&asked.collect::<Vec<_>>()));
-    match overall {
-        Verdict::Kept => {}
-        Verdict::Undecided(reason) => {
-            let _ = write!(line, " ({reason})");
-        }
-        Verdict::Broken(evidence) => {
-            let _ = write!(line, " ({}", evidence.anomaly);
-            if let Some(key) = &evidence.key {
-                let _ = write!(line, " at key {key}");
-            }
-            line.push(')');
-        }
-    }
-    line
+    let why = match overall {
+        Verdict::Kept => String::new(),
+        Verdict::Undecided(reason) => format!(" ({reason})"),
+        Verdict::Broken(evidence) => match &evidence.key {
+            Some(key) => format!(" ({} at key {key})", evidence.anomaly),
+            None => format!(" ({})", evidence.anomaly),
+        },
+    };
+    format!("{}: {}{why}", word(overall), names(&asked.collect::<Vec<_>>()))
 }
 
 /// The whole report.
@@ -44,7 +42,7 @@ pub fn text(history: &History, judgement: &Judgement) -> String {
             let _ = writeln!(text, "  {until}");
         }
         let width = |of: &dyn Fn(&Operation) -> String| {
-            let all = evidence.operations.iter().map(|one| of(&history.operations[*one]));
+            let all = history.pick(&evidence.operations).map(of);
             all.map(|shown| shown.chars().count()).max().unwrap_or(0)
         };
         let time = |one: &Operation| {
@@ -54,11 +52,10 @@ pub fn text(history: &History, judgement: &Judgement) -> String {
         let (lines, clients) =
             (width(&|one| history.places(one)), width(&|one| one.process.to_string()));
         let times = width(&time);
-        for index in &evidence.operations {
-            let operation = &history.operations[*index];
+        for operation in history.pick(&evidence.operations) {
             let (line, client) = (history.places(operation), &operation.process);
             let time = time(operation);
-            let shown = short(&operation.about(&evidence.keys));
+            let shown = shortened(&operation.about(&evidence.keys), SHOWN);
             let _ =
                 writeln!(text, "  {line:lines$}  {time:times$}client {client:clients$}  {shown}");
         }
@@ -129,15 +126,6 @@ fn understood(history: &History) -> String {
     };
     let operations = count(history.operations.len(), "operation");
     format!("{operations} of {}{keys}", count(history.clients(), "client"))
-}
-
-/// An operation, shortened if it is long.
-pub(super) fn short(operation: &str) -> String {
-    const SHOWN: usize = 160;
-    if operation.chars().count() <= SHOWN {
-        return operation.to_owned();
-    }
-    operation.chars().take(SHOWN).chain(['…']).collect()
 }
 
 /// A reason with a capital letter, unless it begins with a value.

@@ -2,7 +2,7 @@
 
 use crate::guarantee::Guarantee;
 use crate::history::{History, Operation, Outcome};
-use crate::input::{Unusable, excerpt};
+use crate::input::Unusable;
 use crate::value::Value;
 
 /// One step of a transaction.
@@ -157,9 +157,8 @@ fn transaction(index: usize, operation: &Operation) -> Result<Transaction, Unusa
         steps.iter().map(|step| parse_step(step, end == End::Committed)).collect()
     });
     let Some(steps) = steps else {
-        let found = excerpt(&value.to_string());
-        let expected = "expected a transaction such as [[:r :x nil] [:append :x 1]]";
-        return Err(Unusable::at(operation.lines.0, format!("{expected}; found `{found}`")));
+        let what = "a transaction such as [[:r :x nil] [:append :x 1]]";
+        return Err(Unusable::expected(operation.lines.0, what, &value.to_string()));
     };
     Ok(Transaction { operation: index, steps, end })
 }
