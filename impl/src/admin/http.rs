@@ -111,8 +111,6 @@ fn answer(
     board: &Board,
     submitter: &Submitter,
 ) -> io::Result<()> {
-    // The first byte is awaited before anything is read.
-    stream.set_read_timeout(Some(PATIENCE))?;
     let timed = Timed { stream, until: Instant::now() + PATIENCE };
     let mut stream = Stream::accept(timed, certificates)?;
     let mut lines = BufReader::new(Read::by_ref(&mut stream).take(LONGEST_REQUEST)).lines();

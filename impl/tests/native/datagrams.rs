@@ -13,6 +13,7 @@ use holdfast_node::hosted::Coordination;
 
 use super::{PATIENCE, Three, add, outcome};
 use crate::support::cluster::key;
+use crate::support::uninterrupted;
 
 /// A socket for hand-made datagrams.
 struct Raw(UdpSocket, ClientKey);
@@ -31,7 +32,7 @@ impl Raw {
 
     fn hear(&self) -> Body {
         let mut buffer = [0; 65_536];
-        let length = self.0.recv(&mut buffer).expect("it is answered");
+        let length = uninterrupted(|| self.0.recv(&mut buffer)).expect("it is answered");
         self.1.open(&buffer[..length]).expect("it is sealed")
     }
 
@@ -123,7 +124,8 @@ fn a_repeated_answer_is_not_taken_for_the_next_one() {
     let answering = std::thread::spawn(move || {
         let (mut buffer, mut last) = ([0; 65_536], 0);
         while last < 2 {
-            let (length, client) = replica.recv_from(&mut buffer).expect("it is asked");
+            let (length, client) =
+                uninterrupted(|| replica.recv_from(&mut buffer)).expect("it is asked");
             let from = ReplicaId(0);
             let answer = match key().open(&buffer[..length]).expect("it is sealed") {
                 Body::Open { nonce } => {

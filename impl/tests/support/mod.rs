@@ -7,7 +7,7 @@ pub(crate) mod encryption;
 pub(crate) mod ports;
 pub(crate) mod threads;
 
-use std::io::{Read, Write};
+use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::time::Duration;
@@ -15,7 +15,17 @@ use std::time::Duration;
 /// Says that a part of a test is left out, also if the output of tests is captured.
 pub(crate) fn skipped(what: &str, reason: &str) {
     // Ignored: there may be no one to tell.
-    let _ = writeln!(std::io::stderr(), "SKIPPED {what}: {reason}");
+    let _ = writeln!(io::stderr(), "SKIPPED {what}: {reason}");
+}
+
+/// Repeats a read that a signal interrupts: on a socket with a timeout, the system does not.
+pub(crate) fn uninterrupted<T>(mut read: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+    loop {
+        match read() {
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            result => return result,
+        }
+    }
 }
 
 /// A Redis connection that sends exactly the given bytes.
@@ -41,7 +51,7 @@ impl Wire {
         let mut heard = vec![0; expected.len()];
         let mut length = 0;
         while length < heard.len() {
-            match self.0.read(&mut heard[length..]) {
+            match uninterrupted(|| self.0.read(&mut heard[length..])) {
                 Ok(0) => break,
                 Ok(more) => length += more,
                 Err(error) => {
@@ -58,7 +68,9 @@ impl Wire {
     pub(crate) fn line(&mut self) -> String {
         let mut line = Vec::new();
         let mut byte = [0];
-        while !line.ends_with(b"\r\n") && self.0.read(&mut byte).expect("it answers") == 1 {
+        while !line.ends_with(b"\r\n")
+            && uninterrupted(|| self.0.read(&mut byte)).expect("it answers") == 1
+        {
             line.extend(byte);
         }
         String::from_utf8_lossy(&line).trim_end().to_owned()

@@ -77,7 +77,8 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
         let answered = operation.outcome != Outcome::Unknown;
         let read = match access {
             Access::Read(value) | Access::Swap(value, _) if answered => {
-                Some(match writers.get(&(*key, value)) {
+                // A compare-and-set reads before it writes.
+                Some(match writers.get(&(*key, value)).filter(|writer| *writer != index) {
                     Some(writer) => Source::Write(places[writer]),
                     None if *value == initial.of(operation.key.as_ref()) => Source::Initial,
                     None => {

@@ -140,3 +140,15 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_compare_and_set_does_not_explain_its_own_read() {
+    let text = "{:process 0, :type :invoke, :f :read, :value nil}
+        {:process 0, :type :ok, :f :read, :value nil}
+        {:process 1, :type :invoke, :f :cas, :value [1 1]}
+        {:process 1, :type :ok, :f :cas, :value [1 1]}";
+    let judgement = judged(text, &question());
+    for guarantee in [Guarantee::Linearizable, Guarantee::Sequential, Guarantee::Causal] {
+        assert_eq!(verdict(&judgement, guarantee), "broken", "{guarantee}");
+    }
+}
