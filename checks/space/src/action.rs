@@ -1,10 +1,33 @@
-//! Actions: their part of the state, their costs, and their order.
+//! Actions: their results, their part of the state, their costs, and their order.
 
-use holdfast_cluster::{Action, Address, Cluster, Crash, Envelope, FaultBudget, Shared, Stimulus};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use holdfast_cluster::{
+    Action, Address, Cluster, Crash, Envelope, FaultBudget, Shared, State, Stimulus,
+};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::TICK;
+use holdfast_search::silence::message;
 use holdfast_search::tables::Conditions;
+
+/// The actions that are possible in `state`, in order.
+pub(crate) fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Action<P>> {
+    let mut actions = Vec::new();
+    cluster.actions(state, &mut actions);
+    actions
+}
+
+/// The result of `action` in `state`, if it changes something. A panic of the cluster itself is one, too.
+pub(crate) fn next_state<P: Protocol>(
+    cluster: &Cluster<P>,
+    state: &State<P>,
+    action: &Action<P>,
+) -> Option<State<P>> {
+    catch_unwind(AssertUnwindSafe(|| cluster.next_state(state, action))).unwrap_or_else(|payload| {
+        Some(State { panicked: Some(message(&*payload).into()), broken: 0, ..state.clone() })
+    })
+}
 
 /// The part of the state that an action changes.
 #[derive(PartialEq, Eq)]

@@ -3,26 +3,23 @@
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::time::Duration;
 
-use holdfast_cluster::{
-    Act, Client, Cluster, Environment, Kind, Narrate, Property, Symmetry, acts, growth,
-};
+use holdfast_cluster::{Act, Client, Cluster, Environment, Narrate, Property, Symmetry, acts};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
-use holdfast_search::found::{Sought, Then};
+use holdfast_search::found::Sought;
 use holdfast_search::silence::{message, silently};
-use holdfast_search::storage::Kept;
-use holdfast_search::supervisor::{Cause, Ticket};
+use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_together};
 use stateright::Model;
 
 use crate::found::Found;
+pub use crate::found::{End, Exploration};
 use crate::parts::Parts;
 use crate::shrunk::shrunk;
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
-use crate::trace::{Route, Trace, follow, retraced, told};
+use crate::trace::{Trace, follow, retraced};
 use crate::walk::{Walked, walk};
 
 /// A cluster that can be explored, with its protocol's type erased.
@@ -105,79 +102,6 @@ impl std::fmt::Debug for Shrunk {
     }
 }
 
-/// The result of a search.
-#[derive(Clone, Debug)]
-pub struct Exploration {
-    /// The number of different states, without symmetry reduction.
-    pub states: usize,
-    /// With symmetry reduction, the number of explored states.
-    pub orbits: Option<usize>,
-    /// The depth of the state space, if it is known.
-    pub depth: Option<usize>,
-    /// The number of steps, with those to known states, if it is known.
-    pub generated: Option<usize>,
-    /// The size of the state tables in bytes, if it is known. It depends slightly on the number of threads.
-    pub bytes: Option<usize>,
-    /// The storage of the states.
-    pub kept: Kept,
-    /// The number of steps of each kind; empty if it is not known.
-    pub coverage: Vec<(Kind, usize)>,
-    /// The duration.
-    pub time: Duration,
-    /// Why the search ended.
-    pub end: End,
-    /// If it was truncated, what seems to grow without end, as a sentence without its full stop.
-    pub growing: Option<String>,
-    /// For each property, the shortest trace to a violation or witness.
-    pub traces: Vec<Option<Trace>>,
-}
-
-impl Exploration {
-    /// The findings of an incomplete search, such as random walks.
-    #[must_use]
-    pub fn partial(traces: Vec<Option<Trace>>) -> Self {
-        Self {
-            states: 0,
-            orbits: None,
-            depth: None,
-            generated: None,
-            bytes: None,
-            kept: Kept::default(),
-            coverage: Vec::new(),
-            time: Duration::ZERO,
-            end: End::Truncated(Cause::Time),
-            growing: None,
-            traces,
-        }
-    }
-
-    /// The number of bytes for a state, with the link to its parent. `None` if it is not known, or with too few
-    /// states to be meaningful.
-    #[must_use]
-    pub fn bytes_a_state(&self) -> Option<f64> {
-        let bytes = self.bytes.filter(|_| self.states >= 10_000)?;
-        Some(bytes as f64 / self.states as f64)
-    }
-}
-
-/// Why a search ended.
-#[derive(Clone, Debug)]
-pub enum End {
-    /// All reachable states were explored.
-    Exhausted,
-    /// All sought findings were made.
-    Satisfied,
-    /// The search was stopped early.
-    Truncated(Cause),
-    /// A protocol or property panicked.
-    Panicked {
-        /// The message of the panic.
-        message: String,
-        /// The shortest trace to it. `None` if the protocol did not cause it.
-        trace: Option<Trace>,
-    },
-}
-
 impl<P: Narrate> Explorable for Cluster<P> {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
         explore(self, ticket, || {
@@ -202,19 +126,15 @@ impl<P: Narrate> Explorable for Cluster<P> {
         let mut together = Ok(Share::default());
         let exploration = explore(self, ticket, || {
             let parts = Parts::new(self);
-            match search_together(&|| Box::new(Parts::new(self)), &parts, team, ticket) {
-                Ok((Some(found), share)) => {
-                    together = Ok(share);
-                    Found::of(self, &parts, found)
-                }
-                Ok((None, share)) => {
-                    together = Ok(share);
-                    Found::nothing(self.properties.len())
-                }
-                Err(failure) => {
-                    together = Err(failure);
-                    Found::nothing(self.properties.len())
-                }
+            let searched = search_together(&|| Box::new(Parts::new(self)), &parts, team, ticket);
+            let (found, share) = match searched {
+                Ok((found, share)) => (found, Ok(share)),
+                Err(failure) => (None, Err(failure)),
+            };
+            together = share;
+            match found {
+                Some(found) => Found::of(self, &parts, found),
+                None => Found::nothing(self.properties.len()),
             }
         });
         Ok((exploration, together?))
@@ -300,7 +220,7 @@ fn explore<P: Narrate>(
     search: impl FnOnce() -> Found<P>,
 ) -> Exploration {
     silently(|| {
-        let explored = catch_unwind(AssertUnwindSafe(|| exploration(cluster, search(), ticket)));
+        let explored = catch_unwind(AssertUnwindSafe(|| search().told(cluster, ticket)));
         explored.unwrap_or_else(|payload| Exploration {
             states: ticket.states(),
             time: ticket.elapsed(),
@@ -308,41 +228,4 @@ fn explore<P: Narrate>(
             ..Exploration::partial(vec![None; cluster.properties.len()])
         })
     })
-}
-
-fn exploration<P: Narrate>(
-    cluster: &Cluster<P>,
-    found: Found<P>,
-    ticket: &Arc<Ticket>,
-) -> Exploration {
-    let end = if let Some(path) = &found.panic {
-        let said = path.last().and_then(|(state, _)| state.panicked.as_deref());
-        let message = said.unwrap_or("a panic without a message").to_owned();
-        End::Panicked { message, trace: told(cluster, path, Then::Found, None) }
-    } else if found.exhausted {
-        End::Exhausted
-    } else {
-        ticket.cause().map_or(End::Satisfied, End::Truncated)
-    };
-    let growing = found.latest.iter().find_map(|path| growth(cluster, path));
-    let routes = found.routes.iter();
-    Exploration {
-        states: found.states,
-        orbits: found.orbits,
-        depth: found.depth,
-        generated: found.generated,
-        bytes: found.bytes,
-        kept: found.kept,
-        coverage: found.coverage,
-        time: ticket.elapsed(),
-        end,
-        growing,
-        traces: routes
-            .enumerate()
-            .map(|(property, route)| {
-                let Route { path, then } = route.as_ref()?;
-                told(cluster, path, *then, Some(property))
-            })
-            .collect(),
-    }
 }

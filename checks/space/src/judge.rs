@@ -20,20 +20,20 @@ impl<P: Protocol> Remembered<'_, P> {
     fn key(&self, question: usize, replicas: [ReplicaId; 2]) -> [u32; 3] {
         let [one, other] = replicas.map(|replica| usize::from(replica.0));
         let place = |me: usize| self.parts.tables.node(me, self.row[me]).place;
-        let question = self.parts.judgements.questions.intern(question);
+        let question = self.parts.questions.intern(question);
         [question << 8 | (one << 4 | other) as u32, place(one), place(other)]
     }
 }
 
 impl<P: Protocol> Memory for Remembered<'_, P> {
     fn recall(&self, question: usize, replicas: [ReplicaId; 2]) -> Option<bool> {
-        let known = self.parts.judgements.answers.get(self.key(question, replicas));
+        let known = self.parts.answers.get(self.key(question, replicas));
         known.map(|[answer, _]| answer == 1)
     }
 
     fn keep(&self, question: usize, replicas: [ReplicaId; 2], answer: bool) {
         let key = self.key(question, replicas);
-        self.parts.judgements.answers.put(key, [u32::from(answer), 0]);
+        self.parts.answers.put(key, [u32::from(answer), 0]);
     }
 }
 

@@ -12,7 +12,6 @@ mod action;
 pub mod explore;
 mod found;
 mod judge;
-mod judgements;
 mod kinds;
 mod parts;
 mod renamed;

@@ -6,22 +6,19 @@
 //! it once for each part, on a state with only that part.
 
 use std::hash::{Hash, Hasher};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, OnceLock};
 
 use holdfast_cluster::{
-    Action, Address, Cluster, Envelope, Environment, FaultBudget, Kind, Narrate, Network, Place,
-    Shared, State,
+    Action, Address, Cluster, Envelope, Environment, FaultBudget, Judge, Kind, Narrate, Network,
+    Place, Shared, State,
 };
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_search::silence::message;
-use holdfast_search::space::Property;
+use holdfast_search::space::{Property, PropertyKind};
 use holdfast_search::tables::{FrontStep, Node, Tables};
 use holdfast_search::{Answers, Interner};
 
-use crate::judgements::{Judgements, known};
 use crate::kinds::Kinds;
 use crate::renamed::Renamed;
 
@@ -54,7 +51,9 @@ pub(crate) struct Parts<P: Protocol> {
     pub(crate) taken: Answers,
     /// Inboxes without messages that a replica ignores for ever, and violations that this shows.
     pub(crate) settled: Answers,
-    pub(crate) judgements: Judgements,
+    /// Remembered judgements of one or two replicas, by question and replica states.
+    pub(crate) answers: Answers,
+    pub(crate) questions: Interner<usize>,
     pub(crate) renamed: Renamed<P>,
 }
 
@@ -144,7 +143,8 @@ impl<P: Protocol> Parts<P> {
             reaction_of: Answers::new(),
             taken: Answers::new(),
             settled: Answers::new(),
-            judgements: Judgements::new(),
+            answers: Answers::new(),
+            questions: Interner::new(),
             renamed: Renamed::new(),
         }
     }
@@ -221,10 +221,6 @@ impl<P: Protocol> Parts<P> {
         network
     }
 
-    pub(crate) fn panicked_front(&self, front: &Front<P>, message: Arc<str>) -> u32 {
-        self.front_of(&State { panicked: Some(message), ..front.state.clone() })
-    }
-
     /// The numbers of the parts of `state`.
     pub(crate) fn split(&self, state: &State<P>) -> Vec<u32> {
         let out_of_danger = state.budget.unclean_crashes == 0;
@@ -252,40 +248,18 @@ impl<P: Protocol> Parts<P> {
         state.broken = row[replicas + 1];
         state
     }
-
-    /// The size of the tables in bytes, without the data that parts refer to.
-    pub(crate) fn bytes(&self) -> usize {
-        self.places.bytes()
-            + self.inboxes.bytes()
-            + self.parcels.bytes()
-            + self.fronts.bytes()
-            + self.histories.bytes()
-            + self.reaction_of.bytes()
-            + self.taken.bytes()
-            + self.settled.bytes()
-            + self.judgements.bytes()
-            + self.renamed.bytes()
-    }
 }
 
-/// The result of an action.
-pub(crate) enum Next<P: Protocol> {
-    Changed(Box<State<P>>),
-    Unchanged,
-    Panicked(Arc<str>),
-}
-
-/// The result of `action` in `state`. A panic of the cluster itself is one, too.
-pub(crate) fn next_state<P: Protocol>(
-    cluster: &Cluster<P>,
-    state: &State<P>,
-    action: &Action<P>,
-) -> Next<P> {
-    match catch_unwind(AssertUnwindSafe(|| cluster.next_state(state, action))) {
-        Ok(Some(next)) => Next::Changed(Box::new(next)),
-        Ok(None) => Next::Unchanged,
-        Err(payload) => Next::Panicked(message(&*payload).into()),
-    }
+/// A property as the search needs it.
+const fn known<P: Protocol>(property: &holdfast_cluster::Property<P>) -> Property {
+    let kind = match property.judge {
+        Judge::Guarantee(_) | Judge::Invariant(_) => PropertyKind::Invariant,
+        Judge::Transition(_) => PropertyKind::Transition,
+        Judge::Witness(_) => PropertyKind::Witness,
+        Judge::Eventually(_) => PropertyKind::Eventually,
+        Judge::Recoverable(_) => PropertyKind::Recoverable,
+    };
+    Property { name: property.name, kind }
 }
 
 pub(crate) const fn address(replica: usize) -> Address {

@@ -2,7 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use holdfast_cluster::{Action, FaultBudget};
+use holdfast_cluster::{Action, State};
 use holdfast_contract::digest::Digest;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
@@ -55,17 +55,13 @@ impl<P: Protocol> Space for Parts<P> {
 
     fn front(&self, front: u32) -> Front {
         let front = self.fronts.get(front);
-        let FaultBudget { ticks, unclean_crashes, .. } = front.state.budget;
+        let State { budget, partitioned, stable, .. } = front.state;
         Front {
             history: front.history,
-            conditions: conditions_met(
-                front.state.budget,
-                front.state.partitioned,
-                front.state.stable,
-            ),
-            is_stable: front.state.stable,
-            may_tick: ticks > 0,
-            in_danger: unclean_crashes > 0,
+            conditions: conditions_met(budget, partitioned, stable),
+            is_stable: stable,
+            may_tick: budget.ticks > 0,
+            in_danger: budget.unclean_crashes > 0,
             has_panicked: front.state.panicked.is_some(),
         }
     }
@@ -101,15 +97,20 @@ impl<P: Protocol> Space for Parts<P> {
         (self.node_of(me, &state, true), broken)
     }
 
+    /// The front after a replica's step.
     fn charge(&self, front: u32, charge: u32) -> Charged {
-        let front = self.charged(front, charge);
-        let state = &self.fronts.get(front).state;
+        let charge = self.charges.get(charge);
+        let mut state = self.fronts.get(front).state.clone();
+        state.budget = state.budget.less(charge.price);
+        self.cluster.send(&mut state, charge.replies.iter().cloned());
+        state.panicked.clone_from(&charge.panicked);
         let in_danger = state.budget.unclean_crashes > 0;
-        Charged { front, in_danger, has_panicked: state.panicked.is_some() }
+        Charged { front: self.front_of(&state), in_danger, has_panicked: state.panicked.is_some() }
     }
 
     fn panicked(&self, front: u32, message: &str) -> u32 {
-        self.panicked_front(self.fronts.get(front), message.into())
+        let state = self.fronts.get(front).state.clone();
+        self.front_of(&State { panicked: Some(message.into()), ..state })
     }
 
     fn judge(&self, row: &[u32], is_quiescent: bool, properties: u32) -> Vec<Judged> {
@@ -141,7 +142,17 @@ impl<P: Protocol> Space for Parts<P> {
         self.image(column, id, by)
     }
 
+    /// The size of the tables in bytes, without the data that parts refer to.
     fn bytes(&self) -> usize {
-        Self::bytes(self)
+        self.places.bytes()
+            + self.inboxes.bytes()
+            + self.parcels.bytes()
+            + self.fronts.bytes()
+            + self.histories.bytes()
+            + self.reaction_of.bytes()
+            + self.taken.bytes()
+            + self.settled.bytes()
+            + self.answers.bytes()
+            + self.renamed.bytes()
     }
 }

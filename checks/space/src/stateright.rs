@@ -18,10 +18,10 @@ use holdfast_cluster::{Action, Cluster, Narrate, Property, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_search::found::{Sought, Then};
 use holdfast_search::silence::message;
-use holdfast_search::storage::Kept;
 use holdfast_search::supervisor::Ticket;
 use stateright::{Checker, Expectation, Model};
 
+use crate::action::next_state;
 use crate::found::Found;
 use crate::trace::{Path, Route};
 
@@ -49,20 +49,11 @@ pub(crate) fn search_breadth_first<P: Narrate>(
         panic = paths[*index].take().map(|path| ending_in_panic(path, message));
     }
     let found = |path: Option<Path<P>>| Some(Route { path: path?, then: Then::Found });
-    let routes = paths.into_iter().map(found).collect();
-    Found {
-        coverage: Vec::new(),
-        states: checker.unique_state_count(),
-        orbits: None,
-        generated: Some(checker.state_count()),
-        bytes: None,
-        kept: Kept::default(),
-        depth: (threads == 1).then(|| checker.max_depth().saturating_sub(1)),
-        exhausted: !model.cut.load(Ordering::Relaxed),
-        routes,
-        panic,
-        latest: Vec::new(),
-    }
+    let mut all =
+        Found { routes: paths.into_iter().map(found).collect(), panic, ..counted(&checker) };
+    // Stateright's parallel searches do not report the depth.
+    all.counted.depth = (threads == 1).then(|| checker.max_depth().saturating_sub(1));
+    all
 }
 
 /// Replaces the traces that several threads found by the shortest ones, which need a search with one thread.
@@ -89,20 +80,16 @@ pub(crate) fn visit_depth_first<P: Narrate>(
     ticket: &Arc<Ticket>,
 ) -> Found<P> {
     let model = Watched::new(cluster, &Sought::Everything, ticket);
-    let checker = model.checker().threads(1).spawn_dfs().join();
-    Found {
-        coverage: Vec::new(),
-        states: checker.unique_state_count(),
-        orbits: None,
-        generated: Some(checker.state_count()),
-        bytes: None,
-        kept: Kept::default(),
-        depth: None,
-        exhausted: !checker.model().cut.load(Ordering::Relaxed),
-        routes: cluster.properties.iter().map(|_| None).collect(),
-        panic: None,
-        latest: Vec::new(),
-    }
+    counted(&model.checker().threads(1).spawn_dfs().join())
+}
+
+/// The result of a search that has ended, without paths.
+fn counted<P: Narrate>(checker: &impl Checker<Watched<P>>) -> Found<P> {
+    let mut found = Found::nothing(checker.model().cluster.properties.len());
+    found.counted.states = checker.unique_state_count();
+    found.counted.generated = Some(checker.state_count());
+    found.exhausted = !checker.model().cut.load(Ordering::Relaxed);
+    found
 }
 
 /// The path with its last state replaced by a panic.
@@ -208,14 +195,7 @@ impl<P: Narrate> Model for Watched<P> {
     }
 
     fn next_state(&self, state: &State<P>, action: Action<P>) -> Option<State<P>> {
-        catch_unwind(AssertUnwindSafe(|| self.cluster.next_state(state, &action))).unwrap_or_else(
-            |payload| {
-                let mut after = state.clone();
-                after.broken = 0;
-                after.panicked = Some(message(&*payload).into());
-                Some(after)
-            },
-        )
+        next_state(&self.cluster, state, &action)
     }
 
     fn properties(&self) -> Vec<stateright::Property<Self>> {

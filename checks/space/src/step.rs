@@ -7,8 +7,10 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
-use crate::action::{Subject, conditions_of, envelope, order_of, price_of, subject};
-use crate::parts::{Charge, Front, Next, Parts, address, next_state};
+use crate::action::{
+    Subject, conditions_of, envelope, next_state, order_of, possible, price_of, subject,
+};
+use crate::parts::{Charge, Front, Parts, address};
 
 /// The number for an absent reaction.
 const NO_REACTION: u32 = u32::MAX;
@@ -17,38 +19,25 @@ impl<P: Protocol> Parts<P> {
     /// The steps of a node of replica `me`, in order.
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
         let mut state = self.node_alone(me, node);
-        let mut actions = Vec::new();
-        self.cluster.actions(&state, &mut actions);
-        let mut open = None;
-        if !self.cluster.environment.partition.is_empty() {
-            state.partitioned = true;
-            let mut actions = Vec::new();
-            self.cluster.actions(&state, &mut actions);
-            open = Some(actions);
-        }
+        let mut actions = possible(&self.cluster, &state);
         actions.retain(|action| subject(action) == Subject::Node(me));
-        let mut steps: Vec<_> = actions
-            .iter()
-            .filter_map(|action| {
-                let is_cut_off = open.as_ref().is_some_and(|open| !open.contains(action));
-                let step = || self.step(me, node, action, is_cut_off);
-                // A protocol may also panic in `forgets`, which decides what it would ignore.
-                catch_unwind(AssertUnwindSafe(step)).unwrap_or_else(|payload| {
-                    let charge = self.charges.intern(Charge::panic(message(&*payload).into()));
-                    let (place, id) = (node.place, self.actions.intern(action.clone()));
-                    let reaction = Reaction { place, mail: Box::default(), charge, action: id };
-                    let node = self.node(me, place, node.inbox, node.out_of_danger);
-                    Some(self.step_to(
-                        place,
-                        node,
-                        action,
-                        self.tables.push(reaction),
-                        is_cut_off,
-                        0,
-                    ))
-                })
+        state.partitioned = true;
+        let has_partition = !self.cluster.environment.partition.is_empty();
+        let open = has_partition.then(|| possible(&self.cluster, &state));
+        let steps = actions.iter().filter_map(|action| {
+            let is_cut_off = open.as_ref().is_some_and(|open| !open.contains(action));
+            let step = || self.step(me, node, action, is_cut_off);
+            // A protocol may also panic in `forgets`, which decides what it would ignore.
+            catch_unwind(AssertUnwindSafe(step)).unwrap_or_else(|payload| {
+                let charge = self.charges.intern(Charge::panic(message(&*payload).into()));
+                let (place, id) = (node.place, self.actions.intern(action.clone()));
+                let reaction = Reaction { place, mail: Box::default(), charge, action: id };
+                let node = self.node(me, place, node.inbox, node.out_of_danger);
+                let reaction = self.tables.push(reaction);
+                Some(self.step_to(place, node, action, reaction, is_cut_off, 0))
             })
-            .collect();
+        });
+        let mut steps: Vec<_> = steps.collect();
         steps.sort_by_key(|step| step.order);
         steps
     }
@@ -116,10 +105,7 @@ impl<P: Protocol> Parts<P> {
         let price = price_of(&self.cluster, action);
         assert_eq!(before.budget.less(price), after.budget, "{action:?} takes what it costs");
         let others = (0..self.replicas()).filter(|other| *other != me);
-        let mail = others.filter_map(|to| {
-            let parcel = self.parcel(&after, |other| *other == address(to))?;
-            Some((to as u8, parcel))
-        });
+        let mail = others.filter_map(|to| self.mail(&after, to));
         let replies =
             after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_))).cloned();
         let charge = Charge { price, replies: replies.collect(), panicked: after.panicked.clone() };
@@ -131,11 +117,11 @@ impl<P: Protocol> Parts<P> {
         })
     }
 
-    /// The messages in `state` whose receivers satisfy `is_receiver`, if there are any.
-    fn parcel(&self, state: &State<P>, is_receiver: impl Fn(&Address) -> bool) -> Option<u32> {
-        let sent = state.network.iter().filter(|envelope| is_receiver(&envelope.to));
+    /// The replica `to` with the messages to it in `state`, if there are any.
+    fn mail(&self, state: &State<P>, to: usize) -> Option<(u8, u32)> {
+        let sent = state.network.iter().filter(|envelope| envelope.to == address(to));
         let parcel: Vec<_> = sent.cloned().collect();
-        (!parcel.is_empty()).then(|| self.parcels.intern(parcel))
+        (!parcel.is_empty()).then(|| (to as u8, self.parcels.intern(parcel)))
     }
 
     /// Whether `action` can remove other messages, too: a crash closes connections.
@@ -184,34 +170,17 @@ impl<P: Protocol> Parts<P> {
         (self.node_of(me, &state, node.out_of_danger), broken)
     }
 
-    /// The front after a replica's step.
-    pub(crate) fn charged(&self, front: u32, charge: u32) -> u32 {
-        let charge = self.charges.get(charge);
-        let mut state = self.fronts.get(front).state.clone();
-        state.budget = state.budget.less(charge.price);
-        self.cluster.send(&mut state, charge.replies.iter().cloned());
-        state.panicked.clone_from(&charge.panicked);
-        self.front_of(&state)
-    }
-
     /// The steps of a front by itself, in order.
     pub(crate) fn work_out_front_steps(&self, front: &Front<P>) -> Box<[FrontStep]> {
         let before = &front.state;
-        let mut actions = Vec::new();
-        self.cluster.actions(before, &mut actions);
+        let mut actions = possible(&self.cluster, before);
         actions.retain(|action| subject(action) == Subject::Front);
         let steps = actions.iter().filter_map(|action| {
-            let (front, mail) = match next_state(&self.cluster, before, action) {
-                Next::Unchanged => return None,
-                Next::Changed(after) => {
-                    let to = |to: usize| self.parcel(&after, |other| *other == address(to));
-                    let mail = (0..self.replicas()).find_map(|me| Some((me as u8, to(me)?)));
-                    (self.front_of(&after), mail)
-                }
-                Next::Panicked(message) => (self.panicked_front(front, message), None),
-            };
+            let after = next_state(&self.cluster, before, action)?;
+            let mail = (0..self.replicas()).find_map(|to| self.mail(&after, to));
+            let front = self.front_of(&after);
             let counts_if_new = matches!(action, Action::Retry { .. });
-            let panics = self.fronts.get(front).state.panicked.is_some();
+            let panics = after.panicked.is_some();
             let (order, is_fault) = (order_of(action), action.is_fault(&self.cluster));
             let kind = self.counts_as(action);
             let action = self.actions.intern(action.clone());

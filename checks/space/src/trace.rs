@@ -5,7 +5,8 @@ use holdfast_cluster::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_search::found::Then;
-use stateright::Model;
+
+use crate::action::possible;
 
 /// A path through a cluster with its description.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,8 +79,7 @@ pub(crate) fn retraced<P: Narrate>(
 /// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is always possible.
 fn is_fair<P: Narrate>(cluster: &Cluster<P>, cycle: &[(State<P>, Option<Action<P>>)]) -> bool {
     let due = |state: &State<P>| {
-        let mut actions = Vec::new();
-        cluster.actions(state, &mut actions);
+        let mut actions = possible(cluster, state);
         actions.retain(|action| {
             cluster.is_due(state, action) && cluster.next_state(state, action).is_some()
         });
@@ -97,13 +97,12 @@ fn is_fair<P: Narrate>(cluster: &Cluster<P>, cycle: &[(State<P>, Option<Action<P
 }
 
 pub(crate) fn follow<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option<Path<P>> {
-    let (first, steps) = path.split_first()?;
-    let mut state = Model::init_states(cluster).into_iter().nth(*first)?;
+    // A cluster has one initial state.
+    let [0, steps @ ..] = path else { return None };
+    let mut state = cluster.initial_state();
     let mut followed = Vec::new();
     for index in steps {
-        let mut actions = Vec::new();
-        cluster.actions(&state, &mut actions);
-        let action = actions.into_iter().nth(*index)?;
+        let action = possible(cluster, &state).into_iter().nth(*index)?;
         let next = cluster.next_state(&state, &action)?;
         followed.push((state, Some(action)));
         state = next;
@@ -120,13 +119,10 @@ pub(crate) fn told<P: Narrate>(
     property: Option<usize>,
 ) -> Option<Trace> {
     let (first, _) = steps.first()?;
-    let initial = Model::init_states(cluster);
-    let mut path = vec![initial.iter().position(|state| state == first)?];
+    let mut path = (*first == cluster.initial_state()).then(|| vec![0])?;
     for (state, action) in steps {
         let Some(action) = action else { break };
-        let mut actions = Vec::new();
-        cluster.actions(state, &mut actions);
-        path.push(actions.iter().position(|other| other == action)?);
+        path.push(possible(cluster, state).iter().position(|other| other == action)?);
     }
     let cycle = match then {
         Then::Again(steps) => steps,

@@ -12,6 +12,7 @@ use holdfast_cluster::{Action, Cluster, Kind, Narrate, State};
 use holdfast_search::found::Then;
 use holdfast_search::supervisor::Ticket;
 
+use crate::action::possible;
 use crate::trace::{Path, Trace, told};
 
 /// The result of some walks.
@@ -71,11 +72,7 @@ fn take<P: Narrate>(cluster: &Cluster<P>, seed: u64, longest: usize, open: &[usi
     let mut state = cluster.initial_state();
     let mut taken = Taken { steps: Vec::new(), violated: Vec::new() };
     while taken.steps.len() < longest && taken.violated.is_empty() {
-        let mut actions = Vec::new();
-        cluster.actions(&state, &mut actions);
-        let Some((action, next)) = choose(cluster, &state, actions, tastes, &mut random) else {
-            break;
-        };
+        let Some((action, next)) = choose(cluster, &state, tastes, &mut random) else { break };
         taken.steps.push(action);
         state = next;
         let is_violated = |property: &&usize| !cluster.judge(**property, &state);
@@ -88,10 +85,10 @@ fn take<P: Narrate>(cluster: &Cluster<P>, seed: u64, longest: usize, open: &[usi
 fn choose<P: Narrate>(
     cluster: &Cluster<P>,
     state: &State<P>,
-    mut actions: Vec<Action<P>>,
     tastes: u64,
     random: &mut Random,
 ) -> Option<(Action<P>, State<P>)> {
+    let mut actions = possible(cluster, state);
     while !actions.is_empty() {
         let weights: Vec<_> =
             actions.iter().map(|action| weight(Kind::of(action), tastes)).collect();
@@ -155,9 +152,7 @@ fn replayed<P: Narrate>(
     let mut state = cluster.initial_state();
     let mut path = Vec::new();
     for action in steps {
-        let mut possible = Vec::new();
-        cluster.actions(&state, &mut possible);
-        if !possible.contains(action) {
+        if !possible(cluster, &state).contains(action) {
             continue;
         }
         let Some(next) = cluster.next_state(&state, action) else { continue };

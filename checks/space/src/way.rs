@@ -8,7 +8,8 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};
 
-use crate::parts::{Next, Parts, next_state};
+use crate::action::{next_state, possible};
+use crate::parts::Parts;
 use crate::trace::{Path, Route};
 
 /// A translator from visited rows to paths of the cluster.
@@ -69,17 +70,9 @@ impl<P: Protocol> Ways<'_, P> {
 
     /// The first action that leads from `before` to `wanted` or an equivalent state, with the state.
     fn step(&self, before: &State<P>, wanted: &State<P>) -> Option<(Action<P>, State<P>)> {
-        let mut actions = Vec::new();
-        self.cluster.actions(before, &mut actions);
         let row = self.parts.split(wanted);
-        actions.into_iter().find_map(|action| {
-            let after = match next_state(self.cluster, before, &action) {
-                Next::Unchanged => return None,
-                Next::Changed(after) => *after,
-                Next::Panicked(message) => {
-                    State { panicked: Some(message), broken: 0, ..before.clone() }
-                }
-            };
+        possible(self.cluster, before).into_iter().find_map(|action| {
+            let after = next_state(self.cluster, before, &action)?;
             let is_there = match &self.representatives {
                 None => {
                     after == *wanted
