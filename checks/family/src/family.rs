@@ -152,11 +152,8 @@ pub trait Protocols: Narrate {
         let replicas = self.replicas();
         let (about_the_end, invariants) =
             Self::properties().into_iter().partition(Property::is_liveness);
-        let witnesses = Witnesses {
-            acknowledged: Property::AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: Property::A_READ_IS_ANSWERED,
-            at_rest: Property::EVERY_CLIENT_IS_DONE,
-        };
+        let witnesses =
+            Witnesses::new(Property::A_READ_IS_ANSWERED, Property::EVERY_CLIENT_IS_DONE);
         Question { invariants, about_the_end, ..Question::new(self, replicas, witnesses) }
     }
 
@@ -173,6 +170,11 @@ pub trait Protocols: Narrate {
         let _ = name;
         true
     }
+}
+
+/// Of `properties`, those that `protocol` can be judged by.
+pub fn applying<P: Protocols>(protocol: &P, properties: &[Property<P>]) -> Vec<Property<P>> {
+    properties.iter().filter(|one| protocol.can_be_judged_by(one.name)).copied().collect()
 }
 
 /// The name of a safeguard on the command line. Only models can switch one off.
@@ -204,7 +206,7 @@ pub fn explored<P: Protocols>(mut table: Table<P>) -> Table<P> {
 }
 
 /// The settings that count replicas.
-const SIZES: [&str; 4] = ["replicas", "n", "w", "r"];
+pub(crate) const SIZES: [&str; 4] = ["replicas", "n", "w", "r"];
 
 /// The largest clusters that can be asked about. More than seven replicas are too many to explore, but some promises are
 /// proved for any number.

@@ -1,8 +1,6 @@
 //! Worlds of recorded runs: their clients with their requests, and as many faults.
 
-use std::sync::Arc;
-
-use holdfast_cluster::{Client, Cluster, Environment, NetworkKind, Property};
+use holdfast_cluster::{Client, Environment, NetworkKind, Property};
 use holdfast_contract::consistency::Guarantee;
 
 use crate::ask::{Promises, Question, Workload, World};
@@ -29,14 +27,8 @@ pub(crate) fn recorded<P: Protocols>(
         ..world.environment(question.replicas, question.spared)?
     };
     let clients = clients.iter().map(|client| Client { session: question.session, ..*client });
-    let cluster = Cluster {
-        protocol: question.protocol.clone(),
-        environment,
-        // Leaked: there is one run in the life of a process.
-        clients: Box::leak(clients.collect()),
-        properties: Vec::new(),
-        stop: Arc::default(),
-    };
+    // Leaked: there is one run in the life of a process.
+    let cluster = question.cluster(environment, Box::leak(clients.collect()));
     // The first is about lost updates, the usual cause.
     let properties = question.about_acknowledged.iter().take(1).copied();
     let properties = properties.chain([Property::guarantee(guarantee)]).collect();

@@ -1,15 +1,15 @@
 //! Scheduling of many searches. Results are in the order of the jobs.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
 
 use crate::explore::{
-    Cause, End, Explorable, Exploration, Kept, Patience, Sought, Storage, Supervisor, Ticket,
+    Cause, End, Explorable, Exploration, Patience, Sought, Storage, Supervisor, Ticket,
 };
 use crate::progress::Progress;
 use crate::verdict::{Judgement, Kind, Statement, Status};
@@ -85,41 +85,33 @@ pub struct Resources {
     pub storage: Storage,
 }
 
-/// An event for the progress display.
+/// An event for the progress display, which also collects the results.
 enum Event {
     Started(usize, Arc<Ticket>),
-    Finished(usize),
+    Finished(usize, Box<Judgement>),
 }
 
 /// Runs all `jobs`: several in parallel with one thread each, or a single one with all threads.
 #[must_use]
 pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
     let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
-    let results: Vec<_> = jobs.iter().map(|_| Mutex::new(None)).collect();
     let (tell, hear) = channel();
     let begun = Instant::now();
     let threads = resources.threads.clamp(1, jobs.len().max(1));
     let round = Round { jobs, resources, supervisor, next: AtomicUsize::new(0), begun };
     thread::scope(|scope| {
         for _ in 0..threads {
-            let (tell, round, results) = (tell.clone(), &round, &results);
+            let (tell, round) = (tell.clone(), &round);
             scope.spawn(move || {
                 while let Some((index, judgement)) = round.one_more(&tell) {
-                    *results[index].lock().unwrap_or_else(PoisonError::into_inner) =
-                        Some(judgement);
                     // Ignored: without a progress display the jobs go on.
-                    let _ = tell.send(Event::Finished(index));
+                    let _ = tell.send(Event::Finished(index, Box::new(judgement)));
                 }
             });
         }
         drop(tell);
-        show(jobs, &hear);
-    });
-    results
-        .into_iter()
-        .map(|result| result.into_inner().unwrap_or_else(PoisonError::into_inner))
-        .map(|result| result.expect("every job was claimed by a thread that finished it"))
-        .collect()
+        show(jobs, &hear)
+    })
 }
 
 /// The state that the threads share.
@@ -137,7 +129,10 @@ impl Round<'_> {
         let index = self.next.fetch_add(1, Ordering::Relaxed);
         let job = self.jobs.get(index)?;
         let exploration = match self.supervisor.is_over() {
-            Some(cause) => not_begun(job, cause),
+            Some(cause) => Exploration {
+                end: End::Truncated(cause),
+                ..Exploration::partial(vec![None; job.claims.len()])
+            },
             None => {
                 let ticket = self.supervisor.watch(self.patience(index));
                 let _ = tell.send(Event::Started(index, Arc::clone(&ticket)));
@@ -178,31 +173,19 @@ impl Round<'_> {
     }
 }
 
-fn not_begun(job: &Job<'_>, cause: Cause) -> Exploration {
-    Exploration {
-        states: 0,
-        depth: None,
-        orbits: None,
-        generated: None,
-        bytes: None,
-        kept: Kept::default(),
-        coverage: Vec::new(),
-        time: Duration::ZERO,
-        end: End::Truncated(cause),
-        growing: None,
-        traces: vec![None; job.claims.len()],
-    }
-}
-
-/// Shows the progress until all threads have ended.
-fn show(jobs: &[Job<'_>], hear: &Receiver<Event>) {
+/// Shows the progress until all threads have ended. Returns their results, in the order of the jobs.
+fn show(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
     let mut progress = Progress::new(jobs.len());
+    let mut results = vec![None; jobs.len()];
     loop {
         match hear.recv_timeout(REFRESH) {
             Ok(Event::Started(index, ticket)) => progress.start(index, jobs[index].name, ticket),
-            Ok(Event::Finished(index)) => progress.finish(index),
+            Ok(Event::Finished(index, judgement)) => {
+                progress.finish(index);
+                results[index] = Some(*judgement);
+            }
             Err(RecvTimeoutError::Timeout) => progress.refresh(),
-            Err(RecvTimeoutError::Disconnected) => return,
+            Err(RecvTimeoutError::Disconnected) => return results.into_iter().flatten().collect(),
         }
     }
 }

@@ -15,4 +15,10 @@ impl Setting {
     pub fn words(&self) -> [String; 2] {
         [format!("--{}", self.flag), self.value.clone()]
     }
+
+    /// The number of replicas, without a controller, if `settings` say it.
+    #[must_use]
+    pub fn replicas(settings: &[Self]) -> Option<u8> {
+        settings.iter().find(|setting| setting.flag == "replicas")?.value.parse().ok()
+    }
 }

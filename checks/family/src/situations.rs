@@ -7,18 +7,17 @@ mod mixtures;
 mod ways;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::Arc;
 
 use holdfast_cluster::{
-    Ask, At, Client, Cluster, Environment, FaultBudget, Judge, Property, Scenario, Session, Step,
-    Subject, Symmetry, Tier, Verdict,
+    Ask, At, Client, Environment, FaultBudget, Judge, Property, Scenario, Session, Step, Subject,
+    Symmetry, Tier, Verdict,
 };
 use holdfast_contract::consistency::Guarantee;
 
 use crate::ask::limits::{Limits, among, asks, kind};
-use crate::ask::{Data, Promises, Question, Workload, World, stake, workloads};
+use crate::ask::{Data, Promises, Question, Workload, World, modifies, stake, workloads};
 use crate::error::Failure;
-use crate::family::{Protocols, Setting};
+use crate::family::{Protocols, SIZES, Setting};
 pub use mixtures::mixtures;
 pub use ways::{Way, tried};
 
@@ -52,9 +51,7 @@ pub fn situations<P: Protocols>(
     question: &Question<P>,
     except: Option<&str>,
 ) -> Result<Vec<Workload>, Failure> {
-    let said = world.environment(question.replicas, question.spared)?;
-    let power_failures = question.protocol.triggers().power_failures;
-    let limits = Limits::new(world, said, power_failures);
+    let limits = limits(world, question)?;
     let settings = question.protocol.settings();
     let scenarios = P::sections().iter().flat_map(|section| section.scenarios);
     let mut found: Vec<Situation<P>> = Vec::new();
@@ -96,6 +93,21 @@ pub fn grown<P: Protocols>(
     Ok(grown)
 }
 
+/// The limits of `world` on the situations of `question`.
+fn limits<'a, P: Protocols>(
+    world: &'a World,
+    question: &Question<P>,
+) -> Result<Limits<'a>, Failure> {
+    let said = world.environment(question.replicas, question.spared)?;
+    Ok(Limits { world, said, power_failures: question.protocol.triggers().power_failures })
+}
+
+/// Whether an operator among `clients` adds or removes replicas.
+fn changes_members(clients: &[Client]) -> bool {
+    let mut asked = clients.iter().flat_map(asks);
+    asked.any(|ask| matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)))
+}
+
 /// The same scripts for another number of replicas. Clients send session tokens if the question says so.
 fn adapted<P: Protocols>(clients: &[Client], question: &Question<P>) -> Vec<Client> {
     let last = question.replicas - 1;
@@ -109,7 +121,7 @@ fn adapted<P: Protocols>(clients: &[Client], question: &Question<P>) -> Vec<Clie
             client.script
         } else {
             // Leaked: there is one question in a process.
-            Box::leak(client.script.iter().map(whom).collect::<Vec<_>>().into_boxed_slice())
+            Box::leak(client.script.iter().map(whom).collect())
         };
         let session = match client.session {
             Session::WithContext => Session::WithContext,
@@ -125,7 +137,7 @@ impl<P: Protocols> Situation<P> {
         Self {
             name,
             environment,
-            clients: Box::leak(clients.to_vec().into_boxed_slice()),
+            clients: clients.to_vec().leak(),
             fits: false,
             tier: Tier::Thorough,
             kinship: 0,
@@ -160,26 +172,12 @@ impl<P: Protocols> Situation<P> {
     /// The properties to judge here: only those that the configuration can satisfy.
     fn promises(&self, question: &Question<P>) -> Vec<Promises<P>> {
         let Question { invariants, about_acknowledged, about_reads, witnesses, .. } = question;
-        let mut told = BTreeSet::new();
-        let mut new = |property: &Property<P>| {
-            question.protocol.can_be_judged_by(property.name) && told.insert(property.name)
-        };
-        let is_in = |some: &[Property<P>], property: &Property<P>| {
-            some.iter().any(|other| other.name == property.name)
-        };
-        let is_fair = |property: &&Property<P>| self.is_fair_to(property, question);
         let operations = || self.clients.iter().flat_map(asks);
-        let same_members =
-            operations().all(|ask| !matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)));
+        let same_members = !changes_members(self.clients);
         // Most configurations refuse membership changes, however often they are requested.
         let may_change = same_members || self.kinship > 0;
-        let mut judged: Vec<_> = self
-            .judged
-            .iter()
-            .filter(is_fair)
-            .filter(|property| may_change || !property.is_liveness())
-            .copied()
-            .collect();
+        let mut judged = self.judged.clone();
+        judged.retain(|one| self.is_fair_to(one, question) && (may_change || !one.is_liveness()));
         // Properties about acknowledged updates refer to the initial members.
         if same_members {
             judged.extend(about_acknowledged.iter().copied());
@@ -198,12 +196,14 @@ impl<P: Protocols> Situation<P> {
             let guarantees = Guarantee::ALL.iter().filter(|one| !at_stake.contains(&one.name()));
             judged.extend(guarantees.copied().map(Property::guarantee));
         }
-        judged.retain(|property| new(property));
+        let mut told = BTreeSet::new();
+        judged.retain(|one| question.protocol.can_be_judged_by(one.name) && told.insert(one.name));
         judged.truncate(self.most);
         // Properties of steps come first, since fewer bits are reserved for them.
         judged.sort_by_key(|property| !matches!(property.judge, Judge::Transition(_)));
-        let (of_replicas, of_clients): (Vec<_>, Vec<_>) =
-            judged.into_iter().partition(|property| is_in(invariants, property));
+        let is_invariant =
+            |one: &Property<P>| invariants.iter().any(|other| other.name == one.name);
+        let (of_replicas, of_clients) = judged.into_iter().partition(is_invariant);
         vec![
             Promises { properties: of_clients, witnesses: vec![witnesses.acknowledged] },
             Promises { properties: of_replicas, witnesses: Vec::new() },
@@ -230,41 +230,23 @@ impl<P: Protocols> Situation<P> {
     }
 
     fn workload(self, question: &Question<P>) -> Workload {
-        let cluster = Cluster {
-            protocol: question.protocol.clone(),
-            environment: self.environment,
-            clients: self.clients,
-            properties: Vec::new(),
-            stop: Arc::default(),
-        };
-        let promises = self.promises(question);
+        let cluster = question.cluster(self.environment, self.clients);
+        let mut workload = Workload::new(self.name, cluster, self.promises(question));
+        workload.modifies = question.protocol.modifies_in_steps() && modifies(self.clients);
         let is_needed = self.fits && self.tier == Tier::Quick;
-        let breaks = self.broken.into_iter().collect();
-        let in_steps = question.protocol.modifies_in_steps();
-        Workload::new(self.name, cluster, promises)
-            .modifying_in_steps(in_steps)
-            .known_to_break(breaks, is_needed)
+        workload.known_to_break(self.broken.into_iter().collect(), is_needed)
     }
 }
 
 /// The guarantees that imply `property`, and so are violated with it.
-fn stronger<P: Protocols>(property: &Property<P>) -> impl Iterator<Item = &'static str> + use<P> {
-    let weaker = match property.judge {
-        Judge::Guarantee(guarantee) => Some(guarantee),
-        Judge::Invariant(_)
-        | Judge::Transition(_)
-        | Judge::Witness(_)
-        | Judge::Eventually(_)
-        | Judge::Recoverable(_) => None,
-    };
+fn stronger<P: Protocols>(property: &Property<P>) -> Vec<&'static str> {
+    let Judge::Guarantee(weaker) = property.judge else { return Vec::new() };
     let all = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
-    let stronger = all.filter(move |one| weaker.is_some_and(|weaker| one.implies(weaker)));
-    stronger.map(|guarantee| guarantee.name())
+    all.filter(|one| one.implies(weaker)).map(|guarantee| guarantee.name()).collect()
 }
 
 /// The number of settings that two configurations share, without sizes.
 fn kinship(of: &[Setting], asked: &[Setting]) -> usize {
-    const SIZES: [&str; 4] = ["replicas", "n", "w", "r"];
     let choices: BTreeMap<_, _> = of.iter().map(|one| (one.flag, &one.value)).collect();
     let is_alike = |setting: &&Setting| {
         !SIZES.contains(&setting.flag) && choices.get(setting.flag) == Some(&&setting.value)

@@ -61,3 +61,10 @@ pub fn kebab_case(variant: &str) -> String {
     }
     name
 }
+
+/// The same text with a capital letter at its start.
+#[must_use]
+pub fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
+}

@@ -22,6 +22,20 @@ pub enum Kind {
     Foundation,
 }
 
+impl Kind {
+    /// Whether it says what must hold, unlike a witness and the foundation of the search.
+    #[must_use]
+    pub const fn is_promise(self) -> bool {
+        !matches!(self, Self::Witness | Self::Foundation)
+    }
+
+    /// Whether it is a safety property: one state or step can violate it.
+    #[must_use]
+    pub const fn is_safety(self) -> bool {
+        matches!(self, Self::Guarantee | Self::Invariant)
+    }
+}
+
 /// A property, independent of its protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Statement {
@@ -75,27 +89,19 @@ impl Finding {
             End::Exhausted | End::Panicked { trace: Some(_), .. } => true,
             End::Satisfied | End::Truncated(_) | End::Panicked { trace: None, .. } => false,
         };
-        match (kind, steps) {
-            (Kind::Witness, Some(steps)) => Self::ReachedIn(steps),
-            (
-                Kind::Guarantee | Kind::Invariant | Kind::Foundation | Kind::Liveness,
-                Some(steps),
-            ) => Self::Decided(Verdict::Violated { steps }),
-            (Kind::Witness, None) if exhausted => Self::Decided(Verdict::Unreachable),
-            (Kind::Guarantee | Kind::Invariant | Kind::Foundation | Kind::Liveness, None)
-                if exhausted =>
-            {
-                Self::Decided(Verdict::Holds)
-            }
-            (
-                Kind::Guarantee
-                | Kind::Invariant
-                | Kind::Foundation
-                | Kind::Witness
-                | Kind::Liveness,
-                None,
-            ) => Self::Undecided,
+        match steps {
+            Some(steps) if kind == Kind::Witness => Self::ReachedIn(steps),
+            Some(steps) => Self::Decided(Verdict::Violated { steps }),
+            None if !exhausted => Self::Undecided,
+            None if kind == Kind::Witness => Self::Decided(Verdict::Unreachable),
+            None => Self::Decided(Verdict::Holds),
         }
+    }
+
+    /// Whether the property is violated.
+    #[must_use]
+    pub const fn is_violation(self) -> bool {
+        matches!(self, Self::Decided(Verdict::Violated { .. }))
     }
 
     /// Whether the result is as claimed, the number of steps included.
@@ -151,10 +157,7 @@ impl Judged {
     /// Whether reports include it.
     #[must_use]
     pub fn is_worth_a_word(&self) -> bool {
-        match self.statement.kind {
-            Kind::Guarantee | Kind::Invariant | Kind::Witness | Kind::Liveness => true,
-            Kind::Foundation => !self.is_fine() && self.finding != Finding::Undecided,
-        }
+        self.statement.kind != Kind::Foundation || self.is_wrong()
     }
 
     /// Whether it is as claimed, or not violated if there is no claim.
@@ -165,6 +168,11 @@ impl Judged {
             (None, Finding::Decided(Verdict::Violated { .. }) | Finding::Undecided) => false,
             (None, Finding::Decided(_) | Finding::ReachedIn(_)) => true,
         }
+    }
+
+    /// Whether it is decided, and not fine.
+    fn is_wrong(&self) -> bool {
+        self.finding != Finding::Undecided && !self.is_fine()
     }
 }
 
@@ -228,12 +236,9 @@ impl Judgement {
     /// The status of the search.
     #[must_use]
     pub fn status(&self) -> Status {
-        let undecided = |judged: &&Judged| judged.finding == Finding::Undecided;
-        let decided_wrongly =
-            self.judged.iter().filter(|judged| !undecided(judged)).any(|judged| !judged.is_fine());
         match self.exploration.end {
             End::Panicked { .. } => Status::Panicked,
-            _ if decided_wrongly => Status::Differs,
+            _ if self.judged.iter().any(Judged::is_wrong) => Status::Differs,
             // What is claimed to be found was found: no other state can change that.
             End::Truncated(_) | End::Satisfied if self.is_decided() => Status::Fine,
             End::Truncated(_) | End::Satisfied => Status::Truncated,

@@ -7,7 +7,7 @@ use std::thread;
 use holdfast_cluster::Kind;
 
 use crate::explore::{Explorable, Ticket, Trace, Walked, interrupt};
-use crate::verdict::{self, Statement};
+use crate::verdict::Statement;
 
 /// The number of walks that a thread takes in one cluster before the next.
 const BATCH: u64 = 50;
@@ -103,10 +103,7 @@ pub fn walk(
 
 /// The indices of the `sought` properties that a walk can violate.
 fn open(statements: &[Statement], sought: impl Fn(&Statement) -> bool) -> Vec<usize> {
-    let is_seen = |statement: &Statement| match statement.kind {
-        verdict::Kind::Guarantee | verdict::Kind::Invariant => sought(statement),
-        verdict::Kind::Witness | verdict::Kind::Liveness | verdict::Kind::Foundation => false,
-    };
+    let is_seen = |statement: &Statement| statement.kind.is_safety() && sought(statement);
     let all = statements.iter().enumerate();
     all.filter(|(_, statement)| is_seen(statement)).map(|(index, _)| index).collect()
 }

@@ -28,15 +28,13 @@ pub struct Answer<'a> {
 impl Answer<'_> {
     /// Replaces this answer by that of other workloads, if their finding has more weight.
     fn take(&mut self, other: Self) {
-        let (is_at_stake, is_of_modifying) =
-            (self.is_at_stake || other.is_at_stake, self.is_of_modifying);
+        self.is_at_stake |= other.is_at_stake;
+        let Self { is_at_stake, is_of_modifying, .. } = *self;
         match weight(other.judged).cmp(&weight(self.judged)) {
-            Ordering::Greater => *self = other,
+            Ordering::Greater => *self = Self { is_at_stake, is_of_modifying, ..other },
             Ordering::Equal => self.found_in.extend(other.found_in),
             Ordering::Less => {}
         }
-        self.is_at_stake = is_at_stake;
-        self.is_of_modifying = is_of_modifying;
     }
 
     /// Whether it holds only because no witness was reached: for example no update was acknowledged.
@@ -69,7 +67,7 @@ impl Answer<'_> {
 
     /// Whether a workload violates it.
     const fn is_violated(&self) -> bool {
-        matches!(self.judged.finding, Finding::Decided(Verdict::Violated { .. }))
+        self.judged.finding.is_violation()
     }
 
     /// The finding as text.
@@ -130,9 +128,7 @@ pub fn answers_of<'a, 'b>(
             };
             match answers.iter_mut().find(same) {
                 None => answers.push(found),
-                Some(answer) => {
-                    answer.take(found);
-                }
+                Some(answer) => answer.take(found),
             }
         }
     }

@@ -7,8 +7,8 @@ use holdfast_cluster::Verdict;
 
 use super::{Answer, Workload, answers_of};
 use crate::explore::{Cause, End, Exploration, Supervisor, interrupt};
-use crate::schedule::{self, Allowance, Job, Resources};
-use crate::verdict::{Finding, Judgement, Kind, Statement};
+use crate::schedule::{self, Allowance, Resources};
+use crate::verdict::{Finding, Judgement, Statement};
 use crate::walks::{Gait, walk};
 
 /// Time for each workload in the first round, the second and so on.
@@ -232,8 +232,7 @@ impl<'a> Growth<'a> {
     fn matters(&self, index: usize) -> bool {
         let workload = &self.workloads[index];
         let mut open = workload.statements.iter().filter(|statement| {
-            statement.kind != Kind::Foundation
-                && statement.kind != Kind::Witness
+            statement.kind.is_promise()
                 && self.is_wanted(statement.name)
                 && !self.seen.contains(&(statement.name, workload.is_apart(statement)))
         });
@@ -255,16 +254,13 @@ impl<'a> Growth<'a> {
         tell: &mut impl FnMut(News),
     ) {
         let left = self.left();
-        let allowance = |workload: &Workload| {
+        let job = |index: &usize| {
+            let workload = &self.workloads[*index];
             let longer = if round > 0 && workload.is_made_for_it() { MADE_FOR_IT } else { 1 };
-            Allowance::Own((time * longer).min(left))
+            workload.job(Allowance::Own((time * longer).min(left)))
         };
         let some: Vec<_> = some.iter().copied().filter(|index| self.matters(*index)).collect();
-        let jobs: Vec<Job<'_>> = some
-            .iter()
-            .map(|index| &self.workloads[*index])
-            .map(|workload| workload.job(allowance(workload)))
-            .collect();
+        let jobs: Vec<_> = some.iter().map(job).collect();
         for (index, judgement) in some.iter().zip(schedule::run(&jobs, resources.clone())) {
             for judged in judgement.told() {
                 let property = judged.statement.name;

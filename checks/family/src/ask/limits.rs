@@ -3,100 +3,63 @@
 use holdfast_cluster::{Ask, Client, Environment, FaultBudget, Links, NetworkKind, Step};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-use super::world::USUAL_SKEW;
-use super::{Data, World};
+use super::world::{Data, USUAL_SKEW, World};
 
 /// The limits that were given.
 pub(crate) struct Limits<'a> {
-    world: &'a World,
+    pub(crate) world: &'a World,
     /// The environment that the flags describe.
-    said: Environment,
+    pub(crate) said: Environment,
     /// The most power failures, if the flags do not limit them.
-    power_failures: u8,
+    pub(crate) power_failures: u8,
 }
 
-impl<'a> Limits<'a> {
-    /// The limits of `world`, whose environment is `said`.
-    pub(crate) const fn new(world: &'a World, said: Environment, power_failures: u8) -> Self {
-        Self { world, said, power_failures }
-    }
-
-    fn is_given(&self, name: &str) -> bool {
-        self.world.is_given(name)
-    }
-
+impl Limits<'_> {
     /// `environment`, reduced to the limits.
     pub(crate) fn within(&self, environment: Environment) -> Environment {
         let (said, faults) = (self.said, environment.faults);
         let network = self.world.network.unwrap_or(environment.network);
         let piles_up =
             faults.repeats == FaultBudget::UNLIMITED || network == NetworkKind::AtMostOnce;
-        let pick = |name: &str, said: Links, found: Links| {
-            if self.is_given(name) { said } else { found }
-        };
+        let unsaid = Environment { clock_skew: USUAL_SKEW, ..environment };
+        let chosen = |name: &str| if self.world.is_given(name) { &said } else { &unsaid };
         Environment {
             network,
             faults: self.faults(faults),
-            crash_points: if self.is_given("crash-points") {
-                said.crash_points
-            } else {
-                environment.crash_points
-            },
+            crash_points: chosen("crash-points").crash_points,
             forgets: environment.forgets || piles_up,
-            unnoticed: if self.is_given("unnoticed") {
-                said.unnoticed
-            } else {
-                environment.unnoticed
-            },
-            clock_skew: environment.clock_skew.min(if self.is_given("clock-skew") {
-                said.clock_skew
-            } else {
-                USUAL_SKEW
-            }),
-            jump_ticks: if self.is_given("jump-ticks") {
-                said.jump_ticks
-            } else {
-                environment.jump_ticks
-            },
+            unnoticed: chosen("unnoticed").unnoticed,
+            clock_skew: environment.clock_skew.min(chosen("clock-skew").clock_skew),
+            jump_ticks: chosen("jump-ticks").jump_ticks,
             suspecting: self.world.suspecting.unwrap_or(environment.suspecting),
             spared: said.spared,
-            down: if self.is_given("down") { said.down } else { environment.down },
-            cut: pick("cut", said.cut, environment.cut),
-            partition: pick("partition", said.partition, environment.partition),
+            down: chosen("down").down,
+            cut: chosen("cut").cut,
+            partition: chosen("partition").partition,
             ..environment
         }
     }
 
     fn faults(&self, found: FaultBudget) -> FaultBudget {
-        let said = self.said.faults;
-        let most = |name: &str, said: u8, found: u8, unsaid: u8| {
-            found.min(if self.is_given(name) { said } else { unsaid })
+        let (said, is_given) = (self.said.faults, |name| self.world.is_given(name));
+        let most = |name, count: fn(FaultBudget) -> u8, unsaid: u8| {
+            count(found).min(if is_given(name) { count(said) } else { unsaid })
         };
         let any = FaultBudget::UNLIMITED;
         FaultBudget {
-            crashes: most("crashes", said.crashes, found.crashes, any),
-            unclean_crashes: most(
-                "unclean-crashes",
-                said.unclean_crashes,
-                found.unclean_crashes,
-                self.power_failures,
-            ),
-            amnesias: most("amnesias", said.amnesias, found.amnesias, 0),
-            forgets: most("forgets", said.forgets, found.forgets, 0),
-            permanent_crashes: most(
-                "permanent-crashes",
-                said.permanent_crashes,
-                found.permanent_crashes,
-                0,
-            ),
-            suspicions: most("suspicions", said.suspicions, found.suspicions, any),
-            repeats: most("repeats", said.repeats, found.repeats, any),
-            ticks: most("ticks", said.ticks, found.ticks, any),
-            clock_jumps: most("clock-jumps", said.clock_jumps, found.clock_jumps, 0),
-            losses: most("losses", said.losses, found.losses, any),
-            partitions: if self.is_given("partition") { said.partitions } else { found.partitions },
-            retries: most("retries", said.retries, found.retries, any),
-            give_ups: most("give-ups", said.give_ups, found.give_ups, any),
+            crashes: most("crashes", |of| of.crashes, any),
+            unclean_crashes: most("unclean-crashes", |of| of.unclean_crashes, self.power_failures),
+            amnesias: most("amnesias", |of| of.amnesias, 0),
+            forgets: most("forgets", |of| of.forgets, 0),
+            permanent_crashes: most("permanent-crashes", |of| of.permanent_crashes, 0),
+            suspicions: most("suspicions", |of| of.suspicions, any),
+            repeats: most("repeats", |of| of.repeats, any),
+            ticks: most("ticks", |of| of.ticks, any),
+            clock_jumps: most("clock-jumps", |of| of.clock_jumps, 0),
+            losses: most("losses", |of| of.losses, any),
+            partitions: if is_given("partition") { said.partitions } else { found.partitions },
+            retries: most("retries", |of| of.retries, any),
+            give_ups: most("give-ups", |of| of.give_ups, any),
         }
     }
 
@@ -109,10 +72,10 @@ impl<'a> Limits<'a> {
         let nobody_reads = || clients.iter().flat_map(asks).all(|ask| ask.operation().is_update());
         let kind = clients.iter().flat_map(asks).find_map(kind).unwrap_or(Data::Register);
         let World { writers: most_writers, readers: most_readers, data, .. } = self.world;
-        (!self.is_given("writers") || writers <= usize::from(*most_writers))
-            && (!self.is_given("readers") || readers <= usize::from(*most_readers))
-            && (!self.is_given("readers") || *most_readers > 0 || nobody_reads())
-            && (!self.is_given("data") || kind == *data)
+        (!self.world.is_given("writers") || writers <= usize::from(*most_writers))
+            && (!self.world.is_given("readers") || readers <= usize::from(*most_readers))
+            && (!self.world.is_given("readers") || *most_readers > 0 || nobody_reads())
+            && (!self.world.is_given("data") || kind == *data)
     }
 }
 

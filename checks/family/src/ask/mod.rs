@@ -14,6 +14,7 @@ mod world;
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
+use std::sync::Arc;
 
 use holdfast_cluster::{Client, Cluster, Environment, Narrate, Property, Session};
 use holdfast_contract::consistency::Guarantee;
@@ -77,6 +78,16 @@ impl<P: Protocol> Question<P> {
         self.wanted.as_ref().is_none_or(|wanted| wanted.contains(&name))
     }
 
+    /// Its cluster in `environment` with `clients`, without properties.
+    pub(crate) fn cluster(
+        &self,
+        environment: Environment,
+        clients: &'static [Client],
+    ) -> Cluster<P> {
+        let protocol = self.protocol.clone();
+        Cluster { protocol, environment, clients, properties: Vec::new(), stop: Arc::default() }
+    }
+
     /// A question without properties, about a protocol in which every replica takes updates and answers reads.
     #[must_use]
     pub const fn new(protocol: P, replicas: u8, witnesses: Witnesses<P>) -> Self {
@@ -135,6 +146,14 @@ pub struct Witnesses<P: Protocol> {
     pub at_rest: Property<P>,
 }
 
+impl<P: Protocol> Witnesses<P> {
+    /// These two, with the usual witness of an acknowledged update.
+    #[must_use]
+    pub const fn new(answered: Property<P>, at_rest: Property<P>) -> Self {
+        Self { acknowledged: Property::AN_UPDATE_IS_ACKNOWLEDGED, answered, at_rest }
+    }
+}
+
 impl<P: Protocol> std::fmt::Debug for Question<P> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.protocol.fmt(f)
@@ -178,14 +197,6 @@ pub struct Worlds {
     pub small: usize,
     /// Those that are too large, for random walks.
     pub walked: Vec<Workload>,
-}
-
-impl Workload {
-    /// The job that explores it, without expected verdicts.
-    #[must_use]
-    pub fn job(&self, time: Allowance) -> Job<'_> {
-        self.case.job(None, time)
-    }
 }
 
 impl Deref for Workload {
@@ -234,6 +245,12 @@ impl Workload {
         }
     }
 
+    /// The job that explores it, without expected verdicts.
+    #[must_use]
+    pub fn job(&self, time: Allowance) -> Job<'_> {
+        self.case.job(None, time)
+    }
+
     /// Whether findings about `statement` here do not apply to clients that only read and write. Only additions can take
     /// effect twice, so that is always about them.
     #[must_use]
@@ -242,25 +259,14 @@ impl Workload {
         self.modifies && statement.kind == Kind::Guarantee && !is_of_additions
     }
 
-    /// The same workload; with `in_steps`, operations that depend on the current value are not atomic.
-    pub(crate) fn modifying_in_steps(self, in_steps: bool) -> Self {
-        Self { modifies: in_steps && modifies(self.clients), ..self }
-    }
-
     /// The same workload, limited to the properties that it is known to violate in some configuration.
     pub(crate) fn known_to_break(self, breaks: Vec<&'static str>, is_needed: bool) -> Self {
         Self { breaks: Some(breaks), is_needed, ..self }
     }
 
-    /// The same workload, in which these scenarios show a violation.
-    pub(crate) fn showing(self, ways: Vec<&'static str>) -> Self {
-        Self { ways, ..self }
-    }
-
     /// Whether it judges anything but witnesses.
     fn judges_something(&self) -> bool {
-        let mut judged = self.statements.iter();
-        judged.any(|judged| !matches!(judged.kind, Kind::Witness | Kind::Foundation))
+        self.statements.iter().any(|judged| judged.kind.is_promise())
     }
 
     /// Whether it was made for this configuration, not taken from a scenario of the table.

@@ -1,7 +1,9 @@
 //! The guarantees that a workload's clients could observe violated.
 
-use holdfast_cluster::{Ask, Client, Step};
+use holdfast_cluster::{Ask, Client};
 use holdfast_contract::consistency::Guarantee;
+
+use super::limits::asks;
 
 /// The guarantees that hold for these scripts with any replies, as long as every read returns a written value or
 /// none.
@@ -65,17 +67,10 @@ fn reads(client: &Client) -> Vec<bool> {
     asks(client).map(|ask| !ask.operation().is_update()).collect()
 }
 
-fn asks(client: &Client) -> impl Iterator<Item = Ask> {
-    client.script.iter().filter_map(|step| match step {
-        Step::Ask(ask, _) => Some(*ask),
-        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use holdfast_cluster::{At, Session};
+    use holdfast_cluster::{At, Session, Step};
 
     const READ: Step = Step::Ask(Ask::Read("x"), At::Any);
     const WRITE: Step = Step::Ask(Ask::Write("x", "1"), At::Any);

@@ -8,10 +8,8 @@ mod members;
 mod reads;
 mod transactions;
 
-use std::sync::Arc;
-
 use holdfast_cluster::{
-    Ask, At, Client, Cluster, Environment, FaultBudget, Links, Narrate, NetworkKind, Step,
+    Ask, At, Client, Environment, FaultBudget, Links, Narrate, NetworkKind, Property, Step,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -58,32 +56,19 @@ struct Plan<'a, P: Narrate> {
 
 impl<P: Narrate> Plan<'_, P> {
     fn updates(&self) -> Workload {
-        let Question { replicas, invariants, about_acknowledged, witnesses, .. } = &self.question;
-        let suspecting =
-            if *replicas <= FEW { Environment::CALM.suspecting } else { self.suspecting() };
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::Datagram),
-            suspecting,
-            ..self.environment
-        };
-        let promises = vec![
-            Promises {
-                properties: about_acknowledged.clone(),
-                witnesses: vec![witnesses.acknowledged],
-            },
-            Promises { properties: invariants.clone(), witnesses: Vec::new() },
-        ];
-        self.workload("updates", environment, self.writers(), promises)
+        let is_small = self.question.replicas <= FEW;
+        let suspecting = if is_small { Environment::CALM.suspecting } else { self.suspecting() };
+        let environment = self.environment_on(NetworkKind::Datagram, suspecting);
+        self.workload("updates", environment, self.writers(), self.about_updates())
     }
 
     /// A workload with a partition into two majorities that share one replica: the first leader reaches one, its
     /// successor the other. Lost messages have the same effect, but with many replicas that takes too long to
     /// explore.
     fn two_majorities(&self) -> Option<Workload> {
-        let Question { replicas, about_acknowledged, witnesses, .. } = &self.question;
+        let Question { replicas, about_acknowledged, .. } = &self.question;
         let shared = replicas / 2;
-        let is_asked = *replicas >= FEW && self.world.is_whole() && !about_acknowledged.is_empty();
-        if !is_asked {
+        if *replicas < FEW || !self.world.is_whole() || about_acknowledged.is_empty() {
             return None;
         }
         let apart =
@@ -91,60 +76,37 @@ impl<P: Narrate> Plan<'_, P> {
         // `check ask` runs once in a process, so the leak is bounded.
         let links = apart.flat_map(|(one, other)| [(one, other), (other, one)]).collect::<Vec<_>>();
         let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: self.suspecting(),
-            cut: Links::of(Box::leak(links.into_boxed_slice())),
-            ..self.environment
+            cut: Links::of(links.leak()),
+            ..self.environment_on(NetworkKind::AtMostOnce, self.suspecting())
         };
-        let promises = Promises {
-            properties: about_acknowledged.clone(),
-            witnesses: vec![witnesses.acknowledged],
-        };
+        let promises = self.once_acknowledged(about_acknowledged);
         Some(self.workload("two-majorities", environment, self.writers(), vec![promises]))
     }
 
     /// A workload in which a disk is lost between two updates of one client: its replica may reuse the first one's
     /// number.
     fn around_a_lost_disk(&self) -> Option<Workload> {
-        let Question { invariants, about_acknowledged, witnesses, .. } = &self.question;
         let FaultBudget { amnesias, forgets, .. } = self.environment.faults;
         if amnesias + forgets == 0 {
             return None;
         }
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: self.last_one(),
-            ..self.environment
-        };
+        let environment = self.environment_on(NetworkKind::AtMostOnce, self.last_one());
         let writer = self.client([(self.update(0), 0), (self.update(1), 0)]);
-        let promises = vec![
-            Promises {
-                properties: about_acknowledged.clone(),
-                witnesses: vec![witnesses.acknowledged],
-            },
-            Promises { properties: invariants.clone(), witnesses: Vec::new() },
-        ];
-        Some(self.workload("around-a-lost-disk", environment, vec![writer], promises))
+        Some(self.workload("around-a-lost-disk", environment, vec![writer], self.about_updates()))
     }
 
     /// A workload with retransmission, for convergence. `None` with a permanently cut link, where replicas cannot
     /// converge, or on a network where old messages accumulate, so that no state is at rest.
     fn at_rest(&self) -> Option<Workload> {
-        let network = self.world.network.unwrap_or(NetworkKind::Datagram);
         let is_small = self.question.replicas <= FEW || self.world.repeats_for_ever();
-        let is_asked = !self.question.about_rest.is_empty();
-        if !is_asked
-            || !is_small
-            || network != NetworkKind::Datagram
-            || !self.environment.cut.is_empty()
-        {
+        if self.question.about_rest.is_empty() || !is_small || !self.can_come_to_rest() {
             return None;
         }
         let faults = self.environment.faults;
         let suspicions = if self.question.rests_though_suspected { faults.suspicions } else { 0 };
         let faults = FaultBudget { repeats: FaultBudget::UNLIMITED, suspicions, ..faults };
         let environment =
-            Environment { network, faults, suspecting: self.last_one(), ..self.environment };
+            Environment { faults, ..self.environment_on(NetworkKind::Datagram, self.last_one()) };
         let promises = Promises {
             properties: self.question.about_rest.clone(),
             witnesses: vec![self.question.witnesses.at_rest],
@@ -156,11 +118,8 @@ impl<P: Narrate> Plan<'_, P> {
     /// election needs one, and another if it fails, but suspicions are faults, which no liveness property may rely
     /// on.
     fn in_the_end(&self) -> Option<Workload> {
-        let network = self.world.network.unwrap_or(NetworkKind::Datagram);
-        let is_small = self.question.replicas < FEW;
-        let Question { about_the_end, witnesses, spared, .. } = &self.question;
-        let is_asked = !about_the_end.is_empty() && self.environment.cut.is_empty();
-        if !is_small || network != NetworkKind::Datagram || !is_asked {
+        let Question { replicas, about_the_end, spared, .. } = &self.question;
+        if about_the_end.is_empty() || *replicas >= FEW || !self.can_come_to_rest() {
             return None;
         }
         let faults = FaultBudget {
@@ -171,12 +130,36 @@ impl<P: Narrate> Plan<'_, P> {
             ..self.environment.faults
         };
         let spared = spared.with(ReplicaId(0));
-        let environment = Environment { network, faults, spared, ..self.environment };
+        let environment =
+            Environment { network: NetworkKind::Datagram, faults, spared, ..self.environment };
         let script = Box::leak(Box::new([Step::Ask(self.update(0), At::Replica(0))]));
         let writer = Client { session: self.question.session, script };
-        let promises =
-            Promises { properties: about_the_end.clone(), witnesses: vec![witnesses.acknowledged] };
+        let promises = self.once_acknowledged(about_the_end);
         Some(self.workload("in-the-end", environment, vec![writer], vec![promises]))
+    }
+
+    /// Whether no link is cut for good, and old messages do not accumulate.
+    fn can_come_to_rest(&self) -> bool {
+        let is_datagram = self.world.network.is_none_or(|network| network == NetworkKind::Datagram);
+        is_datagram && self.environment.cut.is_empty()
+    }
+
+    /// The environment with these `suspecting` replicas, on the `usual` network unless a flag chooses one.
+    fn environment_on(&self, usual: NetworkKind, suspecting: ReplicaSet) -> Environment {
+        Environment { network: self.world.network.unwrap_or(usual), suspecting, ..self.environment }
+    }
+
+    /// The properties of acknowledged updates, and the invariants.
+    fn about_updates(&self) -> Vec<Promises<P>> {
+        let Question { invariants, about_acknowledged, .. } = &self.question;
+        let of_replicas = Promises { properties: invariants.clone(), witnesses: Vec::new() };
+        vec![self.once_acknowledged(about_acknowledged), of_replicas]
+    }
+
+    /// Promises that are tested once an update is acknowledged.
+    fn once_acknowledged(&self, properties: &[Property<P>]) -> Promises<P> {
+        let witnesses = vec![self.question.witnesses.acknowledged];
+        Promises { properties: properties.to_vec(), witnesses }
     }
 
     fn workload(
@@ -191,20 +174,14 @@ impl<P: Narrate> Plan<'_, P> {
         }
         promises.retain(|promises| !promises.properties.is_empty());
         let repeats_for_ever = environment.faults.repeats == FaultBudget::UNLIMITED;
-        let cluster = Cluster {
-            protocol: self.question.protocol.clone(),
-            environment: Environment {
-                suspecting: self.world.suspecting.unwrap_or(environment.suspecting),
-                // Otherwise obsolete messages accumulate.
-                forgets: repeats_for_ever || environment.network == NetworkKind::AtMostOnce,
-                ..environment
-            },
-            // `check ask` runs once in a process, so the leak is bounded.
-            clients: Box::leak(clients.into_boxed_slice()),
-            properties: Vec::new(),
-            stop: Arc::default(),
+        let environment = Environment {
+            suspecting: self.world.suspecting.unwrap_or(environment.suspecting),
+            // Otherwise obsolete messages accumulate.
+            forgets: repeats_for_ever || environment.network == NetworkKind::AtMostOnce,
+            ..environment
         };
-        Workload::new(name, cluster, promises)
+        // `check ask` runs once in a process, so the leak is bounded.
+        Workload::new(name, self.question.cluster(environment, clients.leak()), promises)
     }
 
     fn last_one(&self) -> ReplicaSet {
@@ -252,7 +229,6 @@ impl<P: Narrate> Plan<'_, P> {
     fn client(&self, asks: impl IntoIterator<Item = (Ask, u8)>) -> Client {
         let whom = |at| if self.world.anywhere { At::Any } else { At::Replica(at) };
         let script: Vec<_> = asks.into_iter().map(|(ask, at)| Step::Ask(ask, whom(at))).collect();
-        let script = Box::leak(script.into_boxed_slice());
-        Client { session: self.question.session, script }
+        Client { session: self.question.session, script: script.leak() }
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use holdfast_cluster::{Client, Cluster, Environment, Symmetry, interned};
+use holdfast_cluster::{Client, Environment, Symmetry, interned};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings;
 
@@ -111,10 +111,8 @@ impl<P: Protocols> Asked for Of<P> {
         environment: Environment,
         clients: &'static [Client],
     ) -> Arc<dyn Explorable> {
-        let protocol = self.question.protocol.clone();
         let environment = Environment { symmetry: Symmetry::NONE, ..environment };
-        let (properties, stop) = (Vec::new(), Arc::default());
-        Arc::new(Cluster { protocol, environment, clients, properties, stop })
+        Arc::new(self.question.cluster(environment, clients))
     }
 
     fn enough_replicas(&self) -> Option<u8> {

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 use crate::ask::World;
-use crate::spelling::kebab_case;
+use crate::spelling::{capitalised, kebab_case};
 
 /// The field with the number of replicas.
 pub(super) const REPLICAS: &str = "replicas";
@@ -150,13 +150,7 @@ fn spelt(value: &Value) -> String {
 }
 
 fn pascal_case(text: &str) -> String {
-    let mut name = String::new();
-    for word in text.split('-') {
-        let mut letters = word.chars();
-        name.extend(letters.next().into_iter().flat_map(char::to_uppercase));
-        name.push_str(letters.as_str());
-    }
-    name
+    text.split('-').map(capitalised).collect()
 }
 
 #[cfg(test)]

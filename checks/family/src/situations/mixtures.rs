@@ -10,8 +10,8 @@ use holdfast_cluster::{
     Subject, Tier,
 };
 
-use super::Situation;
-use crate::ask::limits::{Limits, asks};
+use super::{Situation, limits};
+use crate::ask::limits::asks;
 use crate::ask::{Question, Workload, World};
 use crate::error::Failure;
 use crate::explore::Random;
@@ -32,8 +32,7 @@ pub fn mixtures<P: Protocols>(
     world: &World,
     question: &Question<P>,
 ) -> Result<Vec<Workload>, Failure> {
-    let said = world.environment(question.replicas, question.spared)?;
-    let limits = Limits::new(world, said, question.protocol.triggers().power_failures);
+    let limits = limits(world, question)?;
     let scenarios = P::sections().iter().flat_map(|section| section.scenarios);
     let mut known = BTreeSet::new();
     let themes = scenarios.filter_map(|scenario| {

@@ -3,16 +3,12 @@
 //! A scenario that violates a property shows a way to do so: its clients, network and faults, reduced to those that the
 //! shortest trace uses. That world is small, so a configuration is explored in all of them to the end.
 
-use std::sync::Arc;
-
-use holdfast_cluster::{
-    Ask, Client, Cluster, Environment, FaultBudget, Judge, Property, Subject, Symmetry,
-};
+use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
 use holdfast_contract::consistency::Guarantee;
 
-use super::adapted;
-use crate::ask::limits::{Limits, among, asks};
-use crate::ask::{Promises, Question, Workload, World};
+use super::{adapted, changes_members, limits};
+use crate::ask::limits::among;
+use crate::ask::{Promises, Question, Workload, World, modifies};
 use crate::error::Failure;
 use crate::family::Protocols;
 
@@ -46,14 +42,13 @@ pub fn tried<P: Protocols>(
     question: &Question<P>,
     ways: &[Way],
 ) -> Result<Vec<Workload>, Failure> {
-    let said = world.environment(question.replicas, question.spared)?;
-    let limits = Limits::new(world, said, question.protocol.triggers().power_failures);
+    let limits = limits(world, question)?;
     let properties = properties::<P>();
     let mut found: Vec<Tried<P>> = Vec::new();
     for way in ways {
         let clients = adapted(way.clients, question);
         let there = among(question.replicas, way.environment);
-        let spared = there.spared.union(said.spared);
+        let spared = there.spared.union(question.spared);
         let environment = Environment { symmetry: Symmetry::NONE, spared, ..limits.within(there) };
         let is_repeated = (1..FaultBudget::UNLIMITED).contains(&there.faults.retries);
         let may_repeat = question.protocol.recognises_requests()
@@ -82,12 +77,6 @@ pub fn tried<P: Protocols>(
     Ok(found.into_iter().map(|tried| tried.workload(question)).collect())
 }
 
-/// Whether an operator among `clients` adds or removes replicas.
-fn changes_members(clients: &[Client]) -> bool {
-    let mut asked = clients.iter().flat_map(asks);
-    asked.any(|ask| matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)))
-}
-
 /// All properties of a protocol, with the guarantees of clients.
 fn properties<P: Protocols>() -> Vec<Property<P>> {
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
@@ -110,21 +99,15 @@ impl<P: Protocols> Tried<P> {
         // Properties of steps come first, since fewer bits are reserved for them.
         self.judged.sort_by_key(|property| !matches!(property.judge, Judge::Transition(_)));
         let breaks = self.judged.iter().map(|property| property.name).collect();
-        let cluster = Cluster {
-            protocol: question.protocol.clone(),
-            environment: self.environment,
-            // Leaked: a configuration is asked about a few times in the life of a process.
-            clients: Box::leak(self.clients.into_boxed_slice()),
-            properties: Vec::new(),
-            stop: Arc::default(),
-        };
+        // Leaked: a configuration is asked about a few times in the life of a process.
+        let cluster = question.cluster(self.environment, self.clients.leak());
         let witnesses = vec![question.witnesses.acknowledged];
         let promises = vec![Promises { properties: self.judged, witnesses }];
         let name = self.scenarios.first().copied().unwrap_or_default();
-        Workload::new(name, cluster, promises)
-            .modifying_in_steps(question.protocol.modifies_in_steps())
-            .known_to_break(breaks, true)
-            .showing(self.scenarios)
+        let mut workload = Workload::new(name, cluster, promises).known_to_break(breaks, true);
+        workload.modifies = question.protocol.modifies_in_steps() && modifies(workload.clients);
+        workload.ways = self.scenarios;
+        workload
     }
 }
 

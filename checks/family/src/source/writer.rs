@@ -17,28 +17,13 @@ const SAFEGUARDS: &str = "Safeguards";
 
 /// The expression that makes `value`. What has no literal, such as a map, is written as it serializes.
 pub fn source(value: &impl Serialize) -> Source {
-    value.serialize(Writer).unwrap_or_else(|error| Source::Text(error.0))
+    value.serialize(Writer).unwrap_or_else(|error| Source::Text(error.to_string()))
 }
 
 struct Writer;
 
 /// What cannot be written.
-#[derive(Debug)]
-pub(super) struct Unwritten(String);
-
-impl Display for Unwritten {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for Unwritten {}
-
-impl ser::Error for Unwritten {
-    fn custom<T: Display>(message: T) -> Self {
-        Self(message.to_string())
-    }
-}
+type Unwritten = serde::de::value::Error;
 
 type Written = Result<Source, Unwritten>;
 
@@ -56,26 +41,6 @@ impl Collected {
 
     fn fields(name: String) -> Result<Self, Unwritten> {
         Ok(Self(Source::Fields(name, Vec::new(), None)))
-    }
-
-    fn push(&mut self, value: &(impl Serialize + ?Sized)) -> Result<(), Unwritten> {
-        let value = value.serialize(Writer)?;
-        if let Source::Parts(_, parts, _) = &mut self.0 {
-            parts.push(value);
-        }
-        Ok(())
-    }
-
-    fn set(
-        &mut self,
-        name: &'static str,
-        value: &(impl Serialize + ?Sized),
-    ) -> Result<(), Unwritten> {
-        let value = value.serialize(Writer)?;
-        if let Source::Fields(_, fields, _) = &mut self.0 {
-            fields.push((name, value));
-        }
-        Ok(())
     }
 }
 
@@ -189,7 +154,7 @@ impl Serializer for Writer {
     }
 
     fn serialize_map(self, _: Option<usize>) -> Result<Self::SerializeMap, Unwritten> {
-        Err(Unwritten("Default::default()".to_owned()))
+        Err(ser::Error::custom("Default::default()"))
     }
 
     fn serialize_struct(self, name: &'static str, _: usize) -> Result<Collected, Unwritten> {
@@ -214,7 +179,10 @@ macro_rules! collects {
             type Error = Unwritten;
 
             fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Unwritten> {
-                self.push(value)
+                if let Source::Parts(_, parts, _) = &mut self.0 {
+                    parts.push(value.serialize(Writer)?);
+                }
+                Ok(())
             }
 
             fn end(self) -> Written {
@@ -240,7 +208,10 @@ macro_rules! collects_fields {
                 name: &'static str,
                 value: &T,
             ) -> Result<(), Unwritten> {
-                self.set(name, value)
+                if let Source::Fields(_, fields, _) = &mut self.0 {
+                    fields.push((name, value.serialize(Writer)?));
+                }
+                Ok(())
             }
 
             fn end(self) -> Written {

@@ -2,7 +2,7 @@
 
 use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
 use crate::properties::*;
-use crate::witnesses::{A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET};
 use crate::{Agreement, Leaderless, Membership, Safeguard, Safeguards, Versions, scenarios};
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -110,21 +110,10 @@ impl Protocols for Leaderless {
     }
 
     fn asked(self, _: &World) -> Question<Self> {
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_IS_ANSWERED,
-            at_rest: ALL_HOMES_ARE_QUIET,
-        };
+        let witnesses = Witnesses::new(A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET);
+        let has_tokens = self.versions == Versions::HybridClockWithToken;
         Question {
-            session: match self.versions {
-                Versions::HybridClockWithToken => Session::WithToken,
-                Versions::SingleWriter
-                | Versions::Query
-                | Versions::WallClock
-                | Versions::CommitWait { .. }
-                | Versions::HybridClock
-                | Versions::Siblings => Session::Plain,
-            },
+            session: if has_tokens { Session::WithToken } else { Session::Plain },
             invariants: INVARIANTS.to_vec(),
             about_acknowledged: ABOUT_ACKNOWLEDGED.to_vec(),
             about_reads: ABOUT_READS.to_vec(),

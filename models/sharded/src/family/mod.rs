@@ -1,9 +1,7 @@
 //! Sharded transactions, on the command line.
 
 use crate::properties::*;
-use crate::witnesses::{
-    A_READ_FINDS_A_VALUE, AN_UPDATE_IS_ACKNOWLEDGED, NOTHING_IS_PREPARED_AT_REST,
-};
+use crate::witnesses::{A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST};
 use crate::{Safeguard, Safeguards, Sharded, scenarios};
 use holdfast_cluster::Property;
 use holdfast_contract::consistency::Guarantee;
@@ -55,11 +53,7 @@ impl Protocols for Sharded {
     }
 
     fn asked(self, _: &World) -> Question<Self> {
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_FINDS_A_VALUE,
-            at_rest: NOTHING_IS_PREPARED_AT_REST,
-        };
+        let witnesses = Witnesses::new(A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST);
         let guarantees = Guarantee::OF_TRANSACTIONS.iter().copied().map(Property::guarantee);
         Question {
             invariants: vec![ONE_TIME_A_TRANSACTION],

@@ -4,7 +4,7 @@ use crate::proof::REPLICATED_LOG;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
 use crate::properties::*;
-use crate::witnesses::{A_READ_IS_ANSWERED, ALL_IS_QUIET, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_IS_ANSWERED, ALL_IS_QUIET};
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule,
     Safeguard, Safeguards, SingleLeader, scenarios, shown,
@@ -14,7 +14,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 
 use holdfast_family::ask::{Places, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
-use holdfast_family::family::{ONLY_FAULTS, Protocols, Triggers};
+use holdfast_family::family::{ONLY_FAULTS, Protocols, Triggers, applying};
 use holdfast_family::trial::Shown;
 use holdfast_prove::theorem::Theorem;
 
@@ -189,15 +189,8 @@ impl Protocols for SingleLeader {
             ReadRule::FollowerLocal | ReadRule::FollowerWithToken => true,
             ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => false,
         };
-        let applying = |properties: &[Property<Self>]| {
-            let applies = |property: &&Property<Self>| self.can_be_judged_by(property.name);
-            properties.iter().filter(applies).copied().collect()
-        };
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_IS_ANSWERED,
-            at_rest: ALL_IS_QUIET,
-        };
+        let has_tokens = self.read == ReadRule::FollowerWithToken;
+        let witnesses = Witnesses::new(A_READ_IS_ANSWERED, ALL_IS_QUIET);
         Question {
             followers_answer,
             places: Places {
@@ -210,21 +203,11 @@ impl Protocols for SingleLeader {
                 moving: [1, 2],
                 told: "reads-at-a-deposed-leader",
             },
-            session: match self.read {
-                ReadRule::FollowerWithToken => Session::WithToken,
-                ReadRule::LeaderLocal
-                | ReadRule::Lease { .. }
-                | ReadRule::ReadIndex
-                | ReadRule::FollowerLocal => Session::Plain,
-            },
+            session: if has_tokens { Session::WithToken } else { Session::Plain },
             // The registry stands for a replicated service that does not fail.
-            spared: self
-                .controller()
-                .into_iter()
-                .chain(self.second_monitor())
-                .collect::<ReplicaSet>(),
-            invariants: applying(INVARIANTS),
-            about_acknowledged: applying(ABOUT_ACKNOWLEDGED),
+            spared: self.controller().into_iter().chain(self.second_monitor()).collect(),
+            invariants: applying(&self, INVARIANTS),
+            about_acknowledged: applying(&self, ABOUT_ACKNOWLEDGED),
             about_reads: ABOUT_READS.to_vec(),
             // Where a replica can take over without a majority, a removed one can, too: operators have to stop it.
             members: if self.elects_by_majority() { self.members } else { ReplicaSet::EMPTY },

@@ -1,6 +1,6 @@
 //! Changes of members while a client writes and one replica is suspected.
 
-use holdfast_cluster::{Ask, Environment, Narrate, NetworkKind};
+use holdfast_cluster::{Ask, Narrate, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::{FEW, Plan, Promises, Question, Workload};
@@ -18,11 +18,8 @@ impl<P: Narrate> Plan<'_, P> {
         let leaving = (1..*replicas).rev().filter(is_member).map(Ask::RemoveReplica);
         let changes = joining.chain(leaving).take(OPERATORS);
         let operators = changes.map(|change| self.client([(change, 0)]));
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: ReplicaSet::EMPTY.with(suspecting),
-            ..self.environment
-        };
+        let environment =
+            self.environment_on(NetworkKind::AtMostOnce, ReplicaSet::EMPTY.with(suspecting));
         let promises = Promises { properties: about_changes.clone(), witnesses: Vec::new() };
         let clients = operators.chain(self.writers()).collect();
         let workload = self.workload("changes-of-members", environment, clients, vec![promises]);

@@ -1,8 +1,6 @@
 //! Workloads for guarantees. They differ in which replicas clients ask, and in which order.
 
-use holdfast_cluster::{
-    Ask, At, Client, Environment, Narrate, NetworkKind, Property, Session, Step,
-};
+use holdfast_cluster::{Ask, At, Client, Narrate, NetworkKind, Property, Session, Step};
 use holdfast_contract::consistency::Guarantee;
 
 use super::{Plan, Promises, Question, REGISTER, Workload};
@@ -103,11 +101,7 @@ impl<P: Narrate> Plan<'_, P> {
     fn reading(&self, name: &'static str, clients: Vec<Client>) -> Workload {
         let Question { about_reads, witnesses, .. } = &self.question;
         let guarantees = Guarantee::ALL.iter().copied().map(Property::guarantee);
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: self.suspecting(),
-            ..self.environment
-        };
+        let environment = self.environment_on(NetworkKind::AtMostOnce, self.suspecting());
         let promises = Promises {
             properties: guarantees.chain(about_reads.iter().copied()).collect(),
             witnesses: vec![witnesses.acknowledged, witnesses.answered],

@@ -1,8 +1,8 @@
 //! Workloads with transactions over two registers.
 
-use holdfast_cluster::{Ask, Environment, Narrate, NetworkKind};
+use holdfast_cluster::{Ask, Narrate, NetworkKind};
 
-use super::{Plan, Promises, Question, REGISTER, Workload};
+use super::{Plan, REGISTER, Workload};
 
 const OTHER_REGISTER: &str = "y";
 
@@ -20,33 +20,24 @@ impl<P: Narrate> Plan<'_, P> {
             return Vec::new();
         }
         let away = 1.min(self.last);
-        let apart = [Ask::Write(REGISTER, "1"), Ask::Write(OTHER_REGISTER, "2"), LOOK, LOOK];
+        let meeting = [(WRITE_OTHER, 0), (WRITE_ONE, away)];
+        let looked_at = [(KEEP_TO_OTHER, 0), (WRITE_ONE, away), (LOOK, 0)];
+        let (one, other) = (Ask::Write(REGISTER, "1"), Ask::Write(OTHER_REGISTER, "2"));
         vec![
-            self.transacting("transactions-that-meet", &[(WRITE_OTHER, 0), (WRITE_ONE, away)]),
-            self.transacting(
-                "transactions-looked-at",
-                &[(KEEP_TO_OTHER, 0), (WRITE_ONE, away), (LOOK, 0)],
-            ),
+            self.transacting("transactions-that-meet", &meeting),
+            self.transacting("transactions-looked-at", &looked_at),
             self.transacting(
                 "transactions-apart",
-                &apart.into_iter().zip([0, 0, 0, away]).collect::<Vec<_>>(),
+                &[(one, 0), (other, 0), (LOOK, 0), (LOOK, away)],
             ),
         ]
     }
 
     /// A workload for transactions, each from its own client.
     fn transacting(&self, name: &'static str, asks: &[(Ask, u8)]) -> Workload {
-        let Question { about_transactions, witnesses, .. } = &self.question;
         let clients = asks.iter().map(|ask| self.client([*ask])).collect();
-        let environment = Environment {
-            network: self.world.network.unwrap_or(NetworkKind::AtMostOnce),
-            suspecting: self.last_one(),
-            ..self.environment
-        };
-        let promises = Promises {
-            properties: about_transactions.clone(),
-            witnesses: vec![witnesses.acknowledged],
-        };
+        let environment = self.environment_on(NetworkKind::AtMostOnce, self.last_one());
+        let promises = self.once_acknowledged(&self.question.about_transactions);
         self.workload(name, environment, clients, vec![promises])
     }
 }

@@ -1,7 +1,7 @@
 //! Certification on the command line.
 
 use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Certification, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 use holdfast_contract::consistency::Guarantee;
@@ -75,11 +75,7 @@ impl Protocols for Certification {
 
     fn asked(self, world: &World) -> Question<Self> {
         let guarantees = Guarantee::OF_TRANSACTIONS.iter().copied().map(Property::guarantee);
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_FINDS_A_VALUE,
-            at_rest: ALL_AGREE_AT_REST,
-        };
+        let witnesses = Witnesses::new(A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST);
         Question {
             session: if world.tokens { Session::WithToken } else { Session::Plain },
             // The registry stands for a replicated service that does not fail.

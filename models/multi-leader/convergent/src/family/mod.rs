@@ -1,13 +1,13 @@
 //! Replicas that converge, on the command line.
 
 use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::Property;
 
 use holdfast_family::ask::{Data, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
-use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
+use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, applying};
 use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
@@ -66,15 +66,6 @@ const fn of_kind(data: Data) -> OfOneKind {
 const ABOUT_UPDATES: &[Property<Convergent>] =
     &[CAUSES_COME_FIRST, LATER_WRITES_WIN, NO_ADDITION_IS_REMOVED_UNSEEN, STEPS_ARE_PROVED];
 
-/// Of `properties`, those that `protocol` can be judged by.
-fn judged(
-    protocol: &Convergent,
-    properties: &[&[Property<Convergent>]],
-) -> Vec<Property<Convergent>> {
-    let is_judged = |property: &&Property<Convergent>| protocol.can_be_judged_by(property.name);
-    properties.iter().flat_map(|some| some.iter()).filter(is_judged).copied().collect()
-}
-
 /// Properties of handlers, in every configuration. The table judges them; questions leave them out.
 const ABOUT_HANDLERS: &[Property<Convergent>] = &[STEPS_ARE_PROVED];
 
@@ -129,14 +120,10 @@ impl Protocols for Convergent {
 
     fn asked(self, world: &World) -> Question<Self> {
         let kind = of_kind(world.data);
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_FINDS_A_VALUE,
-            at_rest: ALL_AGREE_AT_REST,
-        };
+        let witnesses = Witnesses::new(A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST);
         Question {
-            invariants: judged(&self, &[INVARIANTS, kind.invariants]),
-            about_acknowledged: judged(&self, &[kind.about_acknowledged]),
+            invariants: applying(&self, &[INVARIANTS, kind.invariants].concat()),
+            about_acknowledged: applying(&self, kind.about_acknowledged),
             about_rest: [ABOUT_REST, kind.about_rest].concat(),
             about_the_end: ABOUT_THE_END.to_vec(),
             ..Question::new(self, self.replicas, witnesses)

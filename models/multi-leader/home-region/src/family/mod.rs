@@ -1,7 +1,7 @@
 //! Home regions on the command line.
 
 use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 
@@ -70,11 +70,7 @@ impl Protocols for HomeRegion {
     }
 
     fn asked(self, world: &World) -> Question<Self> {
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_FINDS_A_VALUE,
-            at_rest: ALL_AGREE_AT_REST,
-        };
+        let witnesses = Witnesses::new(A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST);
         Question {
             session: if world.tokens { Session::WithToken } else { Session::Plain },
             invariants: INVARIANTS.to_vec(),

@@ -2,7 +2,7 @@
 
 use crate::proof::TWO_PHASE_LOCKING;
 use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST, AN_UPDATE_IS_ACKNOWLEDGED};
+use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::{Locking, Safeguard, Safeguards, scenarios, shown};
 use holdfast_cluster::Property;
 
@@ -68,11 +68,7 @@ impl Protocols for Locking {
     }
 
     fn asked(self, _: &World) -> Question<Self> {
-        let witnesses = Witnesses {
-            acknowledged: AN_UPDATE_IS_ACKNOWLEDGED,
-            answered: A_READ_FINDS_A_VALUE,
-            at_rest: ALL_IS_FREE_AT_REST,
-        };
+        let witnesses = Witnesses::new(A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST);
         Question {
             invariants: INVARIANTS.to_vec(),
             about_acknowledged: ABOUT_ACKNOWLEDGED.to_vec(),
