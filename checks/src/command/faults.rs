@@ -112,7 +112,7 @@ impl Faults {
         let time = (begun.elapsed() * SLOWDOWN).max(LEAST_TIME).min(limit);
         let time = format!("{}ms", time.as_millis());
         let mut questions = Questions::new(&package.folder)?;
-        let (mut caught, mut suggested, mut worst) = (0, 0, 0);
+        let (mut caught, mut suggested, mut worst) = (0, 0, 0_u8);
         for fault in &faults {
             let (fate, program) = package.seed(fault, &time).map_err(Failure::Usage)?;
             let code = tell(fault, &fate, out)?;
@@ -129,15 +129,9 @@ impl Faults {
         if suggested > 0 {
             writeln!(out, "The scenarios above would catch {suggested} more")?;
         }
-        match worst {
-            0 => Ok(Status::Fine),
-            1 => Ok(Status::Differs),
-            _ => Err(Failure::Usage("not every fault could be tried".to_owned())),
-        }
+        status(Some(worst.into()))
     }
-}
 
-impl Faults {
     /// Lets `seed-faults` try those of the built-in protocols.
     fn of_this_project(&self) -> Result<Status, Failure> {
         let here = env::current_dir()?;
@@ -150,11 +144,16 @@ impl Faults {
         command.args(["run", "--quiet", "--package", "holdfast-seeded-faults", "--"]);
         command.arg(if self.changed { "--changed" } else { "--derived" });
         command.args(["--time", &self.time]).args(&self.file).args(&self.names);
-        match command.current_dir(root).status()?.code() {
-            Some(0) => Ok(Status::Fine),
-            Some(1) => Ok(Status::Differs),
-            _ => Err(Failure::Usage("not every fault could be tried".to_owned())),
-        }
+        status(command.current_dir(root).status()?.code())
+    }
+}
+
+/// The status for the exit code of the worst fault.
+fn status(code: Option<i32>) -> Result<Status, Failure> {
+    match code {
+        Some(0) => Ok(Status::Fine),
+        Some(1) => Ok(Status::Differs),
+        _ => Err(Failure::Usage("not every fault could be tried".to_owned())),
     }
 }
 

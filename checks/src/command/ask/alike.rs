@@ -49,9 +49,8 @@ pub(super) fn decides(world: &Workload, statement: &Statement) -> bool {
 /// Whether a violation of `statement` in `world` counts. Clients that read, modify and write in steps say nothing about
 /// those that only read and write.
 pub(super) fn can_violate(world: &Workload, statement: &Statement) -> bool {
-    let is_claim = !matches!(statement.kind, Kind::Witness | Kind::Foundation);
     let is_made_for_it = world.ways.is_empty();
-    is_claim
+    statement.kind.is_promise()
         && !world.is_apart(statement)
         && (is_made_for_it || world.is_telling_of(statement.name))
 }

@@ -10,6 +10,7 @@ use crate::ask::Workload;
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
 use crate::explore::{Sought, Supervisor};
+use crate::family::Setting;
 use crate::schedule::Resources;
 use crate::situations::Way;
 use crate::verdict::Kind;
@@ -109,15 +110,12 @@ impl Search<'_> {
             let changed = some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change));
             configured(&changed).is_ok_and(|configuration| self.keeps(&configuration))
         };
-        let mut some: Vec<_> = match changes.iter().find(|change| keeps(&[*change])) {
-            Some(change) => vec![change],
-            None if changes.len() > 1 => changes.iter().collect(),
-            None => return None,
-        };
-        if some.len() > 1 {
-            if !keeps(&some) {
-                return None;
-            }
+        let mut some: Vec<_> = changes.iter().collect();
+        if let Some(change) = changes.iter().find(|change| keeps(&[*change])) {
+            some = vec![change];
+        } else if some.len() < 2 || !keeps(&some) {
+            return None;
+        } else {
             // The costliest come last.
             for at in (0..some.len()).rev() {
                 let mut fewer = some.clone();
@@ -167,23 +165,22 @@ impl Search<'_> {
 
     /// What a write takes, as far as the model shows it.
     fn price(&self, configuration: &Configuration) -> Price {
-        let last = configuration.settings().into_iter().find(|setting| setting.flag == "replicas");
-        let last = last.and_then(|setting| setting.value.parse::<u8>().ok()).unwrap_or(1) - 1;
+        let last = Setting::replicas(&configuration.settings()).unwrap_or(1) - 1;
         let while_down = configuration.with("down", &last.to_string()).ok();
+        let never_ends = |down| self.steps_to(Some(ACKNOWLEDGED), &down).is_none();
         Price {
-            waits: last > 0 && while_down.is_none_or(|down| self.steps(&down, true).is_none()),
-            steps: self.steps(configuration, false).unwrap_or(u16::MAX),
+            waits: last > 0 && while_down.is_none_or(never_ends),
+            steps: self.steps_to(None, configuration).unwrap_or(u16::MAX),
         }
     }
 
-    /// The number of steps until a write is acknowledged or, unless it is `of_a_write`, until a read is answered.
-    fn steps(&self, configuration: &Configuration, of_a_write: bool) -> Option<u16> {
+    /// The number of steps to the `preferred` witness, or else to the first: an answered read, where clients read.
+    fn steps_to(&self, preferred: Option<&str>, configuration: &Configuration) -> Option<u16> {
         let worlds = configuration.own_worlds(&[self.property]).ok()?;
         let world = worlds.first()?;
         let witnesses = world.statements.iter().enumerate();
         let witnesses = witnesses.filter(|(_, statement)| statement.kind == Kind::Witness);
-        let (index, _) =
-            witnesses.min_by_key(|(_, witness)| of_a_write && witness.name != ACKNOWLEDGED)?;
+        let (index, _) = witnesses.min_by_key(|(_, witness)| Some(witness.name) != preferred)?;
         let supervisor = Supervisor::new(self.resources.memory);
         let sought = Sought::Nearest(vec![index]);
         let found = world.cluster.explore(&sought, 1, &supervisor.watch(SHORT));

@@ -123,21 +123,15 @@ impl Decision {
     }
 
     /// The same, also in worlds of configurations with `other` sizes.
-    fn with_others(
-        other: Vec<Workload>,
-        worlds: Vec<Workload>,
-        properties: &[&'static str],
-    ) -> Self {
+    fn with_others(other: Vec<Workload>, worlds: Vec<Workload>, wanted: &[&'static str]) -> Self {
         let first = other.len();
         let worlds: Vec<_> = other.into_iter().chain(worlds).collect();
-        let judgements = worlds.iter().map(|_| None).collect();
-        let alike = Alike::of(&worlds, first);
         Self {
-            wanted: properties.to_vec(),
-            alike,
+            wanted: wanted.to_vec(),
+            alike: Alike::of(&worlds, first),
             fewer: None,
+            judgements: vec![None; worlds.len()],
             worlds,
-            judgements,
             violated: BTreeSet::new(),
             proved: Vec::new(),
             first: None,
@@ -242,7 +236,7 @@ impl Decision {
         let judgement = Judgement::new(exploration, claims);
         for judged in &judgement.judged {
             // A violation by clients that read, modify and write is none by those that only read and write.
-            if is_violation(judged.finding) && can_violate(world, &judged.statement) {
+            if judged.finding.is_violation() && can_violate(world, &judged.statement) {
                 self.violated.insert(judged.statement.name);
             }
         }
@@ -279,11 +273,8 @@ impl Decision {
     /// Whether `property` is proved, or any world judges it.
     #[must_use]
     pub fn judges(&self, property: &str) -> bool {
-        if self.theorem(property).is_some() {
-            return true;
-        }
         let mut judged = self.worlds.iter().flat_map(|world| &world.statements);
-        judged.any(|statement| statement.name == property)
+        self.theorem(property).is_some() || judged.any(|statement| statement.name == property)
     }
 
     /// The world with the shortest trace to a violation of `property`.
@@ -341,8 +332,4 @@ impl Decision {
         let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());
         over.flat_map(|(world, _)| world.ways.iter().copied()).collect()
     }
-}
-
-const fn is_violation(finding: Finding) -> bool {
-    matches!(finding, Finding::Decided(Verdict::Violated { .. }))
 }

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use holdfast_cluster::{Environment, Verdict};
+use holdfast_cluster::Environment;
 
 use super::decide::Decision;
+use super::ways::violated;
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family, program};
 use crate::explore::{End, Exploration, Sought, Supervisor};
@@ -43,13 +44,9 @@ pub(super) fn told(
     decision: &Decision,
     memory: u64,
 ) -> Vec<(Setting, Option<String>)> {
-    let settings = idle(family, configuration, decision, memory);
-    let faults = idle_faults(configuration, decision, memory);
-    let told = settings.into_iter().chain(faults).map(|setting| {
-        let elsewhere = elsewhere(family, configuration, &setting);
-        (setting, elsewhere)
-    });
-    told.collect()
+    let settings = idle_settings(family, configuration, decision, memory).into_iter();
+    let idle = settings.chain(idle_faults(configuration, decision, memory));
+    idle.map(|setting| (setting.clone(), elsewhere(family, configuration, &setting))).collect()
 }
 
 /// The scenario with `setting` that is most like `configuration` and violates something.
@@ -58,9 +55,7 @@ fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) 
     let differences = |entry: &Entry| -> Vec<_> {
         entry.settings.iter().filter(|setting| !chosen.contains(setting)).cloned().collect()
     };
-    let violates = |entry: &&Entry| {
-        entry.claims.iter().any(|(_, verdict)| matches!(verdict, Verdict::Violated { .. }))
-    };
+    let violates = |entry: &&Entry| violated(entry).next().is_some();
     let scenarios = family.entries().filter(|entry| entry.settings.contains(setting));
     let nearest = scenarios.filter(violates).min_by_key(|entry| differences(entry).len())?;
     let with: Vec<_> = differences(nearest).iter().flat_map(Setting::words).collect();
@@ -72,77 +67,54 @@ fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) 
 /// reads a clock.
 fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) -> Vec<Setting> {
     let supervisor = Supervisor::new(memory);
-    let worlds = exhausted(decision);
-    let mut idle = Vec::new();
-    for (name, remove) in FAULTS {
+    let idle = FAULTS.iter().filter_map(|(name, remove)| {
         let mut asked = configuration.limits().iter();
-        let Some(fault) = asked.find(|limit| limit.flag == *name && limit.value != "0") else {
-            continue;
-        };
-        let begun = Instant::now();
-        let mut acted = false;
-        for (_, workload) in &worlds {
+        let fault = asked.find(|limit| limit.flag == *name && limit.value != "0")?;
+        let acts = in_any_world(decision, &|workload, left| {
             let mut without = workload.environment;
             remove(&mut without);
-            let left = TIME.saturating_sub(begun.elapsed());
-            if acted || left.is_zero() {
-                break;
-            }
             let reached = |world| reached(configuration, workload, world, &supervisor, left);
-            acted |= without != workload.environment
-                && reached(without) != reached(workload.environment);
-        }
-        if !acted {
-            idle.push(fault.clone());
-        }
-    }
-    idle
+            without != workload.environment && reached(without) != reached(workload.environment)
+        });
+        (!acts).then(|| fault.clone())
+    });
+    idle.collect()
 }
 
-/// The worlds that were searched to their end, the smallest first.
-fn exhausted(decision: &Decision) -> Vec<(usize, &Workload)> {
-    let mut worlds: Vec<_> = decision
-        .found()
-        .filter(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted))
-        .map(|(workload, judgement)| (judgement.exploration.states, workload))
-        .collect();
-    worlds.sort_by_key(|(states, _)| *states);
-    worlds
+/// Whether a change `differs` in any of the worlds that were searched to their end, the smallest first. Each comparison
+/// is given the time that is left.
+fn in_any_world(decision: &Decision, differs: &dyn Fn(&Workload, Duration) -> bool) -> bool {
+    let mut worlds: Vec<_> = decision.found().collect();
+    worlds.retain(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted));
+    worlds.sort_by_key(|(_, judgement)| judgement.exploration.states);
+    let begun = Instant::now();
+    worlds.iter().any(|(workload, _)| {
+        let left = TIME.saturating_sub(begun.elapsed());
+        !left.is_zero() && differs(workload, left)
+    })
 }
 
 /// The settings whose other values change no exhausted world of `decision`. The other values are the default and those
 /// that the table's scenarios use.
-fn idle(
+fn idle_settings(
     family: &Family,
     configuration: &Configuration,
     decision: &Decision,
     memory: u64,
 ) -> Vec<Setting> {
-    let settings = configuration.settings();
-    let worlds = exhausted(decision);
     let supervisor = Supervisor::new(memory);
-    let mut idle = Vec::new();
-    for setting in settings.iter().filter(|setting| !SIZES.contains(&setting.flag)) {
-        let others = alternatives(family, configuration, setting);
-        let begun = Instant::now();
-        let mut acted = others.is_empty();
-        for (_, workload) in &worlds {
-            let left = TIME.saturating_sub(begun.elapsed());
-            if acted || left.is_zero() {
-                break;
-            }
-            let reached = |configuration| {
-                reached(configuration, workload, workload.environment, &supervisor, left)
-            };
-            let usual = reached(configuration);
-            for other in &others {
-                acted |= reached(other) != usual;
-            }
-        }
-        if !acted {
-            idle.push(setting.clone());
-        }
-    }
+    let acts = |others: &[Configuration]| {
+        others.is_empty()
+            || in_any_world(decision, &|workload, left| {
+                let reached = |of| reached(of, workload, workload.environment, &supervisor, left);
+                let usual = reached(configuration);
+                others.iter().any(|other| reached(other) != usual)
+            })
+    };
+    let mut idle = configuration.settings();
+    idle.retain(|one| {
+        !SIZES.contains(&one.flag) && !acts(&alternatives(family, configuration, one))
+    });
     idle
 }
 

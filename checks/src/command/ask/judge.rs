@@ -37,20 +37,13 @@ shows violated must not come out as holds, and what it shows to hold must not co
 its own requests and faults.";
 
 pub(super) fn command() -> Command {
+    let filter = Arg::new(FILTER).value_name("FILTER");
+    let strict = Arg::new(STRICT).long(STRICT).action(clap::ArgAction::SetTrue);
     Limits::augment_args(Command::new(NAME))
         .about(ABOUT)
         .long_about(DETAILS)
-        .arg(
-            Arg::new(FILTER)
-                .value_name("FILTER")
-                .help("Only scenarios that `check list` lists for it"),
-        )
-        .arg(
-            Arg::new(STRICT)
-                .long(STRICT)
-                .action(clap::ArgAction::SetTrue)
-                .help("Leaves out the situation that only the scenario itself has"),
-        )
+        .arg(filter.help("Only scenarios that `check list` lists for it"))
+        .arg(strict.help("Leaves out the situation that only the scenario itself has"))
         .mut_arg("time", |time| time.help("How long each scenario may take [default: 20s]"))
 }
 
@@ -129,12 +122,13 @@ pub fn judge(
     resources: &Resources,
 ) -> Result<Vec<(&'static str, Outcome)>, Failure> {
     let family = family(families, entry.family)?;
-    let is_claim = |verdict| is_violated(verdict) || verdict == Verdict::Holds;
-    let claims = entry
-        .claims
-        .iter()
-        .filter(|(statement, verdict)| is_claim(*verdict) && statement.kind != Kind::Foundation);
-    let claims: Vec<_> = claims.map(|(of, verdict)| (of.name, is_violated(*verdict))).collect();
+    let claims = entry.claims.iter().filter_map(|(statement, verdict)| match verdict {
+        _ if statement.kind == Kind::Foundation => None,
+        Verdict::Violated { .. } => Some((statement.name, true)),
+        Verdict::Holds => Some((statement.name, false)),
+        Verdict::Reached | Verdict::Unreachable => None,
+    });
+    let claims: Vec<_> = claims.collect();
     let Some(configuration) = configuration(family, entry) else {
         let violated = claims.into_iter().filter(|(_, is_violated)| *is_violated);
         return Ok(violated.map(|(name, _)| (name, Outcome::NoFlag)).collect());
@@ -143,10 +137,10 @@ pub fn judge(
     let except = without_itself.then_some(entry.name);
     let mut decision = Decision::except(family, &configuration, &names, except)?;
     decision.run(time, resources);
-    // The answer says that it is not about updates that read first.
-    let is_left_out = |name: &str| {
-        let is_guarantee = name.parse::<Guarantee>().is_ok_and(|one| one != Guarantee::ExactlyOnce);
-        is_guarantee && configuration.modifies_in_steps() && modifies(entry.clients)
+    // The answer says that it is not about updates that read first. Only additions can take effect twice.
+    let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
+    let is_excluded = |name: &str| {
+        reads_first && name.parse().is_ok_and(|one: Guarantee| one != Guarantee::ExactlyOnce)
     };
     let outcome = |(name, is_violated)| {
         let is_part = |world: &Workload| {
@@ -158,7 +152,7 @@ pub fn judge(
         };
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
-            (true, None) if !decision.holds(name) || is_left_out(name) => Outcome::Open,
+            (true, None) if !decision.holds(name) || is_excluded(name) => Outcome::Open,
             (true, None) if !is_over(entry, name) => Outcome::NotRepeated,
             (true, None) => Outcome::FalseAllClear,
             (false, Some(world)) if is_part(world) => Outcome::FalseAlarm,
@@ -167,10 +161,6 @@ pub fn judge(
         (name, outcome)
     };
     Ok(claims.into_iter().map(outcome).collect())
-}
-
-const fn is_violated(verdict: Verdict) -> bool {
-    matches!(verdict, Verdict::Violated { .. })
 }
 
 /// Whether the faults of `entry` end, so that its liveness verdicts are comparable: links heal, and lost messages are

@@ -18,16 +18,14 @@ mod ways;
 mod words;
 
 use std::io::Write;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_products::{Chosen, Promise};
+use holdfast_products::{Chosen, Promise, find};
 
 use super::Limits;
-use super::saved::Saved;
-use crate::ask::Workload;
 use crate::catalog::{self, Configuration, Family, families};
 use crate::error::Failure;
 use crate::explore::interrupt;
@@ -36,14 +34,11 @@ use crate::suggest::unknown;
 use crate::verdict::Status;
 use cure::Cure;
 use decide::Decision;
-use options::{JUDGED, ONLY_SMALL, PROPERTY, SAVE, shown, with_limits};
-use print::Shown;
+use options::{JUDGED, Options, with_limits};
 use words::Words;
 
 /// Default time limit. Most questions take a few seconds.
 const USUAL_TIME: Duration = Duration::from_mins(1);
-/// Time limit for finding what to change.
-const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 
 /// The limit of a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
@@ -56,9 +51,7 @@ pub struct Ask {
     name: String,
     flags: ArgMatches,
     limits: Limits,
-    shown: Shown,
-    only_small: bool,
-    properties: Vec<String>,
+    options: Options,
 }
 
 /// Each family has its own flags, so the subcommands are built from the catalog.
@@ -102,34 +95,15 @@ impl FromArgMatches for Ask {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let (name, flags) =
             matches.subcommand().ok_or_else(|| clap::Error::new(ErrorKind::MissingSubcommand))?;
-        let (name, flags) = (name.to_owned(), flags.clone());
-        let unlimited = |limits, flags| {
-            let properties = Vec::new();
-            Self {
-                name: name.clone(),
-                flags,
-                limits,
-                shown: Shown::default(),
-                only_small: false,
-                properties,
-            }
-        };
-        if [judge::NAME, page::NAME, ways::NAME].contains(&name.as_str()) {
-            return Ok(unlimited(Limits::from_arg_matches(&flags)?, flags));
-        }
-        if catalog::family(&families(), &name).is_err() && holdfast_products::find(&name).is_none()
-        {
+        let (limits, options) = if [judge::NAME, page::NAME, ways::NAME].contains(&name) {
+            (Limits::from_arg_matches(flags)?, Options::default())
+        } else if catalog::family(&families(), name).is_ok() || find(name).is_some() {
+            (Limits::from_arg_matches(flags)?, Options::from_arg_matches(flags)?)
+        } else {
             // An unknown family has no flags; `execute` reports it.
-            return Ok(unlimited(Limits::default(), flags));
-        }
-        Ok(Self {
-            limits: Limits::from_arg_matches(&flags)?,
-            shown: shown(&flags),
-            only_small: flags.get_flag(ONLY_SMALL),
-            properties: flags.get_many(PROPERTY).into_iter().flatten().cloned().collect(),
-            name,
-            flags,
-        })
+            Default::default()
+        };
+        Ok(Self { name: name.to_owned(), flags: flags.clone(), limits, options })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
@@ -141,17 +115,13 @@ impl FromArgMatches for Ask {
 impl Ask {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        if self.name == judge::NAME {
-            return judge::execute(&families, &self.flags, self.limits, out);
+        match self.name.as_str() {
+            judge::NAME => return judge::execute(&families, &self.flags, self.limits, out),
+            page::NAME => return page::execute(&families, self.limits, out),
+            ways::NAME => return ways::execute(&families, out),
+            _ => interrupt::listen(),
         }
-        if self.name == page::NAME {
-            return page::execute(&families, self.limits, out);
-        }
-        if self.name == ways::NAME {
-            return ways::execute(&families, out);
-        }
-        interrupt::listen();
-        let Some(product) = holdfast_products::find(&self.name) else {
+        let Some(product) = find(&self.name) else {
             let family = known(&families, &self.name)?;
             let configuration = (family.read)(&self.flags)?;
             let words = Words::of_family(family.name);
@@ -168,7 +138,7 @@ impl Ask {
             Ok((family, configuration, translation))
         };
         let (family, configuration, translation) = configured(&chosen)?;
-        if self.shown.is_told() && self.shown.all {
+        if self.options.is_told() && self.options.all {
             product::tell(product, &translation, out)?;
         }
         let notes = translation.notes.iter().map(|note| (*note).to_owned());
@@ -193,24 +163,23 @@ impl Ask {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let asked = self.asked(family, configuration, words.product.is_some())?;
-        let is_about_everything = self.properties.is_empty() && self.shown.is_about_everything();
+        let is_about_everything = self.options.is_about_everything();
         let judged = if is_about_everything { properties(family) } else { asked.clone() };
-        let mut decision = if self.only_small {
+        let mut decision = if self.options.only_small {
             Decision::of(configuration.small_worlds()?.explored, &judged)
         } else if is_about_everything {
             Decision::except(family, configuration, &judged, None)?.knowing(configuration)
         } else {
             Decision::about(family, configuration, &judged)?
         };
-        if let Some(kept) =
-            asked.first().filter(|_| self.properties.is_empty() && !is_about_everything)
-        {
+        let is_usual = self.options.properties.is_empty() && !is_about_everything;
+        if let Some(kept) = asked.first().filter(|_| is_usual) {
             decision = decision.first(kept);
         }
         let resources = self.limits.of_a_question();
         decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
         let is_kept = asked.iter().all(|name| decision.holds(name));
-        let is_own_choice = words.product.is_none() && !self.only_small;
+        let is_own_choice = words.product.is_none() && !self.options.only_small;
         // Nothing is explored of what is proved.
         let is_explored = decision.found().next().is_some();
         let idle = if is_kept && is_own_choice && is_explored && !interrupt::is_raised() {
@@ -218,30 +187,23 @@ impl Ask {
         } else {
             Vec::new()
         };
-        let cure = |property: &'static str, violated_in: &Workload| -> Option<Cure> {
-            let until = Instant::now() + TIME_FOR_A_CURE;
-            cure(cure::Search { family, property, violated_in, resources: &resources, until })
-        };
         let is_kept_guarantee =
             |name: &&str| name.parse::<Guarantee>().is_ok() && decision.holds(name);
         let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
         let notes =
             &[Vec::from_iter(is_limited.then(|| IN_STEPS.to_owned())), notes.to_vec()].concat();
-        let saved = self.flags.get_one::<String>(SAVE);
         let report = print::Report {
             decision: &decision,
             words,
             family,
+            configuration,
             notes,
             asked: &asked,
-            is_about_everything,
-            cure: &cure,
-            sizes: &|world| safeguards::sizes_in(family, configuration, world),
-            saved: saved.map(|name| Saved::new(name, configuration)),
+            cure,
             resources: &resources,
             subjects: configuration.subjects(),
             idle,
-            shown: &self.shown,
+            options: &self.options,
         };
         report.write(out)
     }
@@ -253,8 +215,8 @@ impl Ask {
         configuration: &Configuration,
         is_product: bool,
     ) -> Result<Vec<&'static str>, Failure> {
-        if !self.properties.is_empty() {
-            return wanted(&properties(family), &self.properties);
+        if !self.options.properties.is_empty() {
+            return wanted(&properties(family), &self.options.properties);
         }
         if is_product {
             return Ok(Promise::ALL.map(|promise| promise.property(family.name)).to_vec());

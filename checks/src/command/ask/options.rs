@@ -2,11 +2,9 @@
 
 use std::path::PathBuf;
 
-use clap::builder::EnumValueParser;
-use clap::{Arg, ArgAction, ArgMatches, Args, Command, value_parser};
+use clap::{Args, Command, ValueEnum};
 
 use super::Limits;
-use super::print::{Format, Shown};
 
 pub(super) const JUDGED: &str = "\
 Judged: whether acknowledged writes are kept, clients read their own writes, and no read is stale. \
@@ -21,99 +19,66 @@ Not judged: more than a few updates, and a partition that heals while a request 
 
 Exit codes: 0 yes; 1 no, or a promise that nothing puts to the test; 3 not decided.";
 
-const ALL: &str = "all";
-const ALL_TRACES: &str = "traces";
-const FORMAT: &str = "format";
-const MERMAID: &str = "mermaid";
-const SVG: &str = "svg";
-pub(super) const ONLY_SMALL: &str = "only-small";
-pub(super) const PROPERTY: &str = "property";
-pub(super) const SAVE: &str = "save";
+// The flags for properties and output. Comments of fields are their help.
+#[derive(Args, Debug, Default)]
+#[group(skip)]
+pub(super) struct Options {
+    /// Asks about this property only. May be repeated.
+    #[arg(long = "property", id = "property", value_name = "NAME")]
+    pub(super) properties: Vec<String>,
+    /// Asks in the smallest worlds only: what holds there may be violated elsewhere.
+    #[arg(long)]
+    pub(super) only_small: bool,
+    /// Tells every counterexample, not only the nearest.
+    #[arg(long)]
+    pub(super) traces: bool,
+    /// Tells also what replicas keep among themselves, and every world.
+    #[arg(long)]
+    pub(super) all: bool,
+    /// How the answer is written.
+    #[arg(long, value_name = None, default_value = "text")]
+    pub(super) format: Format,
+    /// Prints the diagram of the nearest counterexample for Mermaid, and nothing else.
+    #[arg(long, conflicts_with = "format")]
+    pub(super) mermaid: bool,
+    /// Prints the question as a scenario for the table, in Rust, and nothing else.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["format", "mermaid"])]
+    pub(super) save: Option<String>,
+    /// Writes that diagram to this file, as SVG.
+    #[arg(long, value_name = "FILE")]
+    pub(super) svg: Option<PathBuf>,
+}
+
+/// The output format.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub(super) enum Format {
+    /// Text for people.
+    #[default]
+    Text,
+    /// JSON for programs.
+    Json,
+}
+
+impl Options {
+    /// Whether people read the answer.
+    pub(super) fn is_told(&self) -> bool {
+        self.format == Format::Text && !self.mermaid && self.save.is_none()
+    }
+
+    /// Whether programs are told about every property, not only about promises.
+    pub(super) fn is_about_everything(&self) -> bool {
+        self.properties.is_empty()
+            && (self.all || self.traces || self.save.is_some() || self.format == Format::Json)
+    }
+}
 
 /// Adds the flags for limits, properties and output.
 pub(super) fn with_limits(command: Command) -> Command {
     let about = command.get_about().cloned().unwrap_or_default();
-    Limits::augment_args(command.next_help_heading("Limits"))
+    let memory = "How much memory the process may use [default: 12G, at most three quarters of the machine's]";
+    let command = Limits::augment_args(command.next_help_heading("Limits"))
         .about(about)
-        .mut_arg("time", |time| {
-            time.help(
-                "How long exploring may take [default: 1m]",
-            )
-        })
-        .mut_arg("memory", |memory| {
-            memory.help("How much memory the process may use [default: 12G, at most three quarters of the machine's]")
-        })
-        .arg(
-            Arg::new(PROPERTY)
-                .long(PROPERTY)
-                .value_name("NAME")
-                .action(ArgAction::Append)
-                .help_heading(None)
-                .help("Asks about this property only. May be repeated"),
-        )
-        .arg(
-            Arg::new(ONLY_SMALL)
-                .long(ONLY_SMALL)
-                .action(ArgAction::SetTrue)
-                .help_heading(None)
-                .help("Asks in the smallest worlds only: what holds there may be violated elsewhere"),
-        )
-        .arg(
-            Arg::new(ALL_TRACES)
-                .long(ALL_TRACES)
-                .action(ArgAction::SetTrue)
-                .help_heading(None)
-                .help("Tells every counterexample, not only the nearest"),
-        )
-        .arg(
-            Arg::new(ALL)
-                .long(ALL)
-                .action(ArgAction::SetTrue)
-                .help_heading(None)
-                .help("Tells also what replicas keep among themselves, and every world"),
-        )
-        .arg(
-            Arg::new(FORMAT)
-                .long(FORMAT)
-                .value_parser(EnumValueParser::<Format>::new())
-                .default_value("text")
-                .help_heading(None)
-                .help("How the answer is written"),
-        )
-        .arg(
-            Arg::new(MERMAID)
-                .long(MERMAID)
-                .action(ArgAction::SetTrue)
-                .conflicts_with(FORMAT)
-                .help_heading(None)
-                .help("Prints the diagram of the nearest counterexample for Mermaid, and nothing else"),
-        )
-        .arg(
-            Arg::new(SAVE)
-                .long(SAVE)
-                .value_name("NAME")
-                .conflicts_with_all([FORMAT, MERMAID])
-                .help_heading(None)
-                .help("Prints the question as a scenario for the table, in Rust, and nothing else"),
-        )
-        .arg(
-            Arg::new(SVG)
-                .long(SVG)
-                .value_name("FILE")
-                .value_parser(value_parser!(PathBuf))
-                .help_heading(None)
-                .help("Writes that diagram to this file, as SVG"),
-        )
-}
-
-/// The output options in `flags`.
-pub(super) fn shown(flags: &ArgMatches) -> Shown {
-    Shown {
-        format: flags.get_one(FORMAT).copied().unwrap_or_default(),
-        all: flags.get_flag(ALL),
-        all_traces: flags.get_flag(ALL_TRACES),
-        mermaid: flags.get_flag(MERMAID),
-        svg: flags.get_one(SVG).cloned(),
-        is_saved: flags.contains_id(SAVE),
-    }
+        .mut_arg("time", |time| time.help("How long exploring may take [default: 1m]"))
+        .mut_arg("memory", |flag| flag.help(memory));
+    Options::augment_args(command.next_help_heading(None))
 }

@@ -9,13 +9,14 @@ use holdfast_products::{Chosen, PRODUCTS, Product, Promise};
 
 use super::Limits;
 use super::decide::Decision;
-use super::words::{Words, capitalised};
+use super::words::Words;
 use crate::ask::Answer;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::happened;
 use crate::schedule::Resources;
+use crate::spelling::capitalised;
 use crate::verdict::Status;
 
 /// The name of its subcommand.
@@ -123,12 +124,8 @@ pub(super) fn execute(
                 ("", format!("`{settings}`"))
             };
             let seen: Vec<_> = chosen.observations().map(|seen| seen.to_string()).collect();
-            writeln!(
-                out,
-                "| {title} | {settings} | {} | {} |",
-                cells.join(" | "),
-                seen.join(". ")
-            )?;
+            let (cells, seen) = (cells.join(" | "), seen.join(". "));
+            writeln!(out, "| {title} | {settings} | {cells} | {seen} |")?;
             out.flush()?;
         }
     }

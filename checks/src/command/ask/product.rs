@@ -67,14 +67,11 @@ pub(super) fn known(name: &str) -> String {
     let mut all = PRODUCTS
         .iter()
         .flat_map(|product| [product.name].into_iter().chain(product.aliases.iter().copied()));
-    let alike = all.find(|known| is_alike(known, name));
-    alike.map_or_else(
-        || {
-            let names: Vec<_> = PRODUCTS.iter().map(|product| product.name).collect();
-            format!("\ndatabases: {}", names.join(", "))
-        },
-        |alike| format!("\ndid you mean the database {alike}?"),
-    )
+    if let Some(alike) = all.find(|known| is_alike(known, name)) {
+        return format!("\ndid you mean the database {alike}?");
+    }
+    let names: Vec<_> = PRODUCTS.iter().map(|product| product.name).collect();
+    format!("\ndatabases: {}", names.join(", "))
 }
 
 fn argument(setting: &'static Setting) -> Arg {
@@ -150,8 +147,7 @@ pub(super) struct Asked {
 /// # Errors
 /// If a file cannot be read, or a value is invalid.
 pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<Asked, Failure> {
-    let mut asked = Asked { chosen: Chosen::new(product, []), read: Vec::new() };
-    let mut said = Vec::new();
+    let (mut said, mut read) = (Vec::new(), Vec::new());
     if let Some(release) = matches.get_one::<String>(RELEASE) {
         let older = product.settings.iter();
         let older: Vec<_> =
@@ -159,13 +155,13 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         if !older.is_empty() {
             let written = older.iter().map(|(setting, usual)| setting.written(usual));
             let written: Vec<_> = written.collect();
-            asked.read.push(format!("Defaults of release {release}: {}.", written.join(", ")));
+            read.push(format!("Defaults of release {release}: {}.", written.join(", ")));
         }
         said.extend(older.iter().map(|(setting, usual)| (setting.name.into(), (*usual).into())));
     }
     for file in matches.get_many::<PathBuf>(CONFIG).into_iter().flatten() {
         let content = contents(product, file)?;
-        asked.read.push(told(product, file, &content));
+        read.push(told(product, file, &content));
         let found = content.found.into_iter();
         said.extend(found.map(|found| (found.setting.name.to_owned(), found.value)));
     }
@@ -174,7 +170,7 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         let found = settings(product, &line)?;
         if found.is_empty() {
             let name = product.words.name;
-            asked.read.push(format!("{line}: changes nothing that {name} promises here."));
+            read.push(format!("{line}: changes nothing that {name} promises here."));
         }
         said.extend(found);
     }
@@ -188,8 +184,7 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
             said.push((setting.name.to_owned(), value));
         }
     }
-    asked.chosen = Chosen::new(product, said);
-    Ok(asked)
+    Ok(Asked { chosen: Chosen::new(product, said), read })
 }
 
 /// The settings in a configuration file.
@@ -215,12 +210,9 @@ fn told(product: &Product, file: &Path, content: &Content) -> String {
         1 => " 1 other setting makes no difference here.".to_owned(),
         count => format!(" {count} other settings make no difference here."),
     };
-    let includes: Vec<_> = content
-        .includes
-        .iter()
-        .map(|file| format!(" Not read: {file}, which it includes."))
-        .collect();
-    format!("{}: {found}.{others}{}", file.display(), includes.concat())
+    let unread = |file| format!(" Not read: {file}, which it includes.");
+    let includes: String = content.includes.iter().map(unread).collect();
+    format!("{}: {found}.{others}{includes}", file.display())
 }
 
 /// The settings of a product in pasted lines, with its defaults.

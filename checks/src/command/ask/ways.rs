@@ -19,6 +19,7 @@ use super::Limits;
 use crate::catalog::{Entry, Family, entries};
 use crate::error::Failure;
 use crate::explore::{Shrunk, Sought, Supervisor, Trace};
+use crate::family::Setting;
 use crate::situations::Way;
 use crate::verdict::{Kind, Status};
 
@@ -92,7 +93,7 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
 }
 
 /// The properties that `entry` violates, each with the number of steps.
-fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
+pub(super) fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
     entry.claims.iter().enumerate().filter_map(|(index, (_, verdict))| match verdict {
         Verdict::Violated { steps } => Some((index, *steps)),
         Verdict::Holds | Verdict::Reached | Verdict::Unreachable => None,
@@ -123,7 +124,7 @@ fn smallest(entry: &Entry, index: usize) -> Option<(Environment, &'static [Clien
         environment.network = NetworkKind::AtMostOnce;
     }
     // A controller has another number beside more replicas, so where it acts, any participant may.
-    let (acting, replicas) = (acting(&trace), replicas(entry));
+    let (acting, replicas) = (acting(&trace), Setting::replicas(&entry.settings));
     let is_by_replicas = acting.iter().all(|id| replicas.is_none_or(|count| id.0 < count));
     if environment.faults.suspicions > 0 {
         environment.suspecting = if is_by_replicas {
@@ -159,15 +160,9 @@ fn has_copies(trace: &Trace) -> bool {
 /// `environment` without spared participants that are no replicas, such as a controller: another configuration has
 /// replicas with their numbers.
 fn spared(entry: &Entry, environment: Environment) -> Environment {
-    let Some(count) = replicas(entry) else { return environment };
+    let Some(count) = Setting::replicas(&entry.settings) else { return environment };
     let spared = environment.spared.iter().filter(|id| id.0 < count).collect();
     Environment { spared, ..environment }
-}
-
-/// The number of replicas in `entry`, without a controller, if its settings say it.
-fn replicas(entry: &Entry) -> Option<u8> {
-    let replicas = entry.settings.iter().find(|setting| setting.flag == "replicas");
-    replicas.and_then(|setting| setting.value.parse().ok())
 }
 
 /// The shortest trace to the violation of property `index`.
@@ -180,19 +175,13 @@ fn searched(entry: &Entry, index: usize) -> Option<Vec<usize>> {
 /// Writes the table.
 pub(super) fn execute(families: &[Family], out: &mut dyn Write) -> Result<Status, Failure> {
     for entry in entries(families) {
-        let sought: Vec<_> = violated(entry).map(|(index, _)| index).collect();
-        let is_known = |index: &usize| {
-            let known = TRACES.get(&(entry.name, entry.claims[*index].0.name));
-            known.is_some_and(|path| entry.cluster.retrace(path, *index).is_some())
-        };
-        let paths = sought.iter().copied().filter_map(|index| {
-            let known = TRACES.get(&(entry.name, entry.claims[index].0.name)).cloned();
-            let path = if is_known(&index) { known } else { searched(entry, index) };
-            Some((index, path?))
-        });
-        for (index, path) in paths {
+        for (index, _) in violated(entry) {
+            let property = entry.claims[index].0.name;
+            let known = TRACES.get(&(entry.name, property));
+            let known = known.filter(|path| entry.cluster.retrace(path, index).is_some());
+            let Some(path) = known.cloned().or_else(|| searched(entry, index)) else { continue };
             let steps: Vec<_> = path.iter().map(ToString::to_string).collect();
-            writeln!(out, "{}\t{}\t{}", entry.name, entry.claims[index].0.name, steps.join(" "))?;
+            writeln!(out, "{}\t{property}\t{}", entry.name, steps.join(" "))?;
         }
     }
     Ok(Status::Fine)

@@ -5,6 +5,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_products::{Chosen, Product};
 
 use crate::explore::Trace;
+use crate::spelling::capitalised;
 
 /// The words for a configuration.
 #[derive(Clone, Debug)]
@@ -120,12 +121,6 @@ impl Words {
             None => format!("{}{becomes}", moment.headline),
         })
     }
-}
-
-/// The same text with a capital letter at its start.
-pub(super) fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }
 
 #[cfg(test)]

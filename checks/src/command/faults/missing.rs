@@ -13,7 +13,6 @@ use crate::command::simulate::{walk_each, worlds};
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::faults::about;
-use crate::verdict::Kind;
 
 /// The number of walks in each cluster of a configuration.
 const WALKS: u64 = 2_000;
@@ -145,7 +144,7 @@ fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
     let (worlds, _) = worlds(&families(), words).map_err(|failure| failure.to_string())?;
     let walks = walk_each(&worlds, STEPS.into(), WALKS, |_| true);
     let judged = worlds.iter().flat_map(|world| &world.statements);
-    let can_break = judged.filter(|one| matches!(one.kind, Kind::Guarantee | Kind::Invariant));
+    let can_break = judged.filter(|one| one.kind.is_safety());
     let names: BTreeSet<_> = can_break.map(|one| one.name).collect();
     Ok(names.into_iter().filter(|name| !walks.found.contains_key(name)).collect())
 }

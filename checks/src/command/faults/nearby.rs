@@ -111,9 +111,7 @@ impl Nearby {
 
     /// The worlds of `entries` with one more replica, if that is a setting.
     fn with_one_more_replica(&self, entries: &[&Entry]) -> Option<Self> {
-        let mut settings = self.configuration.settings().into_iter();
-        let replicas: u8 =
-            settings.find(|setting| setting.flag == "replicas")?.value.parse().ok()?;
+        let replicas = Setting::replicas(&self.configuration.settings())?;
         let configuration =
             self.configuration.with("replicas", &(replicas + 1).to_string()).ok()?;
         let same =
@@ -148,7 +146,7 @@ impl Nearby {
         let case = &self.worlds.get(world)?.case;
         let judged = case.statements.iter().enumerate();
         let sought = judged.filter(|(_, one)| {
-            (can_break(one.kind) || one.name == ANSWERED) && is_sought(one.name)
+            (one.kind.is_safety() || one.name == ANSWERED) && is_sought(one.name)
         });
         let sought: Vec<_> = sought.map(|(index, _)| index).collect();
         if sought.is_empty() || time.is_zero() {
@@ -180,10 +178,6 @@ impl Nearby {
     }
 }
 
-const fn can_break(kind: Kind) -> bool {
-    matches!(kind, Kind::Guarantee | Kind::Invariant)
-}
-
 /// The worlds near `entries`, those with the fewest requests first. `faults` has the kinds that may be added.
 fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<World> {
     let mut worlds: Vec<World> = Vec::new();
@@ -211,7 +205,7 @@ fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<World> {
 /// The ways through `worlds` for each property that holds in one of `entries`.
 fn ways(entries: &[&Entry], worlds: Vec<World>) -> Vec<Way> {
     let claims = entries.iter().flat_map(|entry| &entry.claims);
-    let kept = claims.filter(|(one, verdict)| can_break(one.kind) && *verdict == Verdict::Holds);
+    let kept = claims.filter(|(one, verdict)| one.kind.is_safety() && *verdict == Verdict::Holds);
     let mut kept: Vec<_> = kept.map(|(one, _)| one.name).collect();
     kept.sort_unstable();
     kept.dedup();

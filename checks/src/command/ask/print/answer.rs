@@ -9,6 +9,7 @@ use holdfast_cluster::{Address, Verdict};
 use super::Report;
 use crate::ask::Answer;
 use crate::catalog::program;
+use crate::command::ask::safeguards::sizes_in;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
@@ -131,7 +132,8 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
         writeln!(out, "     {}", styled(Tone::Bad, &line))?;
     }
     let world = report.decision.violated_in(answer.judged.statement.name);
-    let sizes = world.map_or_else(Vec::new, |world| (report.sizes)(world.name));
+    let sizes = world.map(|world| sizes_in(report.family, report.configuration, world.name));
+    let sizes = sizes.unwrap_or_default();
     // The same requests and faults are also tried with the sizes that were asked about.
     let participants = trace.story.participants.iter();
     let count = participants.filter(|(who, _)| matches!(who, Address::Replica(_))).count();

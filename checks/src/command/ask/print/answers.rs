@@ -4,11 +4,12 @@ use std::io::Write;
 
 use holdfast_cluster::Verdict;
 
-use crate::ask::{Answer, Workload};
+use crate::ask::Answer;
+use crate::command::ask::decide::Decision;
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::{Tone, steps, styled};
-use crate::verdict::{Finding, Judgement, Statement, Status};
+use crate::verdict::{Finding, Statement, Status};
 
 pub(super) fn table(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
     let width = answers.iter().map(|answer| answer.name().len()).max();
@@ -50,11 +51,8 @@ pub(super) fn vacuous(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(),
 }
 
 /// Prints the trace of each panic.
-pub(super) fn panics(
-    found: &[(&Workload, &Judgement)],
-    out: &mut dyn Write,
-) -> Result<(), Failure> {
-    for (workload, judgement) in found {
+pub(super) fn panics(decision: &Decision, out: &mut dyn Write) -> Result<(), Failure> {
+    for (workload, judgement) in decision.found() {
         if let End::Panicked { message, trace: Some(trace) } = &judgement.exploration.end {
             let heading = format!("{}: panicked: {message}", workload.name);
             write!(out, "\n{}\n{}", styled(Tone::Bad, &heading), steps(trace))?;

@@ -79,9 +79,8 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
         Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),
         decided => finding(decided),
     };
-    let is_violated = super::is_violated(answer);
-    let is_claim = !matches!(statement.kind, Kind::Witness | Kind::Foundation);
-    let is_decided = is_claim && (is_violated || !is_open && !is_untested);
+    let is_violated = judged.finding.is_violation();
+    let is_decided = statement.kind.is_promise() && (is_violated || !is_open && !is_untested);
     let what = is_violated.then(|| happened(statement, judged.trace.as_ref()));
     json!({
         "property": statement.name,

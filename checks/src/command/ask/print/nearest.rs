@@ -10,7 +10,7 @@ use crate::command::saved::Saved;
 use crate::error::Failure;
 use crate::explore::{End, Trace};
 use crate::report::{Tone, marked, steps_to, styled};
-use crate::verdict::{Judged, Judgement, Kind};
+use crate::verdict::{Judged, Judgement};
 
 /// The nearest counterexample: the shortest one to the most important violated property.
 pub(super) struct Nearest<'a> {
@@ -37,66 +37,48 @@ impl Nearest<'_> {
 impl Report<'_> {
     /// Writes the smallest scenario with the nearest counterexample; if nothing is violated, the world with the most
     /// states.
-    pub(super) fn save(&self, saved: &Saved, out: &mut dyn Write) -> Result<(), Failure> {
-        let found: Vec<_> = self.decision.found().collect();
+    pub(super) fn save(&self, name: &str, out: &mut dyn Write) -> Result<(), Failure> {
+        let saved = Saved::new(name, self.configuration);
         let smallest = |Nearest { workload, judged, trace, .. }: Nearest<'_>| {
             let violated = (judged.statement.name, trace);
             saved.smallest(&workload.case, violated, self.resources, |one| self.is_asked(one))
         };
         let largest = || {
-            let all = found.iter();
+            let all = self.decision.found();
             let searched = all.filter(|(_, found)| matches!(found.exploration.end, End::Exhausted));
             let (workload, found) = searched.max_by_key(|(_, found)| found.exploration.states)?;
             let judged = found.judged.iter().filter(|judged| self.is_asked(&judged.statement));
             Some(saved.scenario(&workload.environment, workload.clients, judged))
         };
-        let scenario = self.nearest(&found).map_or_else(largest, smallest).ok_or_else(|| {
+        let scenario = self.nearest().map_or_else(largest, smallest).ok_or_else(|| {
             Failure::Usage("nothing was explored to its end: give it more --time".to_owned())
         })?;
         Ok(writeln!(out, "{scenario}")?)
     }
 
     /// The shortest counterexample to the most important violated property.
-    pub(super) fn nearest<'a>(
-        &self,
-        found: &[(&'a Workload, &'a Judgement)],
-    ) -> Option<Nearest<'a>> {
-        let violated: Vec<_> = found
-            .iter()
-            .flat_map(|(workload, judgement)| {
-                judgement.judged.iter().map(move |judged| (*workload, judged))
-            })
-            .filter(|(_, judged)| self.is_violated(judged))
-            .filter_map(|(workload, judged)| Some((workload, judged, judged.trace.as_ref()?)))
-            .collect();
-        let rank = |(workload, judged, trace): &(&Workload, &Judged, &Trace)| {
-            let subject = self.subject(&judged.statement);
+    pub(super) fn nearest(&self) -> Option<Nearest<'_>> {
+        let all = self.decision.found().flat_map(|(workload, judgement)| {
+            let violated = self.violated(judgement);
+            violated.map(move |(judged, trace)| Nearest { workload, judged, trace })
+        });
+        all.min_by_key(|Nearest { workload, judged, trace }| {
             let place = self.place(&judged.statement).unwrap_or(usize::MAX);
-            (subject, workload.modifies, place, trace.steps())
-        };
-        let (workload, judged, trace) = violated.iter().copied().min_by_key(rank)?;
-        Some(Nearest { workload, judged, trace })
+            (self.subject(&judged.statement), workload.modifies, place, trace.steps())
+        })
     }
 
-    fn is_violated(&self, judged: &Judged) -> bool {
-        judged.statement.kind != Kind::Witness
-            && !judged.is_fine()
-            && self.is_asked(&judged.statement)
+    /// The asked properties that a world violates, with their traces.
+    fn violated<'a>(&self, found: &'a Judgement) -> impl Iterator<Item = (&'a Judged, &'a Trace)> {
+        let violated =
+            found.judged.iter().filter(|one| !one.is_fine() && self.is_asked(&one.statement));
+        violated.filter_map(|judged| Some((judged, judged.trace.as_ref()?)))
     }
 
     /// Prints every counterexample once, with all properties that it violates.
-    pub(super) fn traces(
-        &self,
-        found: &[(&Workload, &Judgement)],
-        out: &mut dyn Write,
-    ) -> Result<(), Failure> {
-        for (workload, judgement) in found {
-            let violated: Vec<_> = judgement
-                .judged
-                .iter()
-                .filter(|judged| !judged.is_fine() && self.is_asked(&judged.statement))
-                .filter_map(|judged| Some((judged, judged.trace.as_ref()?)))
-                .collect();
+    pub(super) fn traces(&self, out: &mut dyn Write) -> Result<(), Failure> {
+        for (workload, judgement) in self.decision.found() {
+            let violated: Vec<_> = self.violated(judgement).collect();
             let mut told = Vec::new();
             for (judged, trace) in &violated {
                 if told.contains(&&trace.path) {
