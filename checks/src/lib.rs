@@ -13,6 +13,7 @@ pub mod changed;
 pub mod command;
 pub mod describe;
 pub mod faults;
+mod files;
 pub mod limits;
 pub mod meaning;
 pub mod mutants;

@@ -7,6 +7,7 @@ use holdfast_cluster::Tier;
 
 use crate::catalog::{Entry, is_own};
 use crate::explore::Storage;
+use crate::files::size_field;
 use crate::report::Outcome;
 use crate::schedule::{self, Allowance, Job, Resources};
 use crate::units::{duration, size};
@@ -90,10 +91,7 @@ impl Limits {
 
 /// Three quarters of the machine's memory, if the system reports its size.
 fn most_of_the_machine() -> u64 {
-    let told = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
-    let total = told.lines().find_map(|line| line.strip_prefix("MemTotal:"));
-    let kilobytes = total.and_then(|rest| rest.trim().trim_end_matches(" kB").parse().ok());
-    kilobytes.map_or(u64::MAX, |kilobytes: u64| kilobytes * 1024 / 4 * 3)
+    size_field("/proc/meminfo", "MemTotal").map_or(u64::MAX, |bytes| bytes / 4 * 3)
 }
 
 fn threads(text: &str) -> Result<usize, String> {

@@ -1,12 +1,12 @@
 //! Recorded results of `seed-faults --derived`: how many mistakes in the handlers the scenarios notice.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
+use crate::files;
 use crate::units::thousands;
 
 const FILE: &str = "checks/seeded.json";
@@ -46,14 +46,7 @@ impl Seeded {
     /// # Errors
     /// If it cannot be read or understood.
     pub fn read(root: &Path) -> Result<Self, Failure> {
-        let file = root.join(FILE);
-        if !file.exists() {
-            return Ok(Self::default());
-        }
-        let reading = Failure::while_doing(format!("reading {}", file.display()));
-        let text = fs::read_to_string(&file).map_err(reading)?;
-        let read = serde_json::from_str(&text);
-        read.map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+        Ok(files::read_json(&root.join(FILE))?.unwrap_or_default())
     }
 
     /// Records the results of these protocols, and keeps those of the others.
@@ -63,11 +56,7 @@ impl Seeded {
     pub fn record(root: &Path, new: Self) -> Result<(), Failure> {
         let mut all = Self::read(root)?;
         all.0.extend(new.0);
-        let text = serde_json::to_string_pretty(&all)
-            .map_err(|error| Failure::Usage(format!("{FILE}: {error}")))?;
-        let file = root.join(FILE);
-        let writing = Failure::while_doing(format!("writing {}", file.display()));
-        fs::write(&file, text + "\n").map_err(writing)
+        files::write_json(&root.join(FILE), &all)
     }
 
     /// The results in one sentence, as an item of a list.

@@ -3,7 +3,6 @@
 //! `cargo bench -p holdfast-node --bench nodes -- staleness --write` measures nodes, and writes the counts to a file.
 //! Expected values are always computed.
 
-use std::fs;
 use std::path::Path;
 
 use holdfast_models::leaderless::staleness::{
@@ -12,6 +11,7 @@ use holdfast_models::leaderless::staleness::{
 use serde::Deserialize;
 
 use crate::error::Failure;
+use crate::files;
 use crate::units::thousands;
 
 const FILE: &str = "checks/staleness.json";
@@ -51,14 +51,7 @@ impl Staleness {
     /// # Errors
     /// If it cannot be read or understood.
     pub fn read(root: &Path) -> Result<Option<Self>, Failure> {
-        let file = root.join(FILE);
-        if !file.exists() {
-            return Ok(None);
-        }
-        let reading = Failure::while_doing(format!("reading {}", file.display()));
-        let text = fs::read_to_string(&file).map_err(reading)?;
-        let counts = serde_json::from_str(&text);
-        counts.map(Some).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+        files::read_json(&root.join(FILE))
     }
 }
 

@@ -5,7 +5,6 @@
 
 pub mod leaderless;
 pub mod multi_leader;
-mod recorded;
 
 use crate::ask::Workload;
 use crate::catalog::Family;

@@ -1,7 +1,8 @@
 //! Measurement of time and memory.
 
-use std::fs;
 use std::time::{Duration, Instant};
+
+use crate::files::size_field;
 
 /// Runs `work` and returns its result with its costs.
 pub(super) fn watched<T>(work: impl FnOnce() -> T) -> (T, Taken) {
@@ -41,8 +42,5 @@ fn resident() -> Option<usize> {
 
 /// The peak of this process's resident memory, in bytes.
 fn most_resident() -> Option<usize> {
-    let status = fs::read_to_string("/proc/self/status").ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
-    let kibibytes: usize = line.trim().strip_suffix("kB")?.trim_end().parse().ok()?;
-    Some(kibibytes << 10)
+    size_field("/proc/self/status", "VmHWM")?.try_into().ok()
 }

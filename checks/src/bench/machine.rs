@@ -1,10 +1,11 @@
 //! The machine and the program of a measurement.
 
-use std::fs;
 use std::num::NonZero;
 use std::thread;
 
 use serde::{Deserialize, Serialize};
+
+use crate::files::{field, size_field};
 
 /// Properties of the machine that affect measurements.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,11 +27,10 @@ impl Machine {
     #[must_use]
     pub fn this() -> Self {
         let unknown = || format!("{} processor of unknown model", std::env::consts::ARCH);
-        let kibibytes = |text: String| text.trim_end_matches("kB").trim().parse::<u64>().ok();
         Self {
             processor: field("/proc/cpuinfo", "model name").unwrap_or_else(unknown),
             cores: thread::available_parallelism().map_or(1, NonZero::get),
-            memory: field("/proc/meminfo", "MemTotal").and_then(kibibytes).map(|kib| kib << 10),
+            memory: size_field("/proc/meminfo", "MemTotal"),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             debug_assertions: cfg!(debug_assertions),
         }
@@ -48,12 +48,4 @@ impl Machine {
         let with = if *debug_assertions { "with" } else { "without" };
         format!("{processor}, {cores} {noun}, {memory}; version {version}, {with} debug assertions")
     }
-}
-
-/// The first value of `name` in a file with lines like `name : value`.
-fn field(file: &str, name: &str) -> Option<String> {
-    let text = fs::read_to_string(file).ok()?;
-    let mut fields = text.lines().filter_map(|line| line.split_once(':'));
-    let (_, value) = fields.find(|(key, _)| key.trim() == name)?;
-    Some(value.trim().to_owned())
 }

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use super::measurement::Measurement;
 use super::task::Request;
 use crate::error::Failure;
+use crate::files::failed;
 
 /// A scenario with few states, where startup dominates.
 pub const SMALL: &str = "asynchronous-failover";
@@ -42,8 +43,7 @@ impl Processes {
         let asked = asked.map_err(|error| Failure::Usage(format!("{}: {error}", request.task)))?;
         let mut command = Command::new(&self.program);
         command.args(["bench", "--measure", &asked]).stdin(Stdio::null());
-        let doing = format!("starting {}", self.program.display());
-        let output = command.output().map_err(Failure::while_doing(doing))?;
+        let output = command.output().map_err(failed("starting", &self.program))?;
         serde_json::from_slice(&output.stdout).map_err(|_| {
             let said = String::from_utf8_lossy(&output.stderr);
             Failure::Usage(format!("{}: {}: {}", request.task, output.status, said.trim()))
@@ -58,8 +58,7 @@ impl Processes {
         let mut command = Command::new(&self.program);
         command.args(["run", SMALL]).stdin(Stdio::null()).stdout(Stdio::null());
         let begun = Instant::now();
-        let doing = format!("starting {}", self.program.display());
-        let status = command.status().map_err(Failure::while_doing(doing))?;
+        let status = command.status().map_err(failed("starting", &self.program))?;
         let time = begun.elapsed();
         if status.success() {
             return Ok(time);

@@ -1,7 +1,6 @@
 //! Recorded calls of a protocol's own types, judged by the properties of its scenarios.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::io::Write;
 use std::path::PathBuf;
 
@@ -10,6 +9,7 @@ use clap::Args;
 use crate::calls::read;
 use crate::catalog::{entries, families};
 use crate::error::Failure;
+use crate::files;
 use crate::report::{Tone, styled};
 use crate::verdict::{Kind, Status};
 
@@ -27,7 +27,7 @@ impl Judge {
     /// The same for files of which the first has calls.
     #[cfg(feature = "judge")]
     pub(super) fn of(files: &[PathBuf]) -> Option<Self> {
-        let text = fs::read_to_string(files.first()?).ok()?;
+        let text = files::read(files.first()?).ok()?;
         read(&text).is_ok().then(|| Self { files: files.to_vec() })
     }
 
@@ -35,10 +35,8 @@ impl Judge {
         let families = families();
         let mut status = Status::Fine;
         for file in &self.files {
-            let text = fs::read_to_string(file)
-                .map_err(Failure::while_doing(format!("reading {}", file.display())))?;
-            let history = read(&text)
-                .map_err(|problem| Failure::Usage(format!("{}: {problem}", file.display())))?;
+            let history =
+                read(&files::read(file)?).map_err(|problem| files::invalid(file, problem))?;
             let (calls, clients) = (history.operations().count(), history.sessions().len());
             writeln!(out, "{}: {calls} calls of {clients} clients", file.display())?;
             let mut told = BTreeSet::new();

@@ -1,6 +1,5 @@
 //! `check explain`: the shortest trace, in words and as a diagram.
 
-use std::fs;
 use std::io::{IsTerminal, Write, stdout};
 use std::path::PathBuf;
 
@@ -12,6 +11,7 @@ use crate::catalog::{Entry, families, find, program};
 use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, Sought, Supervisor, Trace, interrupt};
+use crate::files;
 use crate::literature::sources;
 use crate::report::{
     Fitted, Tone, draw, known_for, marked, page, rule, steps, steps_to, styled, width,
@@ -51,14 +51,10 @@ impl Explain {
         let found = Finding::new(statement.kind, trace, &exploration.end);
         let finding = marked(&statement, trace);
         if let (Some(trace), Some(file)) = (trace, &self.svg) {
-            let doing = format!("writing {}", file.display());
-            fs::write(file, trace.story.svg(Some(&finding)))
-                .map_err(Failure::while_doing(doing))?;
+            files::write(file, &trace.story.svg(Some(&finding)))?;
         }
         if let Some(file) = &self.html {
-            let doing = format!("writing {}", file.display());
-            fs::write(file, page(entry, &statement, found, trace))
-                .map_err(Failure::while_doing(doing))?;
+            files::write(file, &page(entry, &statement, found, trace))?;
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
         match trace {

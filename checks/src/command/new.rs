@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use crate::error::Failure;
+use crate::files::{self, failed};
 use crate::verdict::Status;
 
 /// The files below `src`.
@@ -49,13 +50,8 @@ impl New {
                 format!("git = {:?}", self.to.as_deref().unwrap_or(env!("CARGO_PKG_REPOSITORY")))
             }
         };
-        let write = |file: &str, text: &str| {
-            let file = self.dir.join(file);
-            fs::write(&file, text)
-                .map_err(Failure::while_doing(format!("writing {}", file.display())))
-        };
-        fs::create_dir_all(self.dir.join("src"))
-            .map_err(Failure::while_doing(format!("making {}", self.dir.display())))?;
+        let write = |file: &str, text: &str| files::write(&self.dir.join(file), text);
+        fs::create_dir_all(self.dir.join("src")).map_err(failed("making", &self.dir))?;
         write("Cargo.toml", &manifest(&name, &source))?;
         write(".gitignore", "/target\n")?;
         for (file, text) in SOURCES {
@@ -100,7 +96,7 @@ fn named_checkout(folder: &Path) -> Result<PathBuf, Failure> {
         let said = format!("{} is no checkout of Holdfast: it has no {PACKAGE}", folder.display());
         return Err(Failure::Usage(said));
     }
-    fs::canonicalize(folder).map_err(Failure::while_doing(format!("finding {}", folder.display())))
+    fs::canonicalize(folder).map_err(failed("finding", folder))
 }
 
 /// The name of the package in `dir`.

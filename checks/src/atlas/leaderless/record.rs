@@ -6,8 +6,8 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::{Cell, Grade};
-use crate::atlas::recorded;
 use crate::error::Failure;
+use crate::files;
 
 const FILE: &str = "checks/atlas-leaderless.json";
 
@@ -21,7 +21,7 @@ impl Atlas {
     /// # Errors
     /// If it cannot be read or understood.
     pub fn read(root: &Path) -> Result<Self, Failure> {
-        recorded::read(root, FILE)
+        Ok(files::read_json(&root.join(FILE))?.unwrap_or_default())
     }
 
     /// Writes the file.
@@ -29,7 +29,7 @@ impl Atlas {
     /// # Errors
     /// If it cannot be written.
     pub fn write(&self, root: &Path) -> Result<(), Failure> {
-        recorded::write(self, root, FILE)
+        files::write_json(&root.join(FILE), self)
     }
 
     /// Records the grade of a cell.

@@ -1,12 +1,12 @@
 //! Atlases in the documents. They come from recorded results: exploring them takes hours.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{pages, writing};
+use super::pages;
 use crate::atlas::{leaderless, multi_leader};
 use crate::catalog::{Family, families};
 use crate::error::Failure;
+use crate::files;
 
 /// The name of the section that `check atlas --write` updates.
 pub(super) const ATLAS: &str = "atlas";
@@ -73,7 +73,7 @@ pub(crate) fn record_atlases(root: &Path) -> Result<Vec<PathBuf>, Failure> {
         }
         let is_new = page.sections().zip(&sections).any(|(section, new)| section.body != new);
         if is_new {
-            fs::write(&page.file, page.with(&sections)).map_err(writing(&page.file))?;
+            files::write(&page.file, &page.with(&sections))?;
             written.push(page.file);
         }
     }

@@ -1,11 +1,11 @@
 //! Recorded results of `check bench`. They depend on the machine, so only the documents are compared with them.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{nearest_root, pages, reading, writing};
+use super::{nearest_root, pages};
 use crate::bench::{Report, markdown};
 use crate::error::Failure;
+use crate::files;
 
 const FILE: &str = "checks/measured.json";
 
@@ -20,10 +20,7 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
     let root = root.map_or_else(nearest_root, |root| Ok(root.to_path_buf()))?;
     let pages = pages(&root)?;
     let file = root.join(FILE);
-    let mut text = serde_json::to_string_pretty(report)
-        .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
-    text.push('\n');
-    fs::write(&file, text).map_err(writing(&file))?;
+    files::write_json(&file, report)?;
     let mut written = vec![file];
     for page in pages.iter().filter(|page| page.sections().any(|section| section.name == MEASURED))
     {
@@ -31,8 +28,7 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
             MEASURED => markdown(report),
             _ => section.body.to_owned(),
         });
-        let text = page.with(&sections.collect::<Vec<_>>());
-        fs::write(&page.file, text).map_err(writing(&page.file))?;
+        files::write(&page.file, &page.with(&sections.collect::<Vec<_>>()))?;
         written.push(page.file.clone());
     }
     Ok(written)
@@ -40,11 +36,5 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
 
 /// The recorded measurements, if there are any.
 pub(super) fn measured(root: &Path) -> Result<Option<Report>, Failure> {
-    let file = root.join(FILE);
-    if !file.exists() {
-        return Ok(None);
-    }
-    let text = fs::read_to_string(&file).map_err(reading(&file))?;
-    let report = serde_json::from_str(&text);
-    report.map(Some).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+    files::read_json(&root.join(FILE))
 }

@@ -21,6 +21,7 @@ use holdfast_cluster::Tier;
 use crate::catalog::{Entry, Family, entries, families};
 use crate::error::Failure;
 use crate::explore::interrupt;
+use crate::files::{self, failed};
 use crate::limits::{Limits, Tiers, explore};
 use crate::report::{Outcome, status};
 use crate::verdict::Status;
@@ -96,7 +97,7 @@ impl Document {
                 records.write(&root)?;
             }
             for page in &stale {
-                fs::write(&page.file, &page.text).map_err(writing(&page.file))?;
+                files::write(&page.file, &page.text)?;
                 writeln!(out, "{}: rewritten", page.file.display())?;
             }
             return Ok(Status::Fine);
@@ -192,28 +193,20 @@ impl Pages {
 
 /// The pages in `root`, README.md first.
 fn pages(root: &Path) -> Result<Vec<Page>, Failure> {
-    let mut files = vec![root.join("README.md")];
-    let folder = root.join("spec-docs");
-    if !files[0].exists() && !folder.is_dir() {
+    let (readme, folder) = (root.join("README.md"), root.join("spec-docs"));
+    if !readme.exists() && !folder.is_dir() {
         let said = format!("{} has neither README.md nor spec-docs", root.display());
         return Err(Failure::Usage(said));
     }
+    let mut found = BTreeSet::new();
     if folder.is_dir() {
-        let listed = fs::read_dir(&folder).map_err(reading(&folder))?;
-        let mut found = Vec::new();
-        for file in listed {
-            found.push(file.map_err(reading(&folder))?.path());
+        for file in fs::read_dir(&folder).map_err(failed("reading", &folder))? {
+            found.insert(file.map_err(failed("reading", &folder))?.path());
         }
-        found.retain(|file| file.extension().is_some_and(|extension| extension == "md"));
-        found.sort();
-        files.extend(found);
     }
-    let mut pages = Vec::new();
-    for file in files.into_iter().filter(|file| file.exists()) {
-        let text = fs::read_to_string(&file).map_err(reading(&file))?;
-        pages.push(Page::parse(file, &text)?);
-    }
-    Ok(pages)
+    let is_page = |file: &PathBuf| file.extension().is_some_and(|end| end == "md") && file.exists();
+    let pages = [readme].into_iter().chain(found).filter(is_page);
+    pages.map(|file| files::read(&file).and_then(|text| Page::parse(file, &text))).collect()
 }
 
 pub(crate) fn nearest_root() -> Result<PathBuf, Failure> {
@@ -223,12 +216,4 @@ pub(crate) fn nearest_root() -> Result<PathBuf, Failure> {
         let said = format!("no folder above {} has a Cargo.lock: use --root", here.display());
         Failure::Usage(said)
     })
-}
-
-fn reading(file: &Path) -> impl FnOnce(std::io::Error) -> Failure + use<> {
-    Failure::while_doing(format!("reading {}", file.display()))
-}
-
-fn writing(file: &Path) -> impl FnOnce(std::io::Error) -> Failure + use<> {
-    Failure::while_doing(format!("writing {}", file.display()))
 }

@@ -1,16 +1,15 @@
 //! Recorded results of thorough scenarios: they take too long to explore for each comparison of the documents.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{reading, writing};
 use crate::catalog::Entry;
 use crate::error::Failure;
 use crate::explore::{Cause, End, Exploration, Kept};
+use crate::files;
 use crate::report::Outcome;
 use crate::verdict::Judgement;
 
@@ -40,21 +39,11 @@ impl Records {
     /// # Errors
     /// If it cannot be read or understood.
     pub fn read(root: &Path) -> Result<Self, Failure> {
-        let file = root.join(FILE);
-        if !file.exists() {
-            return Ok(Self::default());
-        }
-        let text = fs::read_to_string(&file).map_err(reading(&file))?;
-        serde_json::from_str(&text)
-            .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+        Ok(files::read_json(&root.join(FILE))?.unwrap_or_default())
     }
 
     pub(super) fn write(&self, root: &Path) -> Result<(), Failure> {
-        let file = root.join(FILE);
-        let mut text = serde_json::to_string_pretty(self)
-            .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
-        text.push('\n');
-        fs::write(&file, text).map_err(writing(&file))
+        files::write_json(&root.join(FILE), self)
     }
 
     /// Records an outcome. Returns whether the record changes. A truncated search never replaces a complete or larger

@@ -17,6 +17,7 @@ use super::{Limits, calls};
 use crate::catalog::{families, is_own};
 use crate::error::Failure;
 use crate::explore::interrupt;
+use crate::files::invalid;
 use crate::verdict::Status;
 use run::Run;
 use search::Broken;
@@ -77,9 +78,9 @@ fn save(
     let [file] = histories.files() else {
         return Err(Failure::Usage("--save takes a single history".to_owned()));
     };
-    let wrong = |problem: String| Failure::Usage(format!("{}: {problem}", file.display()));
+    let wrong = |problem: String| invalid(file, problem);
     let (history, judgement) =
-        histories.judged(file).map_err(|unusable| wrong(unusable.to_string()))?;
+        histories.judged(file).map_err(|unusable| invalid(file, unusable))?;
     let (guarantee, evidence) = broken(&history, &judgement).map_err(wrong)?;
     let clients = |skipped| requests::clients(&history, evidence, skipped).map_err(wrong);
     // A write and a read often are enough.

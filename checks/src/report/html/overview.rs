@@ -7,6 +7,7 @@ use std::path::Path;
 use super::{escaped, put, scenario, tone, whole};
 use crate::catalog::families;
 use crate::error::Failure;
+use crate::files::{self, failed};
 use crate::literature::sources;
 use crate::meaning::meant;
 use crate::report::{Outcome, known_for, states};
@@ -18,13 +19,9 @@ use crate::verdict::Status;
 /// # Errors
 /// If a file cannot be written.
 pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
-    let write = |name: &str, text: String| {
-        let file = folder.join(name).with_extension("html");
-        let doing = format!("writing {}", file.display());
-        fs::write(&file, text).map_err(Failure::while_doing(doing))
-    };
-    let doing = format!("making {}", folder.display());
-    fs::create_dir_all(folder).map_err(Failure::while_doing(doing))?;
+    let write =
+        |name: &str, text: String| files::write(&folder.join(name).with_extension("html"), &text);
+    fs::create_dir_all(folder).map_err(failed("making", folder))?;
     for outcome in outcomes {
         write(outcome.entry.name, scenario(outcome))?;
     }
