@@ -5,7 +5,7 @@ use std::iter::once;
 
 use super::bar::{Bar, Verdict};
 use super::report::{Compared, FEW_STATES, Report, Row, Verdicts};
-use crate::report::{Tone, cell, columns, markdown_row, styled};
+use crate::report::{Tone, cell, columns, markdown_table, styled};
 use crate::units::thousands;
 
 const HEADS: [&str; 7] = [
@@ -26,7 +26,7 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{}", styled(Tone::Quiet, &machine(report)))?;
     for compared in &report.compared {
         writeln!(out, "\n{}", styled(Tone::Loud, &heading(compared)))?;
-        writeln!(out, "{}", lined_up(HEADS, compared.rows.iter().map(cells), 1))?;
+        writeln!(out, "{}", lined_up(HEADS, compared.rows.iter().map(cells)))?;
         for sentence in sentences(compared) {
             writeln!(out, " {sentence}")?;
         }
@@ -50,7 +50,7 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
             };
             [what, asked, found, styled(tone, &bar.verdict.to_string())]
         });
-        writeln!(out, "\n{}", lined_up(["asked of it", "bar", "found", ""], rows, 1))?;
+        writeln!(out, "\n{}", lined_up(["asked of it", "bar", "found", ""], rows))?;
     }
     writeln!(out, "\n{}", styled(Tone::Quiet, &noise(report)))
 }
@@ -80,9 +80,7 @@ pub fn markdown(report: &Report) -> String {
         text.push_str(&ruled(["asked of it", "bar", "found", ""], rows));
         text.push('\n');
     }
-    text.push_str(&noise(report));
-    text.push('\n');
-    text
+    text + &noise(report) + "\n"
 }
 
 fn machine(report: &Report) -> String {
@@ -139,10 +137,8 @@ fn sentences(compared: &Compared) -> impl Iterator<Item = String> {
 fn others(report: &Report) -> impl Iterator<Item = String> {
     let seconds = |value: f64| format!("{value:.1} s");
     let tier = report.quick_tier.as_ref().map(|tier| {
-        let early = tier
-            .truncated
-            .as_ref()
-            .map_or_else(String::new, |cause| format!("; truncated: {cause}"));
+        let early = tier.truncated.as_ref().map(|cause| format!("; truncated: {cause}"));
+        let early = early.unwrap_or_default();
         format!(
             "Quick tier: {} states in {}, of which all threads together computed {}{early}.",
             thousands(tier.states),
@@ -187,24 +183,18 @@ fn noise(report: &Report) -> String {
     if said.is_empty() { "How noisy it was is not known.".to_owned() } else { said.join(" ") }
 }
 
-/// A table without lines. Columns from `numbers` on are right-aligned.
+/// A table without lines. Columns after the first are right-aligned.
 fn lined_up<const COLUMNS: usize>(
     heads: [&str; COLUMNS],
     rows: impl Iterator<Item = [String; COLUMNS]>,
-    numbers: usize,
 ) -> String {
     let rows = once(heads.map(|head| styled(Tone::Quiet, head))).chain(rows);
-    columns(&rows.map(Vec::from).collect::<Vec<_>>(), |_, column| column >= numbers)
+    columns(&rows.map(Vec::from).collect::<Vec<_>>(), |_, column| column > 0)
 }
 
 fn ruled<const COLUMNS: usize>(
     heads: [&str; COLUMNS],
     rows: impl Iterator<Item = [String; COLUMNS]>,
 ) -> String {
-    let mut text = markdown_row(heads.map(cell));
-    text.push_str(&format!("|---|{}\n", "--:|".repeat(COLUMNS - 1)));
-    for row in rows {
-        text.push_str(&markdown_row(row.map(|text| cell(&text))));
-    }
-    text
+    markdown_table(heads, 1..COLUMNS, rows.map(|row| row.map(|text| cell(&text))).collect())
 }

@@ -11,7 +11,7 @@ use super::Limits;
 use crate::atlas::leaderless::{self, Cell, LARGEST};
 use crate::atlas::multi_leader::{self, Chart, Mark, Row, charts};
 use crate::catalog::families;
-use crate::command::document::{nearest_root, record_atlases, recorded_atlas};
+use crate::command::document::{nearest_root, record_atlases};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::verdict::Status;
@@ -67,11 +67,14 @@ enum Mapped {
 impl Atlas {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         if self.recorded {
-            let family = match self.family {
-                Mapped::Leaderless => "leaderless",
-                Mapped::MultiLeader => "multi-leader",
+            let root = nearest_root()?;
+            let grids = match self.family {
+                Mapped::Leaderless => leaderless::grid(&leaderless::Atlas::read(&root)?),
+                Mapped::MultiLeader => {
+                    multi_leader::grid(&families(), &multi_leader::Atlas::read(&root)?)
+                }
             };
-            write!(out, "{}", recorded_atlas(&nearest_root()?, family)?)?;
+            write!(out, "{grids}")?;
             return Ok(Status::Fine);
         }
         match self.family {

@@ -1,6 +1,7 @@
 //! Results as Markdown for documents, independent of time and threads.
 
 use std::io::{self, Write};
+use std::ops::Range;
 
 use super::{Outcome, by_section};
 use crate::describe::{configuration, faults};
@@ -20,25 +21,22 @@ pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result
 /// A table of verdicts: one row for each claim.
 #[must_use]
 pub fn verdicts<'a>(outcomes: impl IntoIterator<Item = &'a Outcome<'a>>) -> String {
-    let mut table =
-        row(["question", "configuration", "faults", "property", "verdict", "states"].map(cell));
-    table.push_str("|---|---|---|---|---|--:|\n");
-    for outcome in outcomes {
-        let Outcome { entry, judgement } = outcome;
+    let mut rows = Vec::new();
+    for Outcome { entry, judgement } in outcomes {
         for (index, judged) in judgement.told().enumerate() {
             let once = |words: String| if index == 0 { words } else { String::new() };
             let question = format!("{} `{}`", cell(entry.question), entry.name);
-            table.push_str(&row([
+            rows.push([
                 once(question),
                 once(cell(&configuration(&entry.settings))),
                 once(cell(&faults(&entry.environment))),
                 judged.statement.name.to_owned(),
                 verdict(judged.finding, judgement),
                 once(states(judgement)),
-            ]));
+            ]);
         }
     }
-    table
+    table(["question", "configuration", "faults", "property", "verdict", "states"], 5..6, rows)
 }
 
 /// The number of states. After a truncated search it is a lower bound.
@@ -57,6 +55,17 @@ pub fn verdict(finding: Finding, judgement: &Judgement) -> String {
             finding.to_string()
         }
     }
+}
+
+/// A table. The columns in `numbers` are aligned on the right.
+pub(crate) fn table<const COLUMNS: usize>(
+    heads: [&str; COLUMNS],
+    numbers: Range<usize>,
+    rows: Vec<[String; COLUMNS]>,
+) -> String {
+    let side = |column| if numbers.contains(&column) { "--:|" } else { "---|" };
+    let rule: String = (0..COLUMNS).map(side).collect();
+    format!("{}|{rule}\n{}", row(heads.map(cell)), rows.into_iter().map(row).collect::<String>())
 }
 
 /// One row of a table.

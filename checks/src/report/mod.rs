@@ -28,6 +28,8 @@ pub use fitted::Fitted;
 pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub use known_for::known_for;
+#[cfg(feature = "documents")]
+pub(crate) use markdown::table as markdown_table;
 pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
 pub use summary::summary;
 pub use table::{Tone, styled};

@@ -3,32 +3,23 @@
 use holdfast_cluster::Story;
 
 use crate::describe::configuration;
-use crate::report::{Outcome, cell, markdown_row};
+use crate::report::{Outcome, cell, markdown_table};
 
 /// Witnesses whose traces end with the acknowledgement of an update.
 const ANSWERED: [&str; 2] = ["an-update-is-acknowledged", "every-update-is-acknowledged"];
 
 /// A table with the latency of the last update in each scenario's shortest trace.
-pub(super) fn delays(scenarios: &[&str], outcomes: &[Outcome<'_>]) -> String {
-    let heads = ["protocol", "configuration", "messages, one after the other", "scenario"];
-    let mut table = markdown_row(heads.map(cell));
-    table.push_str("|---|---|--:|---|\n");
-    for name in scenarios {
-        let Some(outcome) = outcomes.iter().find(|outcome| outcome.entry.name == *name) else {
-            continue;
-        };
-        let judged = &outcome.judgement.judged;
-        let answered = judged.iter().find(|judged| ANSWERED.contains(&judged.statement.name));
+pub(super) fn delays(outcomes: &[&Outcome<'_>]) -> String {
+    let rows = outcomes.iter().map(|Outcome { entry, judgement }| {
+        let answered = judgement.judged.iter().find(|one| ANSWERED.contains(&one.statement.name));
         let trace = answered.and_then(|judged| judged.trace.as_ref());
-        table.push_str(&markdown_row([
-            outcome.entry.family.to_owned(),
-            cell(&configuration(&outcome.entry.settings)),
-            trace
-                .map_or_else(|| "-".to_owned(), |trace| until_the_answer(&trace.story).to_string()),
-            format!("`{name}`"),
-        ]));
-    }
-    table
+        let delay =
+            trace.map_or("-".to_owned(), |trace| until_the_answer(&trace.story).to_string());
+        let settings = cell(&configuration(&entry.settings));
+        [entry.family.to_owned(), settings, delay, format!("`{}`", entry.name)]
+    });
+    let heads = ["protocol", "configuration", "messages, one after the other", "scenario"];
+    markdown_table(heads, 2..3, rows.collect())
 }
 
 /// The number of consecutive messages between the last request and the last event, which is at the same client.

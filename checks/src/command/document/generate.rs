@@ -6,17 +6,19 @@ use std::path::Path;
 use clap::CommandFactory;
 
 use super::delays::delays;
-use super::mapped::{ATLAS, Map};
+use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
-use super::tables::{answers, comparison, counterexample, steps};
-use crate::bench::{Report, markdown};
+use super::tables::{answers, comparison, diagram, steps};
 use crate::catalog::{Family, find};
 use crate::command::CommandLine;
 use crate::command::explain::introduce;
+use crate::error::Failure;
+use crate::explore::Trace;
 use crate::report::{Outcome, known_for, marked, steps_to};
 use crate::seeded::Seeded;
 use crate::staleness::{self, Staleness};
 use crate::suggest::unknown;
+use crate::verdict::Judged;
 
 const NAMES: [&str; 12] = [
     "explained",
@@ -40,24 +42,13 @@ pub(super) enum Generator {
     Explained(&'static str),
     /// The beginning of the answer of `check ask` about a product: the first promise, with its story.
     Asked(&'static str),
-    /// The questions of these scenarios, with answers.
-    Answers(Vec<&'static str>),
-    /// A table of answers of several families, with their configurations.
-    Comparison(Vec<&'static str>),
-    /// A table of latencies in consecutive messages.
-    Delays(Vec<&'static str>),
-    /// A counterexample with its diagram.
-    Counterexample(&'static str, usize),
-    /// The same as a list of steps.
-    Steps(&'static str, usize),
-    /// The results of `check bench`.
-    Measured(Option<Box<Report>>),
-    /// The grids of an atlas.
-    Atlas(Map),
-    /// A table of how often reads are stale.
-    Staleness(Option<Staleness>),
-    /// How many seeded faults are noticed.
-    Seeded(Seeded),
+    /// A table with a row for each of these scenarios.
+    Table(fn(&[&Outcome<'_>]) -> String, Vec<&'static str>),
+    /// The counterexample to a property of a scenario: as a diagram, or as a list of steps.
+    Counterexample(fn(&Judged, &Trace) -> String, &'static str, usize),
+    /// Text from recorded results: of `check bench`, of an atlas, how often reads are stale, or how many seeded faults are
+    /// noticed.
+    Recorded(String),
     /// The help of all commands.
     Commands,
 }
@@ -68,101 +59,77 @@ impl Generator {
         root: &Path,
         families: &[Family],
         name: &str,
-        arguments: &[&str],
-    ) -> Result<Self, String> {
-        let known = |scenario: &str, property: &str| {
-            let entry = find(families, scenario)?;
-            entry.property(property).map(|index| (entry.name, index))
+        arguments: &[String],
+    ) -> Result<Self, Failure> {
+        let scenarios = || -> Result<Vec<_>, Failure> {
+            arguments.iter().map(|name| Ok(find(families, name)?.name)).collect()
         };
         match (name, arguments) {
-            ("explained", [scenario]) => find(families, scenario)
-                .map(|entry| Self::Explained(entry.name))
-                .map_err(|failure| failure.to_string()),
+            ("explained", [scenario]) => Ok(Self::Explained(find(families, scenario)?.name)),
             ("asked", [product]) => holdfast_products::find(product)
                 .map(|product| Self::Asked(product.name))
-                .ok_or_else(|| format!("no product is called {product}")),
-            ("answers", scenarios @ [_, ..]) => found(families, scenarios).map(Self::Answers),
-            ("comparison", scenarios @ [_, ..]) => found(families, scenarios).map(Self::Comparison),
-            ("delays", scenarios @ [_, ..]) => found(families, scenarios).map(Self::Delays),
-            ("counterexample", [scenario, property]) => known(scenario, property)
-                .map(|(scenario, property)| Self::Counterexample(scenario, property))
-                .map_err(|failure| failure.to_string()),
-            ("steps", [scenario, property]) => known(scenario, property)
-                .map(|(scenario, property)| Self::Steps(scenario, property))
-                .map_err(|failure| failure.to_string()),
-            (MEASURED, []) => measured(root)
-                .map(|report| Self::Measured(report.map(Box::new)))
-                .map_err(|failure| failure.to_string()),
-            (ATLAS, [name]) => Map::read(root, name)
-                .map_err(|failure| failure.to_string())?
-                .map(Self::Atlas)
-                .ok_or_else(|| format!("{name} has no atlas")),
-            ("staleness", []) => {
-                Staleness::read(root).map(Self::Staleness).map_err(|failure| failure.to_string())
+                .ok_or_else(|| Failure::Usage(format!("no product is called {product}"))),
+            ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
+            ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
+            ("delays", [_, ..]) => Ok(Self::Table(delays, scenarios()?)),
+            ("counterexample" | "steps", [scenario, property]) => {
+                let entry = find(families, scenario)?;
+                let form = if name == "steps" { steps } else { diagram };
+                Ok(Self::Counterexample(form, entry.name, entry.property(property)?))
             }
-            ("seeded", []) => {
-                Seeded::read(root).map(Self::Seeded).map_err(|failure| failure.to_string())
-            }
+            (MEASURED, []) => measured(root).map(Self::Recorded),
+            (ATLAS, [family]) => atlas(root, families, family)?
+                .map(Self::Recorded)
+                .ok_or_else(|| Failure::Usage(format!("{family} has no atlas"))),
+            ("staleness", []) => Ok(Self::Recorded(match Staleness::read(root)? {
+                Some(counts) => staleness::markdown(&counts),
+                None => "Nothing was counted.\n".to_owned(),
+            })),
+            ("seeded", []) => Ok(Self::Recorded(Seeded::read(root)?.sentence())),
             ("commands", []) => Ok(Self::Commands),
             (name, _) if NAMES.contains(&name) => {
-                Err(format!("{name} takes other arguments than: {}", arguments.join(" ")))
+                let said = format!("{name} takes other arguments than: {}", arguments.join(" "));
+                Err(Failure::Usage(said))
             }
-            (name, _) => Err(unknown("generator", name, NAMES)),
+            (name, _) => Err(Failure::Usage(unknown("generator", name, NAMES))),
         }
     }
 
     /// The scenarios whose results it needs.
     pub(super) fn needs(&self) -> Vec<&'static str> {
         match self {
-            Self::Explained(scenario) => vec![scenario],
-            Self::Answers(scenarios) | Self::Comparison(scenarios) | Self::Delays(scenarios) => {
-                scenarios.clone()
-            }
-            Self::Counterexample(scenario, _) | Self::Steps(scenario, _) => vec![scenario],
-            Self::Asked(_)
-            | Self::Measured(_)
-            | Self::Atlas(_)
-            | Self::Staleness(_)
-            | Self::Seeded(_)
-            | Self::Commands => Vec::new(),
+            Self::Explained(scenario) | Self::Counterexample(_, scenario, _) => vec![scenario],
+            Self::Table(_, scenarios) => scenarios.clone(),
+            Self::Asked(_) | Self::Recorded(_) | Self::Commands => Vec::new(),
         }
     }
 
     /// The text of the section.
-    pub(super) fn generate(&self, families: &[Family], outcomes: &[Outcome<'_>]) -> String {
+    pub(super) fn generate(&self, outcomes: &[Outcome<'_>]) -> String {
+        let outcome = |name: &&str| outcomes.iter().find(|outcome| outcome.entry.name == *name);
         match self {
-            Self::Explained(scenario) => explained(scenario, outcomes),
+            Self::Explained(scenario) => outcome(scenario)
+                .map_or_else(|| format!("{scenario} was not explored.\n"), explained),
             Self::Asked(product) => asked(product),
-            Self::Answers(scenarios) => answers(scenarios, outcomes),
-            Self::Comparison(scenarios) => comparison(scenarios, outcomes),
-            Self::Delays(scenarios) => delays(scenarios, outcomes),
-            Self::Counterexample(scenario, property) => {
-                counterexample(outcomes, scenario, *property)
+            Self::Table(table, scenarios) => {
+                table(&scenarios.iter().filter_map(outcome).collect::<Vec<_>>())
             }
-            Self::Steps(scenario, property) => steps(outcomes, scenario, *property),
-            Self::Measured(None) => "Nothing was measured: `check bench --write`.\n".to_owned(),
-            Self::Measured(Some(report)) => markdown(report),
-            Self::Atlas(map) => map.drawn(families),
-            Self::Staleness(None) => "Nothing was counted.\n".to_owned(),
-            Self::Staleness(Some(counts)) => staleness::markdown(counts),
-            Self::Seeded(results) => results.sentence(),
+            Self::Counterexample(form, scenario, property) => {
+                let judged = outcome(scenario).and_then(|of| of.judgement.judged.get(*property));
+                let Some(judged @ Judged { trace: Some(trace), .. }) = judged else {
+                    return format!("{scenario} has no such trace.\n");
+                };
+                let (name, finding) = (judged.statement.name, judged.finding);
+                format!("`check explain {scenario} {name}`: {finding}.\n\n{}", form(judged, trace))
+            }
+            Self::Recorded(text) => text.clone(),
             Self::Commands => commands(),
         }
     }
 }
 
-/// The scenarios with these names.
-fn found(families: &[Family], names: &[&str]) -> Result<Vec<&'static str>, String> {
-    let name = |name: &&str| find(families, name).map(|entry| entry.name);
-    names.iter().map(name).collect::<Result<_, _>>().map_err(|failure| failure.to_string())
-}
-
-/// The output of `check explain` for `scenario`.
-fn explained(scenario: &str, outcomes: &[Outcome<'_>]) -> String {
-    let outcome = outcomes.iter().find(|outcome| outcome.entry.name == scenario);
-    let Some(Outcome { entry, judgement }) = outcome else {
-        return format!("{scenario} was not explored.\n");
-    };
+/// The output of `check explain` for a scenario.
+fn explained(Outcome { entry, judgement }: &Outcome<'_>) -> String {
     let judged = &judgement.judged[known_for(entry)];
     let mut told = Vec::new();
     let written = introduce(entry, &judged.statement, judged.finding, &mut told);
@@ -172,7 +139,7 @@ fn explained(scenario: &str, outcomes: &[Outcome<'_>]) -> String {
     if let Some(trace) = &judged.trace {
         text.push_str(&steps_to(trace, &marked(&judged.statement, Some(trace))));
     }
-    format!("```console\n$ cargo run --bin check -- explain {scenario}\n{text}```\n")
+    format!("```console\n$ cargo run --bin check -- explain {}\n{text}```\n", entry.name)
 }
 
 /// The first promise in the answer of `check ask` about `product`, with its story.
@@ -195,19 +162,15 @@ fn asked(product: &str) -> String {
 fn commands() -> String {
     let mut command = CommandLine::command().term_width(100);
     command.build();
-    let mut text = String::new();
-    help(&mut command, &mut text);
-    text
+    help(&mut command)
 }
 
-fn help(command: &mut clap::Command, text: &mut String) {
-    let name = command.get_bin_name().unwrap_or_else(|| command.get_name()).to_owned();
+fn help(command: &mut clap::Command) -> String {
     if command.get_name() == "help" {
-        return;
+        return String::new();
     }
+    let name = command.get_bin_name().unwrap_or_else(|| command.get_name()).to_owned();
     let long = command.render_long_help().to_string();
-    text.push_str(&format!("`{name} --help`\n\n```text\n{}\n```\n\n", long.trim_end()));
-    for subcommand in command.get_subcommands_mut() {
-        help(subcommand, text);
-    }
+    let below: String = command.get_subcommands_mut().map(help).collect();
+    format!("`{name} --help`\n\n```text\n{}\n```\n\n{below}", long.trim_end())
 }

@@ -11,48 +11,18 @@ use crate::files;
 /// The name of the section that `check atlas --write` updates.
 pub(super) const ATLAS: &str = "atlas";
 
-/// A family's recorded atlas.
-#[derive(Debug)]
-pub(super) enum Map {
-    Leaderless(leaderless::Atlas),
-    MultiLeader(multi_leader::Atlas),
-}
-
-impl Map {
-    /// The recorded atlas of `family`, if it has one.
-    pub(super) fn read(root: &Path, family: &str) -> Result<Option<Self>, Failure> {
-        match family {
-            "leaderless" => {
-                leaderless::Atlas::read(root).map(|atlas| Some(Self::Leaderless(atlas)))
-            }
-            "multi-leader" => {
-                multi_leader::Atlas::read(root).map(|atlas| Some(Self::MultiLeader(atlas)))
-            }
-            _ => Ok(None),
-        }
-    }
-
-    /// The text of its section.
-    pub(super) fn drawn(&self, families: &[Family]) -> String {
-        format!("```text\n{}```\n", self.grid(families))
-    }
-
-    fn grid(&self, families: &[Family]) -> String {
-        match self {
-            Self::Leaderless(atlas) => leaderless::grid(atlas),
-            Self::MultiLeader(atlas) => multi_leader::grid(families, atlas),
-        }
-    }
-}
-
-/// The recorded grids of `family`.
-///
-/// # Errors
-/// If the record cannot be read, or the family has none.
-pub(crate) fn recorded_atlas(root: &Path, family: &str) -> Result<String, Failure> {
-    let map = Map::read(root, family)?;
-    let map = map.ok_or_else(|| Failure::Usage(format!("{family} has no atlas")))?;
-    Ok(map.grid(&families()))
+/// The text of the section with the recorded atlas of `family`, if it has one.
+pub(super) fn atlas(
+    root: &Path,
+    families: &[Family],
+    family: &str,
+) -> Result<Option<String>, Failure> {
+    let grids = match family {
+        "leaderless" => leaderless::grid(&leaderless::Atlas::read(root)?),
+        "multi-leader" => multi_leader::grid(families, &multi_leader::Atlas::read(root)?),
+        _ => return Ok(None),
+    };
+    Ok(Some(format!("```text\n{grids}```\n")))
 }
 
 /// Updates the atlases in the documents. Returns the files that changed.
@@ -65,13 +35,13 @@ pub(crate) fn record_atlases(root: &Path) -> Result<Vec<PathBuf>, Failure> {
     for page in pages(root)? {
         let mut sections = Vec::new();
         for section in page.sections() {
-            let map = match (section.name, &section.arguments[..]) {
-                (ATLAS, [family]) => Map::read(root, family)?,
+            let new = match (section.name.as_str(), &section.arguments[..]) {
+                (ATLAS, [family]) => atlas(root, &families, family)?,
                 (_, _) => None,
             };
-            sections.push(map.map_or_else(|| section.body.to_owned(), |map| map.drawn(&families)));
+            sections.push(new.unwrap_or_else(|| section.body.clone()));
         }
-        let is_new = page.sections().zip(&sections).any(|(section, new)| section.body != new);
+        let is_new = page.sections().zip(&sections).any(|(section, new)| section.body != *new);
         if is_new {
             files::write(&page.file, &page.with(&sections))?;
             written.push(page.file);

@@ -1,5 +1,6 @@
 //! Pages with generated sections between markers.
 
+use std::mem::take;
 use std::path::PathBuf;
 
 use crate::error::Failure;
@@ -12,102 +13,82 @@ const FENCE: &str = "```";
 #[derive(Debug)]
 pub(super) struct Page {
     pub(super) file: PathBuf,
-    parts: Vec<Part>,
-}
-
-#[derive(Debug)]
-enum Part {
-    ByHand(String),
-    Generated { line: usize, words: Vec<String>, body: String },
+    sections: Vec<Section>,
+    /// The hand-written text after the last section.
+    rest: String,
 }
 
 /// One generated section of a page.
-pub(super) struct Section<'a> {
+#[derive(Debug)]
+pub(super) struct Section {
+    /// The hand-written text before it, with the markers.
+    before: String,
     /// The line of its opening marker.
     pub(super) line: usize,
     /// The name of its generator.
-    pub(super) name: &'a str,
+    pub(super) name: String,
     /// The generator's arguments.
-    pub(super) arguments: Vec<&'a str>,
+    pub(super) arguments: Vec<String>,
     /// The present text.
-    pub(super) body: &'a str,
+    pub(super) body: String,
 }
 
-impl Section<'_> {
+impl Section {
     pub(super) fn title(&self) -> String {
-        std::iter::once(self.name)
-            .chain(self.arguments.iter().copied())
-            .collect::<Vec<_>>()
-            .join(" ")
+        self.arguments.iter().fold(self.name.clone(), |title, argument| title + " " + argument)
     }
 }
 
 impl Page {
     /// Parses a page. Markers in fenced blocks are examples and count as text.
     pub(super) fn parse(file: PathBuf, text: &str) -> Result<Self, Failure> {
-        let mut page = Self { file, parts: vec![Part::ByHand(String::new())] };
-        let mut fenced = false;
-        for (index, line) in text.split_inclusive('\n').enumerate() {
-            let (number, marker) = (index + 1, line.trim());
+        let mut page = Self { file, sections: Vec::new(), rest: String::new() };
+        let (mut fenced, mut open) = (false, None);
+        for (line, text) in (1..).zip(text.split_inclusive('\n')) {
+            let marker = text.trim();
             let begins = marker.strip_prefix(BEGIN).and_then(|rest| rest.strip_suffix("-->"));
-            match (page.parts.last_mut(), begins) {
-                (Some(Part::ByHand(by_hand)), Some(words)) if !fenced => {
-                    by_hand.push_str(line);
-                    let words: Vec<_> = words.split_whitespace().map(str::to_owned).collect();
-                    if words.is_empty() {
-                        return Err(page.complaint(number, "the marker names no generator"));
-                    }
-                    page.parts.push(Part::Generated { line: number, words, body: String::new() });
+            match (&mut open, begins) {
+                (None, Some(words)) if !fenced => {
+                    let mut words = words.split_whitespace().map(str::to_owned);
+                    let Some(name) = words.next() else {
+                        return Err(page.complaint(line, "the marker names no generator"));
+                    };
+                    let (before, arguments) = (take(&mut page.rest) + text, words.collect());
+                    open = Some(Section { before, line, name, arguments, body: String::new() });
                 }
-                (Some(Part::ByHand(_)), None) if !fenced && marker == END => {
-                    return Err(page.complaint(number, "this end marker has no beginning"));
+                (None, None) if !fenced && marker == END => {
+                    return Err(page.complaint(line, "this end marker has no beginning"));
                 }
-                (Some(Part::ByHand(by_hand)), _) => {
+                (None, _) => {
                     fenced ^= marker.starts_with(FENCE);
-                    by_hand.push_str(line);
+                    page.rest.push_str(text);
                 }
-                (Some(Part::Generated { .. }), Some(_)) => {
+                (Some(_), Some(_)) => {
                     let why = format!("a generated section begins in another: {END} is missing");
-                    return Err(page.complaint(number, &why));
+                    return Err(page.complaint(line, &why));
                 }
-                (Some(Part::Generated { .. }), None) if marker == END => {
-                    page.parts.push(Part::ByHand(line.to_owned()));
+                (Some(_), None) if marker == END => {
+                    page.sections.extend(open.take());
+                    page.rest.push_str(text);
                 }
-                (Some(Part::Generated { body, .. }), None) => body.push_str(line),
-                (None, _) => {}
+                (Some(section), None) => section.body.push_str(text),
             }
         }
-        match page.parts.last() {
-            Some(Part::Generated { line, .. }) => {
-                Err(page.complaint(*line, &format!("it has no end: {END}")))
-            }
-            Some(Part::ByHand(_)) | None => Ok(page),
+        match open {
+            Some(section) => Err(page.complaint(section.line, &format!("it has no end: {END}"))),
+            None => Ok(page),
         }
     }
 
     /// Its generated sections, in order.
-    pub(super) fn sections(&self) -> impl Iterator<Item = Section<'_>> {
-        self.parts.iter().filter_map(|part| match part {
-            Part::ByHand(_) => None,
-            Part::Generated { line, words, body } => {
-                let (name, arguments) = words.split_first()?;
-                let arguments = arguments.iter().map(String::as_str).collect();
-                Some(Section { line: *line, name, arguments, body })
-            }
-        })
+    pub(super) fn sections(&self) -> impl Iterator<Item = &Section> {
+        self.sections.iter()
     }
 
-    /// The page with new generated text.
+    /// The page with new generated text, one for each section.
     pub(super) fn with(&self, written: &[String]) -> String {
-        let mut written = written.iter();
-        let mut text = String::new();
-        for part in &self.parts {
-            text.push_str(match part {
-                Part::ByHand(by_hand) => by_hand,
-                Part::Generated { body, .. } => written.next().unwrap_or(body),
-            });
-        }
-        text
+        let parts = self.sections().zip(written).flat_map(|(section, new)| [&section.before, new]);
+        parts.chain([&self.rest]).map(String::as_str).collect()
     }
 
     /// An error at a line of the page.

@@ -24,9 +24,9 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
     let mut written = vec![file];
     for page in pages.iter().filter(|page| page.sections().any(|section| section.name == MEASURED))
     {
-        let sections = page.sections().map(|section| match section.name {
+        let sections = page.sections().map(|section| match section.name.as_str() {
             MEASURED => markdown(report),
-            _ => section.body.to_owned(),
+            _ => section.body.clone(),
         });
         files::write(&page.file, &page.with(&sections.collect::<Vec<_>>()))?;
         written.push(page.file.clone());
@@ -34,7 +34,8 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
     Ok(written)
 }
 
-/// The recorded measurements, if there are any.
-pub(super) fn measured(root: &Path) -> Result<Option<Report>, Failure> {
-    files::read_json(&root.join(FILE))
+/// The text of the section, from the recorded measurements if there are any.
+pub(super) fn measured(root: &Path) -> Result<String, Failure> {
+    let nothing = || "Nothing was measured: `check bench --write`.\n".to_owned();
+    Ok(files::read_json(&root.join(FILE))?.as_ref().map_or_else(nothing, markdown))
 }

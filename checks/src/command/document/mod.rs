@@ -26,8 +26,8 @@ use crate::limits::{Limits, Tiers, explore};
 use crate::report::{Outcome, status};
 use crate::verdict::Status;
 use generate::Generator;
-pub(crate) use mapped::{record_atlases, recorded_atlas};
-use markers::Page;
+pub(crate) use mapped::record_atlases;
+use markers::{Page, Section};
 pub use measured::record_measured;
 pub use recorded::Records;
 
@@ -56,7 +56,7 @@ impl Document {
         let root = self.root.map_or_else(nearest_root, Ok)?;
         let families = families();
         let pages = Pages::read(&root, &families)?;
-        let records = Records::read(&root)?;
+        let mut records = Records::read(&root)?;
         let (mut fresh, known): (Vec<_>, Vec<_>) =
             pages.scenarios(&families).into_iter().partition(|entry| self.tier.include(entry.tier));
         // Every thorough scenario is recorded, also if no page shows it.
@@ -82,7 +82,6 @@ impl Document {
         if !untold.is_empty() {
             return Ok(status(&outcomes));
         }
-        let mut records = records;
         let stale_records = outcomes
             .iter()
             .filter(|outcome| outcome.entry.tier == Tier::Thorough)
@@ -143,12 +142,11 @@ impl Pages {
     pub fn read(root: &Path, families: &[Family]) -> Result<Self, Failure> {
         let pages = pages(root)?;
         let generators = |page: &Page| {
-            page.sections()
-                .map(|section| {
-                    Generator::parse(root, families, section.name, &section.arguments)
-                        .map_err(|why| page.complaint(section.line, &why))
-                })
-                .collect()
+            let parse = |section: &Section| {
+                Generator::parse(root, families, &section.name, &section.arguments)
+                    .map_err(|why| page.complaint(section.line, &why.to_string()))
+            };
+            page.sections().map(parse).collect()
         };
         let sections = pages.iter().map(generators).collect::<Result<_, _>>()?;
         Ok(Self { pages, sections })
@@ -176,7 +174,7 @@ impl Pages {
         outcomes.sort_by_key(|outcome| places.get(outcome.entry.name));
         let stale = |(page, generators): (&Page, &Vec<Generator>)| {
             let written: Vec<_> =
-                generators.iter().map(|section| section.generate(families, &outcomes)).collect();
+                generators.iter().map(|section| section.generate(&outcomes)).collect();
             let sections: Vec<_> = page
                 .sections()
                 .zip(&written)

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use crate::catalog::Entry;
 use crate::error::Failure;
-use crate::explore::{Cause, End, Exploration, Kept};
+use crate::explore::{Cause, End, Exploration};
 use crate::files;
 use crate::report::Outcome;
 use crate::verdict::Judgement;
@@ -90,26 +89,15 @@ impl Records {
         for (index, (statement, _)) in entry.claims.iter().enumerate() {
             let path = record.paths.get(statement.name);
             let path = path.ok_or_else(|| stale("has other properties than were recorded"))?;
-            let retrace = |path: &Vec<usize>| {
-                entry
-                    .cluster
-                    .retrace(path, index)
-                    .ok_or_else(|| stale("has a recorded path that leads elsewhere today"))
-            };
-            traces.push(path.as_ref().map(retrace).transpose()?);
+            let elsewhere = || stale("has a recorded path that leads elsewhere today");
+            let retrace = |path| entry.cluster.retrace(path, index).ok_or_else(elsewhere);
+            traces.push(path.as_deref().map(retrace).transpose()?);
         }
         let exploration = Exploration {
-            coverage: Vec::new(),
             states: record.states,
-            orbits: None,
             depth: record.depth,
-            generated: None,
-            bytes: None,
-            kept: Kept::default(),
-            time: Duration::ZERO,
-            growing: None,
             end: record.truncated.clone().map_or(End::Exhausted, End::Truncated),
-            traces,
+            ..Exploration::partial(traces)
         };
         let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
         Ok(Outcome { entry, judgement: Judgement::new(exploration, claims) })
