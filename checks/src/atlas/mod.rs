@@ -6,12 +6,29 @@
 pub mod leaderless;
 pub mod multi_leader;
 
-use crate::ask::Workload;
+use std::time::Duration;
+
+use crate::ask::{Answer, Workload, answers_of};
 use crate::catalog::Family;
 use crate::error::Failure;
+use crate::schedule::{self, Allowance, Resources};
 
 /// The workloads of `check ask` for `flags`: names and values in turn.
 fn asked(family: &Family, flags: &[String]) -> Result<Vec<Workload>, Failure> {
     let settings = flags.chunks_exact(2).map(|flag| (flag[0].trim_start_matches('-'), &*flag[1]));
     Ok(family.configured(settings)?.small_worlds()?.explored)
+}
+
+/// Explores the workloads of all `questions`, with the time limit `time` for each, and grades the answers to each question.
+fn graded<T>(
+    questions: &[Vec<Workload>],
+    time: Duration,
+    resources: Resources,
+    grade: fn(&[Answer<'_>]) -> T,
+) -> Vec<T> {
+    let workloads = questions.iter().flatten();
+    let jobs: Vec<_> = workloads.map(|workload| workload.job(Allowance::Own(time))).collect();
+    let judgements = schedule::run(&jobs, resources);
+    let mut rest = judgements.iter();
+    questions.iter().map(|own| grade(&answers_of(own.iter().zip(&mut rest)))).collect()
 }

@@ -71,38 +71,30 @@ impl Bar {
         let large = report.largest(Search::BreadthFirst);
         if let Some(large) = large.filter(|large| large.states >= MANY_STATES) {
             let alone = large.row(Search::Engine { threads: 1 });
-            let times = alone.and_then(|row| row.times_reference);
-            let on = &large.scenario;
-            bars.push(Self::new(times, Side::Above, TIMES_REFERENCE, "times", 1.0, || {
-                format!("{on}: one thread as fast as Stateright's search breadth first")
-            }));
+            let (times, on) = (alone.and_then(|row| row.times_reference), &large.scenario);
+            let what = format!("{on}: one thread as fast as Stateright's search breadth first");
+            bars.push(Self::new(times, Side::Above, TIMES_REFERENCE, "times", 1.0, &what));
         }
         for large in report.compared.iter().filter(|it| it.states >= MANY_STATES) {
             let (second, on) = (large.second_thread, &large.scenario);
-            bars.push(Self::new(second, Side::Above, SECOND_THREAD, "times", share, || {
-                format!("{on}: two threads as fast as one")
-            }));
+            let what = format!("{on}: two threads as fast as one");
+            bars.push(Self::new(second, Side::Above, SECOND_THREAD, "times", share, &what));
         }
         let large = report.largest(Search::Compressed);
         if let Some(large) = large.filter(|large| large.states >= VERY_MANY_STATES) {
-            let resident = |search| large.row(search).and_then(|row| row.resident_a_state);
-            let plain = resident(Search::Engine { threads: 1 });
-            let compressed = resident(Search::Compressed);
-            let on = &large.scenario;
-            bars.extend([
-                Self::new(plain, Side::Below, BYTES_A_STATE, "bytes", 1.0, || {
-                    format!("{on}: a state in memory")
-                }),
-                Self::new(compressed, Side::Below, BYTES_COMPRESSED, "bytes", 1.0, || {
-                    format!("{on}: a state in memory, compressed")
-                }),
-            ]);
+            for (search, bar, how) in [
+                (Search::Engine { threads: 1 }, BYTES_A_STATE, ""),
+                (Search::Compressed, BYTES_COMPRESSED, ", compressed"),
+            ] {
+                let resident = large.row(search).and_then(|row| row.resident_a_state);
+                let what = format!("{}: a state in memory{how}", large.scenario);
+                bars.push(Self::new(resident, Side::Below, bar, "bytes", 1.0, &what));
+            }
         }
         let tier = report.quick_tier.as_ref().map(|tier| tier.seconds);
-        bars.push(Self::new(tier, Side::Below, QUICK_TIER, "s", share, || "quick tier".to_owned()));
-        bars.push(Self::new(report.start, Side::Below, START, "s", share, || {
-            "a small scenario from start to verdict".to_owned()
-        }));
+        bars.push(Self::new(tier, Side::Below, QUICK_TIER, "s", share, "quick tier"));
+        let what = "a small scenario from start to verdict";
+        bars.push(Self::new(report.start, Side::Below, START, "s", share, what));
         bars.into_iter().flatten().collect()
     }
 
@@ -113,7 +105,7 @@ impl Bar {
         bar: f64,
         unit: &'static str,
         share: f64,
-        what: impl FnOnce() -> String,
+        what: &str,
     ) -> Option<Self> {
         let found = found?;
         let is_met = |value: f64| match side {
@@ -125,7 +117,7 @@ impl Bar {
             [false, false] if share >= LEAST_SHARE => Verdict::Missed,
             [false, false] | [true, false] | [false, true] => Verdict::TooNoisy,
         };
-        Some(Self { what: what(), found, bar, unit, verdict })
+        Some(Self { what: what.to_owned(), found, bar, unit, verdict })
     }
 
     /// The target, the measured value and the verdict, for a table.
@@ -154,7 +146,7 @@ mod tests {
     use super::*;
 
     fn verdict(values: [f64; 2], side: Side, share: f64) -> Verdict {
-        let bar = Bar::new(Sample::of(values), side, 20.0, "times", share, || "it".to_owned());
+        let bar = Bar::new(Sample::of(values), side, 20.0, "times", share, "it");
         bar.expect("something was found").verdict
     }
 

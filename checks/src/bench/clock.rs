@@ -2,27 +2,20 @@
 
 use std::time::{Duration, Instant};
 
+use super::measurement::Measurement;
 use crate::files::size_field;
 
-/// Runs `work` and returns its result with its costs.
-pub(super) fn watched<T>(work: impl FnOnce() -> T) -> (T, Taken) {
+/// Runs `work` and returns its result with its costs. If the system does not report processor time, that is the elapsed
+/// time.
+pub(super) fn watched<T>(work: impl FnOnce() -> T) -> (T, Measurement) {
     let (before, computed_before, begun) = (resident(), computed(), Instant::now());
     let outcome = work();
     let wall = begun.elapsed();
     let computed = computed().zip(computed_before).map(|(after, before)| after - before);
     // A process takes one measurement, so its peak belongs to it.
     let resident = most_resident().zip(before).map(|(most, before)| most.saturating_sub(before));
-    (outcome, Taken { wall, computed: computed.unwrap_or(wall), resident })
-}
-
-/// The costs of a computation.
-pub(super) struct Taken {
-    /// The elapsed time.
-    pub(super) wall: Duration,
-    /// The processor time of all threads; the elapsed time if the system does not report it.
-    pub(super) computed: Duration,
-    /// The peak of resident memory beyond the start, in bytes, if the system reports it.
-    pub(super) resident: Option<usize>,
+    let (wall, computed) = (wall.as_secs_f64(), computed.unwrap_or(wall).as_secs_f64());
+    (outcome, Measurement { wall, computed, resident, ..Measurement::default() })
 }
 
 #[cfg(unix)]

@@ -2,11 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::clock::Taken;
 use crate::explore::Cause;
 
 /// The result of one measurement.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Measurement {
     /// The number of numbers that represent a state.
     pub columns: usize,
@@ -32,21 +31,6 @@ pub struct Measurement {
 }
 
 impl Measurement {
-    pub(super) fn new(taken: &Taken, columns: usize, states: usize, steps: usize) -> Self {
-        Self {
-            columns,
-            states,
-            steps,
-            depth: None,
-            wall: taken.wall.as_secs_f64(),
-            computed: taken.computed.as_secs_f64(),
-            bytes: None,
-            resident: taken.resident,
-            truncated: None,
-            unfinished: 0,
-        }
-    }
-
     /// Steps a second of processor time.
     #[must_use]
     pub fn computed_rate(&self) -> f64 {

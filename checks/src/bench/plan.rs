@@ -98,11 +98,11 @@ impl Plan {
             begun(task.to_string());
             processes.measure(&Request { task, memory: self.memory, time: self.time })
         };
-        let mut turns: Vec<_> = self.comparisons.iter().map(|_| Turns::default()).collect();
+        let mut turns: Vec<_> = self.comparisons.iter().map(Turns::new).collect();
         let (mut tier, mut start) = (Vec::new(), Vec::new());
         for _ in 0..self.repetitions {
-            for (comparison, turns) in self.comparisons.iter().zip(&mut turns) {
-                turns.take(comparison, &mut measure)?;
+            for turns in &mut turns {
+                turns.take(&mut measure)?;
             }
             if self.quick_tier {
                 tier.push(measure(Task::QuickTier)?);
@@ -119,15 +119,12 @@ impl Plan {
             });
             verdicts = Some(Verdicts::of(&ours?, &stateright?));
         }
-        let compared = self.comparisons.iter().zip(turns);
+        let compared =
+            |of: &Turns<'_>| Compared::of(&of.comparison.scenario, &of.searches, &of.floor);
         Ok(Report {
             machine: Machine::this(),
             repetitions: self.repetitions,
-            compared: compared
-                .filter_map(|(comparison, turns)| {
-                    Compared::of(&comparison.scenario, &turns.searches, &turns.floor)
-                })
-                .collect(),
+            compared: turns.iter().filter_map(compared).collect(),
             quick_tier: Tier::of(&tier),
             verdicts,
             start: Sample::of(start),
@@ -136,26 +133,25 @@ impl Plan {
 }
 
 /// The measurements of one scenario, by repetition.
-#[derive(Default)]
-struct Turns {
+struct Turns<'a> {
+    comparison: &'a Comparison,
     searches: Vec<(Search, Vec<Measurement>)>,
     floor: Vec<Measurement>,
 }
 
-impl Turns {
+impl<'a> Turns<'a> {
+    fn new(comparison: &'a Comparison) -> Self {
+        let searches = comparison.searches.iter().map(|search| (*search, Vec::new())).collect();
+        Self { comparison, searches, floor: Vec::new() }
+    }
+
     fn take(
         &mut self,
-        comparison: &Comparison,
         measure: &mut impl FnMut(Task) -> Result<Measurement, Failure>,
     ) -> Result<(), Failure> {
-        let Comparison { scenario, searches, floor } = comparison;
-        for (index, search) in searches.iter().enumerate() {
-            let task = Task::Explore { scenario: scenario.clone(), search: *search };
-            let measured = measure(task)?;
-            if self.searches.len() == index {
-                self.searches.push((*search, Vec::new()));
-            }
-            self.searches[index].1.push(measured);
+        let Comparison { scenario, floor, .. } = self.comparison;
+        for (search, measured) in &mut self.searches {
+            measured.push(measure(Task::Explore { scenario: scenario.clone(), search: *search })?);
         }
         let first = self.searches.first().and_then(|(_, measured)| measured.last());
         if let (true, Some(first)) = (floor, first) {

@@ -178,18 +178,14 @@ impl Compared {
             .map(|(search, measured)| (search.to_string(), Some(*search), measured.as_slice()));
         let floor_is = format!("floor: rows of {columns} numbers into a set");
         let rows = named.chain([(floor_is, None, floor)]);
+        let rows = rows.filter_map(|(name, search, taken)| Row::of(name, search, taken, reference));
         let all = || searches.iter().flat_map(|(_, measured)| measured);
         let through = || all().filter(|measured| measured.truncated.is_none());
         let same = |one: &Measurement| (one.states, one.steps);
         let depths = || through().filter_map(|measured| measured.depth);
         let alone = of(Search::Engine { threads: 1 });
-        let ratio = |others: Option<&[Measurement]>, of: fn(&Measurement) -> f64, down: bool| {
-            let pairs = alone?.iter().zip(others?);
-            Sample::of(pairs.map(
-                |(one, other)| {
-                    if down { of(one) / of(other) } else { of(other) / of(one) }
-                },
-            ))
+        let ratio = |others: Option<&[Measurement]>, of: fn(&Measurement) -> f64| {
+            Sample::of(alone?.iter().zip(others?).map(|(one, other)| of(one) / of(other)))
         };
         Some(Self {
             scenario: scenario.to_owned(),
@@ -199,11 +195,9 @@ impl Compared {
             depth,
             agree: through().all(|one| through().next().is_some_and(|it| same(it) == same(one)))
                 && depths().all(|one| depths().next() == Some(one)),
-            rows: rows
-                .filter_map(|(name, search, measured)| Row::of(name, search, measured, reference))
-                .collect(),
-            second_thread: ratio(of(Search::Engine { threads: 2 }), |one| one.wall, true),
-            of_floor: ratio(Some(floor), Measurement::computed_rate, true),
+            rows: rows.collect(),
+            second_thread: ratio(of(Search::Engine { threads: 2 }), |one| one.wall),
+            of_floor: ratio(Some(floor), Measurement::computed_rate),
         })
     }
 
@@ -228,10 +222,7 @@ impl Row {
         let rate = if threads > 1 { Measurement::wall_rate } else { Measurement::computed_rate };
         let is_reference = search == Some(Search::BreadthFirst);
         let others = reference.filter(|_| !is_reference).unwrap_or_default();
-        let ratios = measured.iter().zip(others).map(|(one, other)| {
-            let other = if threads > 1 { other.wall_rate() } else { other.computed_rate() };
-            rate(one) / other
-        });
+        let ratios = measured.iter().zip(others).map(|(one, other)| rate(one) / rate(other));
         let each = |bytes: fn(&Measurement) -> Option<usize>| {
             let large = measured.iter().filter(|one| one.states >= FEW_STATES);
             Sample::of(large.filter_map(|one| Some(bytes(one)? as f64 / one.states as f64)))

@@ -87,7 +87,7 @@ impl Request {
             }
             Task::Floor { columns, states, steps } => {
                 let (kinds, taken) = watched(|| fill_a_set(*columns, *states, *steps));
-                Ok(Measurement::new(&taken, *columns, kinds, *steps))
+                Ok(Measurement { columns: *columns, states: kinds, steps: *steps, ..taken })
             }
             Task::QuickTier => Ok(self.quick_tier()),
             Task::Verdicts { search, each } => Ok(self.verdicts(*search, *each)),
@@ -107,13 +107,9 @@ impl Request {
         let counted = explored.generated.unwrap_or_default();
         // Stateright counts the first state as a step.
         let steps = if search.is_stateright() { counted.saturating_sub(1) } else { counted };
-        let columns = entry.cluster.columns();
-        Ok(Measurement {
-            depth: explored.depth,
-            bytes: explored.bytes,
-            truncated: ticket.cause(),
-            ..Measurement::new(&taken, columns, explored.states, steps)
-        })
+        let (columns, truncated) = (entry.cluster.columns(), ticket.cause());
+        let Exploration { states, depth, bytes, .. } = explored;
+        Ok(Measurement { columns, states, steps, depth, bytes, truncated, ..taken })
     }
 
     fn verdicts(&self, search: Search, each: Duration) -> Measurement {
@@ -129,7 +125,7 @@ impl Request {
                 unfinished += usize::from(ticket.cause().is_some());
             }
         });
-        Measurement { unfinished, ..Measurement::new(&taken, 0, states, steps) }
+        Measurement { states, steps, unfinished, ..taken }
     }
 
     fn quick_tier(&self) -> Measurement {
@@ -140,12 +136,9 @@ impl Request {
         let explored = || outcomes.iter().map(|outcome| &outcome.judgement);
         Measurement {
             truncated: explored().find_map(|judgement| judgement.truncated()),
-            ..Measurement::new(
-                &taken,
-                0,
-                explored().map(|judgement| judgement.exploration.states).sum(),
-                explored().filter_map(|judgement| judgement.exploration.generated).sum(),
-            )
+            states: explored().map(|judgement| judgement.exploration.states).sum(),
+            steps: explored().filter_map(|judgement| judgement.exploration.generated).sum(),
+            ..taken
         }
     }
 }
@@ -169,10 +162,7 @@ impl Search {
         [Self::Engine { threads: 1 }, Self::Engine { threads: 2 }, Self::Compressed];
 
     const fn is_stateright(self) -> bool {
-        match self {
-            Self::Engine { .. } | Self::Compressed => false,
-            Self::BreadthFirst | Self::DepthFirst => true,
-        }
+        matches!(self, Self::BreadthFirst | Self::DepthFirst)
     }
 
     /// Explores until all verdicts are known, as `check run` does: with symmetry reduction, if the search has it.

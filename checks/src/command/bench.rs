@@ -85,12 +85,9 @@ impl Bench {
             return Ok(plan);
         }
         let families = families();
-        let named: Result<Vec<_>, _> = self
-            .scenarios
-            .iter()
-            .map(|name| find(&families, name).map(|entry| Comparison::in_speed(entry.name)))
-            .collect();
-        Ok(Plan { comparisons: named?, quick_tier: false, ..plan })
+        let compare = |name: &String| Ok(Comparison::in_speed(find(&families, name)?.name));
+        let comparisons = self.scenarios.iter().map(compare).collect::<Result<_, Failure>>()?;
+        Ok(Plan { comparisons, quick_tier: false, ..plan })
     }
 
     fn measured(&self, plan: &Plan) -> Result<Report, Failure> {

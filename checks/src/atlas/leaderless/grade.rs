@@ -32,11 +32,11 @@ pub enum Reads {
 }
 
 impl Grade {
-    /// The grade from the answers about reads and about writes.
-    pub(super) fn new(about_reads: &[Answer<'_>], about_writes: &[Answer<'_>]) -> Self {
+    /// The grade from the answers to a question about reads or about writes.
+    pub(super) fn new(answers: &[Answer<'_>]) -> Self {
         Self {
-            reads: Reads::new(about_reads),
-            stored: match known(about_writes, "acknowledged-updates-are-stored") {
+            reads: Reads::new(answers),
+            stored: match known(answers, "acknowledged-updates-are-stored") {
                 Known::Holds => Some(true),
                 Known::Violated => Some(false),
                 Known::Untested | Known::Undecided => None,
@@ -47,25 +47,18 @@ impl Grade {
     /// The grade in two characters: reads, and whether writes stay.
     #[must_use]
     pub const fn letters(self) -> &'static str {
-        match (self.reads, self.stored) {
-            (Reads::Linearizable, Some(true)) => "L",
-            (Reads::Linearizable, Some(false)) => "Lx",
-            (Reads::Linearizable, None) => "L?",
-            (Reads::Inverted, Some(true)) => "i",
-            (Reads::Inverted, Some(false)) => "ix",
-            (Reads::Inverted, None) => "i?",
-            (Reads::Safe, Some(true)) => "o",
-            (Reads::Safe, Some(false)) => "ox",
-            (Reads::Safe, None) => "o?",
-            (Reads::Stale, Some(true)) => "s",
-            (Reads::Stale, Some(false)) => "sx",
-            (Reads::Stale, None) => "s?",
-            (Reads::Untested, Some(true)) => "-",
-            (Reads::Untested, Some(false)) => "-x",
-            (Reads::Untested, None) => "-?",
-            (Reads::Undecided, Some(true)) => "?",
-            (Reads::Undecided, Some(false)) => "?x",
-            (Reads::Undecided, None) => "??",
+        let [stored, lost, undecided] = match self.reads {
+            Reads::Linearizable => ["L", "Lx", "L?"],
+            Reads::Inverted => ["i", "ix", "i?"],
+            Reads::Safe => ["o", "ox", "o?"],
+            Reads::Stale => ["s", "sx", "s?"],
+            Reads::Untested => ["-", "-x", "-?"],
+            Reads::Undecided => ["?", "?x", "??"],
+        };
+        match self.stored {
+            Some(true) => stored,
+            Some(false) => lost,
+            None => undecided,
         }
     }
 }

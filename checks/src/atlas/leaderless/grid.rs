@@ -25,9 +25,7 @@ pub fn grid(atlas: &Atlas) -> String {
         let cells: Vec<_> = Cell::all(n).filter(|cell| atlas.letters(cell).is_some()).collect();
         let blocks =
             cells.chunk_by(|one, other| (one.versions, one.fault) == (other.versions, other.fault));
-        for block in blocks {
-            text.push_str(&told(atlas, block));
-        }
+        text.extend(blocks.map(|block| told(atlas, block)));
     }
     text
 }
@@ -40,22 +38,17 @@ fn told(atlas: &Atlas, block: &[Cell]) -> String {
     let heads = (1..=n).map(|r| format!("{:width$}", format!("r={r}"), width = columns.len() + 2));
     let heads = heads.collect::<String>();
     let columns = vec![columns; usize::from(n)].join("  ");
+    let line = |label: &str, rest: &str| format!("{label:18}{rest}").trim_end().to_owned() + "\n";
     let mut text = format!("\nn = {n}, versions: {versions}, fault: {fault}\n");
-    for (label, rest) in [("", heads.as_str()), ("write-back", columns.as_str())] {
-        text.push_str(format!("{label:18}{rest}").trim_end());
-        text.push('\n');
-    }
-    for line in block.chunk_by(|one, other| one.write_back == other.write_back) {
-        let groups = line.chunk_by(|one, other| one.r == other.r).map(|group| {
+    text += &line("", &heads);
+    text += &line("write-back", &columns);
+    for cells in block.chunk_by(|one, other| one.write_back == other.write_back) {
+        let groups = cells.chunk_by(|one, other| one.r == other.r).map(|group| {
             let letters = group.iter().filter_map(|cell| atlas.letters(cell));
             letters.map(|letters| format!("{letters:4}")).collect::<String>()
         });
-        let label = line.first().map_or("", |cell| cell.write_back);
-        let letters = groups.collect::<Vec<_>>().join("  ");
-        text.push_str(format!("{label:18}{letters}").trim_end());
-        text.push('\n');
+        text += &line(cells[0].write_back, &groups.collect::<Vec<_>>().join("  "));
     }
     let reads = any.flags("W", "R", "WRITE-BACK").join(" ");
-    text.push_str(&format!("check ask leaderless {reads}\n"));
-    text
+    format!("{text}check ask leaderless {reads}\n")
 }

@@ -39,18 +39,18 @@ pub struct Cell {
 /// A fault besides delayed and lost messages.
 struct Fault {
     name: &'static str,
-    flags: &'static [&'static str],
+    flags: &'static str,
     /// Whether it only matters to rules that read clocks.
     concerns_clocks: bool,
 }
 
 const FAULTS: &[Fault] = &[
-    Fault { name: "nothing", flags: &[], concerns_clocks: false },
-    Fault { name: "a crash", flags: &["--crashes", "1"], concerns_clocks: false },
-    Fault { name: "a lost disk", flags: &["--amnesias", "1"], concerns_clocks: false },
+    Fault { name: "nothing", flags: "", concerns_clocks: false },
+    Fault { name: "a crash", flags: "--crashes 1", concerns_clocks: false },
+    Fault { name: "a lost disk", flags: "--amnesias 1", concerns_clocks: false },
     Fault {
         name: "a clock that is ahead",
-        flags: &["--ticks", "1", "--clock-skew", "1"],
+        flags: "--ticks 1 --clock-skew 1",
         concerns_clocks: true,
     },
 ];
@@ -105,23 +105,12 @@ impl Cell {
     }
 
     fn flags(&self, w: &str, r: &str, write_back: &str) -> Vec<String> {
-        let n = self.n.to_string();
-        let configuration = [
-            "--n",
-            &n,
-            "--w",
-            w,
-            "--r",
-            r,
-            "--write-back",
-            write_back,
-            "--versions",
-            self.versions,
-        ];
-        let fault = FAULTS.iter().find(|fault| fault.name == self.fault);
-        let fault = fault.map_or(&[][..], |fault| fault.flags);
-        let flags = configuration.iter().copied().chain(["--suspicions", "0"]);
-        flags.chain(fault.iter().copied()).map(str::to_owned).collect()
+        let Self { n, versions, fault, .. } = *self;
+        let fault = FAULTS.iter().find(|known| known.name == fault).map_or("", |known| known.flags);
+        let flags = format!(
+            "--n {n} --w {w} --r {r} --write-back {write_back} --versions {versions} --suspicions 0 {fault}"
+        );
+        flags.split_whitespace().map(str::to_owned).collect()
     }
 
     /// The key of the cell in the record.

@@ -1,15 +1,13 @@
 //! Exploration of cells, as by `check ask`.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::{Cell, Grade};
-use crate::ask::{Workload, answers};
-use crate::atlas::asked;
+use crate::atlas::{asked, graded};
 use crate::catalog::{Family, family};
 use crate::error::Failure;
-use crate::schedule::{self, Allowance, Resources};
+use crate::schedule::Resources;
 
 /// The family of the cells.
 const FAMILY: &str = "leaderless";
@@ -25,26 +23,12 @@ pub fn survey(
     resources: Resources,
 ) -> Result<Vec<Grade>, Failure> {
     let family = family(families, FAMILY)?;
-    let mut wanted: BTreeMap<Cell, [Vec<Workload>; 2]> = BTreeMap::new();
-    for cell in cells.iter().map(|cell| cell.representative()) {
-        if let Entry::Vacant(place) = wanted.entry(cell) {
-            place.insert([
-                asked(family, &cell.about_reads())?,
-                asked(family, &cell.about_writes())?,
-            ]);
-        }
-    }
-    let workloads = wanted.values().flatten().flatten();
-    let jobs: Vec<_> = workloads.map(|workload| workload.job(Allowance::Own(time))).collect();
-    let judgements = schedule::run(&jobs, resources);
-    let mut rest = &judgements[..];
-    let mut grades = BTreeMap::new();
-    for (cell, [about_reads, about_writes]) in &wanted {
-        let (reads, others) = rest.split_at(about_reads.len());
-        let (writes, others) = others.split_at(about_writes.len());
-        let grade = Grade::new(&answers(about_reads, reads), &answers(about_writes, writes));
-        grades.insert(*cell, grade);
-        rest = others;
-    }
+    let wanted: BTreeSet<_> = cells.iter().map(|cell| cell.representative()).collect();
+    let flags = wanted.iter().flat_map(|cell| [cell.about_reads(), cell.about_writes()]);
+    let questions = flags.map(|flags| asked(family, &flags)).collect::<Result<Vec<_>, _>>()?;
+    let found = graded(&questions, time, resources, Grade::new);
+    // Each of a cell's two questions decides its half of the grade.
+    let grades = found.chunks(2).map(|two| Grade { reads: two[0].reads, stored: two[1].stored });
+    let grades: BTreeMap<_, _> = wanted.into_iter().zip(grades).collect();
     Ok(cells.iter().map(|cell| grades[&cell.representative()]).collect())
 }

@@ -84,13 +84,8 @@ fn of_other_data() -> [Chart; 2] {
         ["tombstones", "when-all-have-them"],
         ["context", "never"],
     ];
-    let chart = |title, base, axes| Chart {
-        title,
-        family: CONVERGENT,
-        base,
-        axes,
-        faults: &[NOTHING, CRASH, LOST_DISK],
-    };
+    let faults = &[NOTHING, CRASH, LOST_DISK];
+    let chart = |title, base, axes| Chart { title, family: CONVERGENT, base, axes, faults };
     [
         chart(
             "counters",

@@ -70,18 +70,11 @@ impl<'a> Promises<'a> {
 
 /// The order of properties: those of replicas first, then guarantees of clients from strong to weak.
 fn place(families: &[Family], family: &str, promise: &str) -> (usize, usize) {
-    let about_replicas = families
-        .iter()
-        .filter(|known| known.name == family)
-        .flat_map(|known| known.properties.iter().map(|statement| statement.name));
-    let guarantees = [Guarantee::ALL, Guarantee::OF_TRANSACTIONS].concat();
-    let guarantees = guarantees.iter().map(|guarantee| guarantee.name());
-    let is_it = |name: &str| name == promise;
-    let last = usize::MAX;
-    (
-        about_replicas.into_iter().position(is_it).unwrap_or(last),
-        guarantees.into_iter().position(is_it).unwrap_or(last),
-    )
+    let own = families.iter().filter(|known| known.name == family);
+    let of_replicas = own.flat_map(|own| &own.properties).position(|one| one.name == promise);
+    let mut guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
+    let of_clients = guarantees.position(|guarantee| guarantee.name() == promise);
+    (of_replicas.unwrap_or(usize::MAX), of_clients.unwrap_or(usize::MAX))
 }
 
 /// The lines of a chart with one fault. For all but the first fault, only lines that differ.
@@ -98,13 +91,8 @@ fn block(chart: &Chart, fault: &Fault, promises: &Promises<'_>, atlas: &Atlas) -
     let heads: Vec<_> = chart.varied().collect();
     let mut text = format!("\nfault: {}\n", fault.name);
     if !usual.is_empty() {
-        let _ = writeln!(
-            text,
-            "{} of {} lines are as under \"{}\"",
-            usual.len(),
-            rows.len(),
-            chart.faults[0].name
-        );
+        let (usual, all, name) = (usual.len(), rows.len(), chart.faults[0].name);
+        let _ = writeln!(text, "{usual} of {all} lines are as under \"{name}\"");
     }
     if !lines.is_empty() {
         text.push_str(&table(&heads, &lines, promises));
