@@ -145,16 +145,14 @@ pub fn clients(clients: &[Client]) -> Vec<String> {
 }
 
 fn step(step: &Step) -> String {
+    let replica = |at: &At| match at {
+        At::Replica(replica) => format!("replica {replica}"),
+        At::Any => "any replica".to_owned(),
+    };
     match step {
-        Step::Ask(ask, At::Replica(replica)) => {
-            format!("asks replica {replica} to {}", ask.operation())
-        }
-        Step::Ask(ask, At::Any) => format!("asks any replica to {}", ask.operation()),
-        Step::Next(next, At::Replica(replica)) => {
-            format!("asks replica {replica} what follows from its answers by `{next:?}`")
-        }
-        Step::Next(next, At::Any) => {
-            format!("asks any replica what follows from its answers by `{next:?}`")
+        Step::Ask(ask, at) => format!("asks {} to {}", replica(at), ask.operation()),
+        Step::Next(next, at) => {
+            format!("asks {} what follows from its answers by `{next:?}`", replica(at))
         }
         Step::Tell(other) => format!("tells client {other} so, outside the store"),
         Step::HearFrom(other) => format!("waits to hear from client {other}"),
@@ -173,11 +171,8 @@ pub const fn network(kind: NetworkKind) -> &'static str {
 
 fn ids(set: ReplicaSet) -> String {
     let ids: Vec<_> = set.iter().map(|id| id.0.to_string()).collect();
-    if ids.len() == 1 {
-        format!("replica {}", ids[0])
-    } else {
-        format!("replicas {}", ids.join(", "))
-    }
+    let noun = if ids.len() == 1 { "replica" } else { "replicas" };
+    format!("{noun} {}", ids.join(", "))
 }
 
 fn arrows(links: Links) -> String {

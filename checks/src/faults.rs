@@ -84,13 +84,11 @@ impl Fault {
     pub fn put_into(&self, copy: &Path) -> Result<Option<Fate>, String> {
         let file = copy.join(&self.file);
         let text = fs::read_to_string(&file).map_err(about(&file))?;
-        match text.matches(&self.find).count() {
-            1 => fs::write(&file, text.replace(&self.find, &self.replace)).map_err(about(&file))?,
-            count => {
-                let said = format!("what it replaces occurs {count} times");
-                return Ok(Some(Fate::Unusable(said)));
-            }
+        let count = text.matches(&self.find).count();
+        if count != 1 {
+            return Ok(Some(Fate::Unusable(format!("what it replaces occurs {count} times"))));
         }
+        fs::write(&file, text.replace(&self.find, &self.replace)).map_err(about(&file))?;
         Ok(None)
     }
 }

@@ -63,12 +63,14 @@ impl Explain {
             }
             _ => {
                 introduce(entry, &statement, found, out)?;
-                told(trace, &finding, out)?;
+                if let Some(trace) = trace {
+                    writeln!(out, "{}", steps_to(trace, &finding))?;
+                    writeln!(out, "{}", draw(&trace.story, width(), &finding))?;
+                }
             }
         }
-        let told = trace.is_some();
         let status = ending(&exploration, trace, found, claimed, out)?;
-        if !told && status == Status::Fine {
+        if trace.is_none() && status == Status::Fine {
             witnesses(entry, out)?;
         }
         Ok(status)
@@ -118,13 +120,6 @@ pub(crate) fn introduce(
     writeln!(out, "  {}", rule(statement))?;
     writeln!(out, "  expected: {expected}; found: {found}")?;
     writeln!(out)?;
-    Ok(())
-}
-
-fn told(trace: Option<&Trace>, finding: &str, out: &mut dyn Write) -> Result<(), Failure> {
-    let Some(trace) = trace else { return Ok(()) };
-    writeln!(out, "{}", steps_to(trace, finding))?;
-    writeln!(out, "{}", draw(&trace.story, width(), finding))?;
     Ok(())
 }
 

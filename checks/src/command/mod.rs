@@ -193,10 +193,8 @@ impl CommandLine {
     /// # Errors
     /// If the command fails.
     pub fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        match self
-            .command
-            .unwrap_or_else(|| Command::Run(run::Run::everything(self.all, self.html)))
-        {
+        let everything = || Command::Run(run::Run::everything(self.all, self.html));
+        match self.command.unwrap_or_else(everything) {
             Command::List(list) => list.execute(out),
             Command::Run(run) => run.execute(out),
             Command::Explain(explain) => explain.execute(out),

@@ -15,7 +15,7 @@ const FEATURES: &str = "--features nodes,holdfast/judge";
 const ABOUT: &str = "Explores a replication protocol: which guarantee holds under which faults";
 
 /// `command` for the program called `program`.
-pub(super) fn adapted(command: Command, program: &'static str) -> Command {
+pub(super) fn adapted(mut command: Command, program: &'static str) -> Command {
     let examples = format!(
         "Examples:
   {program}                     does every scenario come out as claimed?
@@ -27,11 +27,9 @@ pub(super) fn adapted(command: Command, program: &'static str) -> Command {
     let has = |name| command.get_subcommands().any(|known| known.get_name() == name);
     let (completes, reenacts) = (has("completions"), has(REENACT));
     // Shells complete installed programs only.
-    let command = if completes {
-        command.mut_subcommand("completions", |hidden| hidden.hide(true))
-    } else {
-        command
-    };
+    if completes {
+        command = command.mut_subcommand("completions", |hidden| hidden.hide(true));
+    }
     let command = if reenacts {
         command.mut_subcommand(REENACT, |reenact| {
             let reenact = reenact.mut_arg("scenario", |scenario| scenario.help("The scenario"));

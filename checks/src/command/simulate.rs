@@ -89,19 +89,15 @@ impl Simulate {
         }
         tell(&walks, &worlds, out)?;
         let Walks { count, steps, kinds, found } = &walks;
+        let result = match found.len() {
+            0 => "no violation found, which proves nothing".to_owned(),
+            violated => format!("{violated} properties violated"),
+        };
+        let (count, steps) = (thousands(*count as usize), thousands(*steps as usize));
+        let (worlds, kinds, took) = (worlds.len(), kinds.len(), seconds(ticket.elapsed()));
         writeln!(
             out,
-            "{} walks in {} worlds, {} steps of {} kinds, in {}: {}",
-            thousands(*count as usize),
-            worlds.len(),
-            thousands(*steps as usize),
-            kinds.len(),
-            seconds(ticket.elapsed()),
-            if found.is_empty() {
-                "no violation found, which proves nothing".to_owned()
-            } else {
-                format!("{} properties violated", found.len())
-            }
+            "{count} walks in {worlds} worlds, {steps} steps of {kinds} kinds, in {took}: {result}"
         )?;
         Ok(if found.is_empty() { Status::Fine } else { Status::Differs })
     }
@@ -186,11 +182,8 @@ fn tell(walks: &Walks, worlds: &[Case], out: &mut dyn Write) -> Result<(), Failu
         let world = &worlds[*place];
         writeln!(out, "{}  {}, seed {seed}", styled(Tone::Bad, &heading), world.name)?;
         if at == 0 {
-            writeln!(
-                out,
-                "\n{}",
-                steps_to(trace, &marked(&world.statements[*property], Some(trace)))
-            )?;
+            let finding = marked(&world.statements[*property], Some(trace));
+            writeln!(out, "\n{}", steps_to(trace, &finding))?;
         }
     }
     Ok(())

@@ -66,16 +66,11 @@ impl Together {
         limits: &Limits,
     ) -> Result<Joined<'a>, Failure> {
         let part = self.part(limits)?;
-        let entry = match entries {
-            [entry] => *entry,
-            entries => {
-                let named = entries.iter().find(|entry| Some(entry.name) == name);
-                *named.ok_or_else(|| {
-                    let count = entries.len();
-                    Failure::Usage(format!("--hosts is for one scenario, not for {count}: name it"))
-                })?
-            }
-        };
+        let is_meant = |entry: &&&Entry| entries.len() == 1 || Some(entry.name) == name;
+        let entry = *entries.iter().find(is_meant).ok_or_else(|| {
+            let count = entries.len();
+            Failure::Usage(format!("--hosts is for one scenario, not for {count}: name it"))
+        })?;
         let resources = limits.resources([entry.tier].into_iter(), false);
         let supervisor = Supervisor::new(resources.memory);
         let ticket = supervisor.watch(limits.time(entry.tier));

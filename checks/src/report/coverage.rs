@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use holdfast_cluster::Kind;
 
-use super::{Outcome, Tone, columns, styled};
+use super::{Outcome, Tone, by_family, columns, styled};
 use crate::units::thousands;
 
 /// The coverage of one kind of step, in several scenarios of a family.
@@ -44,9 +44,8 @@ pub fn covered<'a: 'b, 'b>(
 /// # Errors
 /// If `out` cannot be written.
 pub fn coverage(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    for family in outcomes.chunk_by(|one, other| one.entry.family == other.entry.family) {
-        let Some(first) = family.first() else { continue };
-        let heading = format!("{}: what was exercised", first.entry.family);
+    for (name, family) in by_family(outcomes) {
+        let heading = format!("{name}: what was exercised");
         writeln!(out, "\n{}", styled(Tone::Loud, &heading))?;
         writeln!(out, "{}", table(&covered(family)))?;
     }

@@ -92,7 +92,7 @@ impl Canvas {
         };
         for line in wrap(&label, (right - left).saturating_sub(3)) {
             self.row();
-            self.write(left + 1, &blank(right - left - 1));
+            self.write(left + 1, &" ".repeat(right - left - 1));
             self.write(left + 2, &line);
         }
         self.row();
@@ -136,14 +136,9 @@ impl Canvas {
         let space = if right >= LEAST_WORDS.max(left / 2) { right } else { left };
         for line in wrap(words, space) {
             self.row();
-            let length = line.chars().count();
-            if space == right {
-                self.write(lifeline + 1, &blank(length + 2));
-                self.write(lifeline + 2, &line);
-            } else {
-                self.write(lifeline - length - 2, &blank(length + 2));
-                self.write(lifeline - length - 1, &line);
-            }
+            let at =
+                if space == right { lifeline + 1 } else { lifeline - line.chars().count() - 2 };
+            self.write(at, &format!(" {line} "));
         }
     }
 
@@ -168,16 +163,7 @@ impl Canvas {
     }
 
     fn finish(self) -> String {
-        let mut out = String::new();
-        for row in self.rows {
-            let line: String = row.into_iter().collect();
-            out.push_str(line.trim_end());
-            out.push('\n');
-        }
-        out
+        let line = |row| String::from_iter(row).trim_end().to_owned() + "\n";
+        self.rows.into_iter().map(line).collect()
     }
-}
-
-fn blank(length: usize) -> String {
-    " ".repeat(length)
 }

@@ -29,12 +29,9 @@ const FAILURE: &str = "failure";
 const ERROR: &str = "error";
 
 pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    let suites: Vec<(String, Vec<Case>)> = by_section(outcomes)
-        .map(|(first, chunk)| {
-            let name = format!("{}: {}", first.family, first.section);
-            (name, chunk.iter().flat_map(cases).collect())
-        })
-        .collect();
+    let suites =
+        by_section(outcomes).map(|(name, all)| (name, all.iter().flat_map(cases).collect()));
+    let suites: Vec<(String, Vec<Case>)> = suites.collect();
     writeln!(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>")?;
     let all: Vec<_> = suites.iter().flat_map(|(_, cases)| cases).collect();
     writeln!(out, "<testsuites name=\"holdfast\" {}>", counts(&all))?;
@@ -77,10 +74,8 @@ fn cases(Outcome { entry, judgement }: &Outcome<'_>) -> Vec<Case> {
     let told = judgement.told().map(|judged| (judged.statement.name, problem(judged, end)));
     let mut told: Vec<_> = told.collect();
     if let End::Panicked { message, trace } = end {
-        told.push((
-            "no-handler-panics",
-            Some(Problem::new(ERROR, message.clone(), trace.as_ref())),
-        ));
+        let problem = Problem::new(ERROR, message.clone(), trace.as_ref());
+        told.push(("no-handler-panics", Some(problem)));
     }
     // The time of a scenario is divided among its cases.
     let seconds = judgement.exploration.time.as_secs_f64() / told.len() as f64;

@@ -10,9 +10,9 @@ use crate::units::thousands;
 use crate::verdict::{Finding, Judgement};
 
 pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    for (index, (first, chunk)) in by_section(outcomes).enumerate() {
+    for (index, (heading, chunk)) in by_section(outcomes).enumerate() {
         let gap = if index == 0 { "" } else { "\n" };
-        writeln!(out, "{gap}### {}: {}\n", first.family, first.section)?;
+        writeln!(out, "{gap}### {heading}\n")?;
         write!(out, "{}", verdicts(chunk))?;
     }
     Ok(())

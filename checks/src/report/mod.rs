@@ -103,12 +103,24 @@ pub fn status(outcomes: &[Outcome<'_>]) -> Status {
     statuses.max().unwrap_or(Status::Fine)
 }
 
-/// The outcomes, grouped by section.
-fn by_section<'a, 'b>(
-    outcomes: &'a [Outcome<'b>],
-) -> impl Iterator<Item = (&'b Entry, &'a [Outcome<'b>])> {
-    let same = |one: &Outcome<'_>, other: &Outcome<'_>| {
-        (one.entry.family, one.entry.section) == (other.entry.family, other.entry.section)
-    };
-    outcomes.chunk_by(same).filter_map(|chunk| Some((chunk.first()?.entry, chunk)))
+/// The number of outcomes with this status.
+fn count(outcomes: &[Outcome<'_>], wanted: Status) -> usize {
+    outcomes.iter().filter(|outcome| outcome.judgement.status() == wanted).count()
+}
+
+/// The outcomes, grouped by the name of their family.
+fn by_family<'a>(
+    outcomes: &'a [Outcome<'a>],
+) -> impl Iterator<Item = (&'a str, &'a [Outcome<'a>])> {
+    let chunks = outcomes.chunk_by(|one, other| one.entry.family == other.entry.family);
+    chunks.map(|chunk| (chunk[0].entry.family, chunk))
+}
+
+/// The outcomes, grouped by section, with its heading.
+fn by_section<'a>(
+    outcomes: &'a [Outcome<'a>],
+) -> impl Iterator<Item = (String, &'a [Outcome<'a>])> {
+    let heading = |of: &Outcome<'_>| format!("{}: {}", of.entry.family, of.entry.section);
+    let chunks = outcomes.chunk_by(move |one, other| heading(one) == heading(other));
+    chunks.map(move |chunk| (heading(&chunk[0]), chunk))
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::causes::{Cause, Difference, causes};
 use super::known_for::known_for;
-use super::{Outcome, Tone, rule, status, styled, trace, wrap_whole as wrap};
+use super::{Outcome, Tone, by_family, count, rule, status, styled, trace, wrap_whole as wrap};
 use crate::catalog::program;
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
@@ -100,11 +100,7 @@ fn other_causes(causes: &[Cause<'_>], width: usize, out: &mut dyn Write) -> io::
 
 /// A line for each family: scenarios, states and time.
 fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let same = |one: &Outcome<'_>, other: &Outcome<'_>| one.entry.family == other.entry.family;
-    let mut rows: Vec<_> = outcomes
-        .chunk_by(same)
-        .filter_map(|family| Some(row(family.first()?.entry.family, family)))
-        .collect();
+    let mut rows: Vec<_> = by_family(outcomes).map(|(name, family)| row(name, family)).collect();
     if rows.len() > 1 {
         rows.push(row("all", outcomes));
     }
@@ -145,10 +141,6 @@ fn row(name: &str, outcomes: &[Outcome<'_>]) -> [String; 5] {
     ]
 }
 
-fn count(outcomes: &[Outcome<'_>], wanted: Status) -> usize {
-    outcomes.iter().filter(|outcome| outcome.judgement.status() == wanted).count()
-}
-
 fn verdict(
     outcomes: &[Outcome<'_>],
     took: Duration,
@@ -156,19 +148,16 @@ fn verdict(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let after = format!(" after {}", seconds(took));
-    let (total, fine) = (outcomes.len(), count(outcomes, Status::Fine));
     let differs = count(outcomes, Status::Differs) + count(outcomes, Status::Panicked);
     let truncated = count(outcomes, Status::Truncated);
-    let (total, fine) = (scenarios(total, "is", "are"), thousands(fine));
-    let mut said = match status(outcomes) {
-        Status::Fine => format!(
-            "{} {} as claimed{after}: every guarantee holds or breaks where it should, in every order of \
-             messages and faults within the bounds.",
-            total.0, total.1
-        ),
-        Status::Truncated | Status::Differs | Status::Panicked => {
-            format!("{fine} of {} as claimed{after}", total.0)
-        }
+    let (total, verb) = scenarios(outcomes.len(), "is", "are");
+    let mut said = if status(outcomes) == Status::Fine {
+        format!(
+            "{total} {verb} as claimed{after}: every guarantee holds or breaks where it should, in every order of \
+             messages and faults within the bounds."
+        )
+    } else {
+        format!("{} of {total} as claimed{after}", thousands(count(outcomes, Status::Fine)))
     };
     if differs > 0 {
         said.push_str(&format!(", {} not", thousands(differs)));
@@ -178,12 +167,7 @@ fn verdict(
         let why = why.map_or_else(String::new, |why| format!(" ({why})"));
         said.push_str(&format!(", {} not fully explored{why}", thousands(truncated)));
     }
-    let tone = match status(outcomes) {
-        Status::Fine => Tone::Good,
-        Status::Truncated => Tone::Open,
-        Status::Differs | Status::Panicked => Tone::Bad,
-    };
-    paragraph(tone, &said, width, out)
+    paragraph(Tone::of(status(outcomes)), &said, width, out)
 }
 
 /// Suggests further commands.

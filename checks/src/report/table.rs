@@ -3,9 +3,10 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
+use holdfast_cluster::Verdict;
 
-use super::{Outcome, by_section, columns, rule, status, terminal_width, trace};
-use crate::explore::{End, Exploration, Kept, Trace};
+use super::{Outcome, by_section, columns, count, rule, status, terminal_width, trace};
+use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, words};
 
@@ -24,6 +25,16 @@ pub enum Tone {
     Quiet,
 }
 
+impl Tone {
+    pub(super) const fn of(status: Status) -> Self {
+        match status {
+            Status::Fine => Self::Good,
+            Status::Truncated => Self::Open,
+            Status::Differs | Status::Panicked => Self::Bad,
+        }
+    }
+}
+
 /// `words` in the colour of `tone`.
 #[must_use]
 pub fn styled(tone: Tone, words: &str) -> String {
@@ -38,8 +49,7 @@ pub fn styled(tone: Tone, words: &str) -> String {
 }
 
 pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    for (first, chunk) in by_section(outcomes) {
-        let heading = format!("{}: {}", first.family, first.section);
+    for (heading, chunk) in by_section(outcomes) {
         writeln!(out, "{}", styled(Tone::Loud, &heading))?;
         let table = section(chunk);
         match terminal_width().filter(|width| *width < widest(&table)) {
@@ -148,7 +158,7 @@ fn unexpected(outcome: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {
     if let End::Panicked { message, trace } = &judgement.exploration.end {
         let heading = format!("{} panicked: {message}", entry.name);
         writeln!(out, "{}", styled(Tone::Bad, &heading))?;
-        told(trace.as_ref(), out)?;
+        writeln!(out, "{}", trace.as_ref().map(trace::steps).unwrap_or_default())?;
     }
     if let Some(growing) = &judgement.exploration.growing {
         let said = format!("{} seems to have no end: {growing}\n", entry.name);
@@ -165,32 +175,18 @@ fn unexpected(outcome: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {
         );
         writeln!(out, "{}", styled(Tone::Bad, &heading))?;
         writeln!(out, "  {}", rule(&judged.statement))?;
-        told(judged.trace.as_ref(), out)?;
+        writeln!(out, "{}", judged.trace.as_ref().map(trace::steps).unwrap_or_default())?;
     }
     Ok(())
 }
 
 /// The verdict after the words "expected to be".
-fn expectation(verdict: holdfast_cluster::Verdict) -> String {
-    match verdict {
-        holdfast_cluster::Verdict::Holds => "true always".to_owned(),
-        holdfast_cluster::Verdict::Violated { .. }
-        | holdfast_cluster::Verdict::Reached
-        | holdfast_cluster::Verdict::Unreachable => words(verdict),
-    }
-}
-
-fn told(found: Option<&Trace>, out: &mut dyn Write) -> io::Result<()> {
-    match found {
-        Some(found) => writeln!(out, "{}", trace::steps(found)),
-        None => writeln!(out),
-    }
+fn expectation(verdict: Verdict) -> String {
+    if verdict == Verdict::Holds { "true always".to_owned() } else { words(verdict) }
 }
 
 fn summary(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    let count = |wanted: Status| {
-        outcomes.iter().filter(|outcome| outcome.judgement.status() == wanted).count()
-    };
+    let count = |wanted| count(outcomes, wanted);
     let total = outcomes.len();
     let noun = if total == 1 { "scenario" } else { "scenarios" };
     let mut parts = vec![format!("{} of {total} {noun} as expected", count(Status::Fine))];
@@ -203,10 +199,5 @@ fn summary(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
             parts.push(format!("{} {what}", count(status)));
         }
     }
-    let tone = match status(outcomes) {
-        Status::Fine => Tone::Good,
-        Status::Truncated => Tone::Open,
-        Status::Differs | Status::Panicked => Tone::Bad,
-    };
-    writeln!(out, "{}", styled(tone, &parts.join(", ")))
+    writeln!(out, "{}", styled(Tone::of(status(outcomes)), &parts.join(", ")))
 }

@@ -1,7 +1,5 @@
 //! Traces as numbered sentences, with the effects of each step.
 
-use std::fmt::Write as _;
-
 use super::wrap_whole;
 use crate::explore::Trace;
 
@@ -17,13 +15,13 @@ pub fn steps(trace: &Trace) -> String {
         if trace.story.begins_cycle(index) {
             out.push_str("  and then for ever:\n");
         }
-        put(&mut out, format_args!("  {:>width$}. {}.\n", index + 1, moment.headline));
+        out += &format!("  {:>width$}. {}.\n", index + 1, moment.headline);
         for detail in moment.details() {
-            put(&mut out, format_args!("  {:width$}    {detail}\n", ""));
+            out += &format!("  {:width$}    {detail}\n", "");
         }
     }
     if let Some(ending) = trace.ending() {
-        put(&mut out, format_args!("  {ending}\n"));
+        out += &format!("  {ending}\n");
     }
     out
 }
@@ -52,6 +50,8 @@ pub(super) fn brief(trace: &Trace, width: usize) -> String {
     let moments = &trace.story.moments;
     let digits = moments.len().to_string().len();
     let indent = " ".repeat(digits + 4);
+    let lines = |words: &str| wrap_whole(words, width.saturating_sub(indent.len()));
+    let wrapped = |words: &str| lines(words).join(&format!("\n{indent}"));
     let mut out = String::new();
     for (index, moment) in moments.iter().enumerate() {
         if trace.story.begins_cycle(index) {
@@ -63,16 +63,13 @@ pub(super) fn brief(trace: &Trace, width: usize) -> String {
         if (moments.len() <= FEW_STEPS || is_last) && !moment.changes.is_empty() {
             words.push_str(&format!(": {}", moment.changes.join("; ")));
         }
-        let lines = wrap_whole(&words, width.saturating_sub(indent.len()));
-        let lines = lines.join(&format!("\n{indent}"));
-        put(&mut out, format_args!("{sign} {:>digits$}. {lines}\n", index + 1));
+        out += &format!("{sign} {:>digits$}. {}\n", index + 1, wrapped(&words));
     }
     if let Some(violation) = &trace.violation {
-        let lines = wrap_whole(&format!("{}.", violation.what), width.saturating_sub(indent.len()));
-        put(&mut out, format_args!("{indent}{}\n", lines.join(&format!("\n{indent}"))));
+        out += &format!("{indent}{}\n", wrapped(&format!("{}.", violation.what)));
     }
     if let Some(ending) = trace.ending() {
-        put(&mut out, format_args!("  {ending}\n"));
+        out += &format!("  {ending}\n");
     }
     out
 }
@@ -87,20 +84,14 @@ pub fn list(trace: &Trace) -> String {
             out.push_str("\nAnd then for ever:\n\n");
         }
         let is_last = index + 1 == moments.len();
-        let changes = match moment.arrow {
-            Some(_) if !is_last => String::new(),
-            Some(_) | None if moment.changes.is_empty() => String::new(),
-            Some(_) | None => format!(": {}", moment.changes.join("; ")),
-        };
-        put(&mut out, format_args!("{}. {}{changes}.\n", index + 1, moment.headline));
+        let has_changes = (is_last || moment.arrow.is_none()) && !moment.changes.is_empty();
+        let changes =
+            if has_changes { format!(": {}", moment.changes.join("; ")) } else { String::new() };
+        out += &format!("{}. {}{changes}.\n", index + 1, moment.headline);
     }
     if let Some(ending) = trace.ending() {
         let (first, rest) = ending.split_at(1);
-        put(&mut out, format_args!("\n{}{rest}.\n", first.to_uppercase()));
+        out += &format!("\n{}{rest}.\n", first.to_uppercase());
     }
     out
-}
-
-fn put(out: &mut String, words: std::fmt::Arguments<'_>) {
-    out.write_fmt(words).expect("writing to a string cannot fail");
 }

@@ -3,17 +3,13 @@
 /// Breaks text into lines of at most `width` characters. Longer words are cut.
 #[must_use]
 pub fn wrap(words: &str, width: usize) -> Vec<String> {
-    let mut lines = wrapped(words, width.max(1), true);
-    lines.retain(|line| !line.is_empty());
-    lines
+    wrapped(words, width.max(1), true)
 }
 
 /// The same, but a longer word, such as a name, stays whole on a line of its own.
 #[must_use]
 pub fn wrap_whole(words: &str, width: usize) -> Vec<String> {
-    let mut lines = wrapped(words, width.max(1), false);
-    lines.retain(|line| !line.is_empty());
-    lines
+    wrapped(words, width.max(1), false)
 }
 
 fn wrapped(words: &str, width: usize, cuts: bool) -> Vec<String> {
@@ -38,6 +34,7 @@ fn wrapped(words: &str, width: usize, cuts: bool) -> Vec<String> {
         length += letters.len();
         line.extend(letters);
     }
+    lines.retain(|line| !line.is_empty());
     lines
 }
 

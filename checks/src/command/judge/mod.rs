@@ -12,6 +12,7 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_judge::history::History;
 use holdfast_judge::judgement::{Evidence, Judgement, Verdict};
 
+use super::ask::cluster::settings_of;
 use super::saved::{Saved, guarantee};
 use super::{Limits, calls};
 use crate::catalog::{families, is_own};
@@ -86,7 +87,7 @@ fn save(
     // A write and a read often are enough.
     let clients = [clients(evidence.operations.len().saturating_sub(2))?, clients(0)?];
     let families = families();
-    let (policies, faults) = (run.policies(&families)?, run.faults()?);
+    let (policies, faults) = (settings_of(&families, &run.cluster)?, run.faults()?);
     interrupt::listen();
     let broken = Broken { families: &families, policies, faults, guarantee, clients };
     let resources = Limits::default().of_a_question();

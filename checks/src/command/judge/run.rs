@@ -4,8 +4,7 @@ use std::path::PathBuf;
 
 use serde::Deserialize;
 
-use crate::catalog::Family;
-use crate::command::ask::cluster::{Settings, settings_of};
+use crate::command::ask::cluster::Settings;
 use crate::command::program;
 use crate::error::Failure;
 
@@ -39,14 +38,6 @@ impl Faults {
 }
 
 impl Run {
-    /// The name of the family, and the settings of its configuration.
-    pub(super) fn policies(
-        &self,
-        families: &[Family],
-    ) -> Result<(&'static str, Settings), Failure> {
-        settings_of(families, &self.cluster)
-    }
-
     /// Joins the traces. They have to be a run of the model.
     pub(super) fn faults(&self) -> Result<Faults, Failure> {
         let folder = self.traces.display();

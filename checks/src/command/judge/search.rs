@@ -45,10 +45,6 @@ impl Broken<'_> {
         catalog::family(self.families, family)?.configured(settings)
     }
 
-    fn world(&self, most: [u64; 3], clients: &[Client]) -> Result<Workload, Failure> {
-        self.configuration(most)?.recorded(self.guarantee, clients)
-    }
-
     /// A violation in a world with few faults, and that world.
     pub(super) fn nearest(
         &self,
@@ -60,7 +56,7 @@ impl Broken<'_> {
         let mut left = time;
         let worlds = FEW.iter().flat_map(|most| self.clients.iter().map(|some| (*most, some)));
         for (most, clients) in worlds {
-            let world = self.world(most, clients)?;
+            let world = self.configuration(most)?.recorded(self.guarantee, clients)?;
             let Some(sought) = world.statements.iter().position(|one| one.name == name) else {
                 continue;
             };
@@ -72,7 +68,7 @@ impl Broken<'_> {
             left = left.saturating_sub(ticket.elapsed());
         }
         let [_, clients] = &self.clients;
-        let world = self.world(MANY, clients)?;
+        let world = self.configuration(MANY)?.recorded(self.guarantee, clients)?;
         let gait = Gait { steps: STEPS, seed: 0, threads: THREADS };
         let mut walks =
             walk(&[world.case.place()], gait, |one| one.name == name, &supervisor.watch(left));

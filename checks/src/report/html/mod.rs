@@ -2,8 +2,6 @@
 
 mod overview;
 
-use std::fmt::Write as _;
-
 use super::{Outcome, known_for, marked, rule};
 use crate::catalog::{Entry, program};
 use crate::describe::{clients, configuration, faults, network};
@@ -19,9 +17,7 @@ const JS: &str = include_str!("report.js");
 /// A page about one trace of a scenario.
 #[must_use]
 pub fn page(entry: &Entry, statement: &Statement, found: Finding, trace: Option<&Trace>) -> String {
-    let mut body = situation(entry);
-    property(&mut body, entry, statement, found, trace);
-    whole(entry.question, &body)
+    whole(entry.question, &(situation(entry) + &property(entry, statement, found, trace)))
 }
 
 /// A page about a scenario, with the trace of every violation. The answer to its question comes first.
@@ -35,7 +31,7 @@ fn scenario(outcome: &Outcome<'_>) -> String {
     for judged in told {
         let is_violated = matches!(judged.finding, Finding::Decided(Verdict::Violated { .. }));
         let trace = judged.trace.as_ref().filter(|_| is_violated || !judged.is_fine());
-        property(&mut body, entry, &judged.statement, judged.finding, trace);
+        body += &property(entry, &judged.statement, judged.finding, trace);
     }
     whole(entry.question, &body)
 }
@@ -51,40 +47,24 @@ fn situation(entry: &Entry) -> String {
         ("Faults, at most", &faults(&entry.environment)),
         ("Clients", &scripts),
     ] {
-        put(&mut out, format_args!("<dt>{name}</dt><dd>{}</dd>\n", escaped(value)));
+        out += &format!("<dt>{name}</dt><dd>{}</dd>\n", escaped(value));
     }
     out + "</dl>\n"
 }
 
-fn property(
-    out: &mut String,
-    entry: &Entry,
-    statement: &Statement,
-    found: Finding,
-    trace: Option<&Trace>,
-) {
-    let (name, tone) = (statement.name, tone(found));
-    put(
-        out,
-        format_args!(
-            "<h2>{name}: <span class=\"{tone}\">{found}</span></h2>\n<p>{}</p>\n",
-            escaped(&rule(statement))
-        ),
-    );
-    let Some(trace) = trace else { return };
+fn property(entry: &Entry, statement: &Statement, found: Finding, trace: Option<&Trace>) -> String {
+    let (name, tone, rule) = (statement.name, tone(found), escaped(&rule(statement)));
+    let mut out =
+        format!("<h2>{name}: <span class=\"{tone}\">{found}</span></h2>\n<p>{rule}</p>\n");
+    let Some(trace) = trace else { return out };
     let finding = marked(statement, Some(trace));
     out.push_str(
         "<div class=\"told\" tabindex=\"0\"><p class=\"controls\" hidden>\
          <button data-move=\"first\">First step</button> <button data-move=\"back\">Back</button> \
          <button data-move=\"on\">Next</button> <button data-move=\"all\">All</button></p>\n",
     );
-    put(
-        out,
-        format_args!(
-            "<div class=\"picture\">{}</div>\n<ol class=\"steps\">\n",
-            trace.story.svg(Some(&finding))
-        ),
-    );
+    let picture = trace.story.svg(Some(&finding));
+    out += &format!("<div class=\"picture\">{picture}</div>\n<ol class=\"steps\">\n");
     let last = trace.story.moments.len();
     for (index, moment) in trace.story.moments.iter().enumerate() {
         let is_marked = index + 1 == last && statement.kind != Kind::Witness;
@@ -92,18 +72,11 @@ fn property(
         let cycle =
             if trace.story.begins_cycle(index) { "<b>From here on, for ever:</b> " } else { "" };
         let details: Vec<_> = moment.details().map(escaped).collect();
-        put(
-            out,
-            format_args!(
-                "<li{class}>{cycle}{}.<small>{}</small></li>\n",
-                escaped(&moment.headline),
-                details.join("; ")
-            ),
-        );
+        let (headline, details) = (escaped(&moment.headline), details.join("; "));
+        out += &format!("<li{class}>{cycle}{headline}.<small>{details}</small></li>\n");
     }
-    put(out, format_args!("</ol>\n<p class=\"{tone}\">{}</p>\n", escaped(&finding)));
-    let command = format!("{} explain {} {name}", program(), entry.name);
-    put(out, format_args!("<p><code>{command}</code></p></div>\n"));
+    out += &format!("</ol>\n<p class=\"{tone}\">{}</p>\n", escaped(&finding));
+    format!("{out}<p><code>{} explain {} {name}</code></p></div>\n", program(), entry.name)
 }
 
 const fn tone(found: Finding) -> &'static str {
@@ -128,8 +101,4 @@ fn whole(title: &str, body: &str) -> String {
 pub(super) fn escaped(words: &str) -> String {
     let plain = words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     plain.replace('"', "&quot;")
-}
-
-fn put(out: &mut String, words: std::fmt::Arguments<'_>) {
-    out.write_fmt(words).expect("writing to a string cannot fail");
 }

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use super::{escaped, put, scenario, tone, whole};
+use super::{escaped, scenario, tone, whole};
 use crate::catalog::families;
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::literature::sources;
 use crate::meaning::meant;
-use crate::report::{Outcome, known_for, states};
+use crate::report::{Outcome, by_family, count, known_for, states};
 use crate::units::thousands;
 use crate::verdict::Status;
 
@@ -29,12 +29,11 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
 }
 
 fn overview(outcomes: &[Outcome<'_>]) -> String {
-    let fine = outcomes.iter().filter(|outcome| outcome.judgement.status() == Status::Fine).count();
     let mut out = format!(
         "<h1>What replication promises, and when it breaks</h1>\n\
          <p>{} of {} scenarios came out as claimed. A violation can be what is claimed: it shows what a \
          setting costs.</p>\n",
-        thousands(fine),
+        thousands(count(outcomes, Status::Fine)),
         thousands(outcomes.len())
     );
     out.push_str(
@@ -42,9 +41,8 @@ fn overview(outcomes: &[Outcome<'_>]) -> String {
          placeholder=\"Search: stale read, postgresql, lease\" aria-label=\"Search\">\
          <select id=\"family\" aria-label=\"Protocol\"><option value=\"\">All protocols</option>",
     );
-    let same = |one: &Outcome<'_>, other: &Outcome<'_>| one.entry.family == other.entry.family;
-    for family in outcomes.chunk_by(same).filter_map(<[_]>::first) {
-        put(&mut out, format_args!("<option>{}</option>", escaped(family.entry.family)));
+    for (family, _) in by_family(outcomes) {
+        out += &format!("<option>{}</option>", escaped(family));
     }
     out.push_str(
         "</select><select id=\"result\" aria-label=\"Result\"><option value=\"\">All results</option>\
@@ -57,43 +55,36 @@ fn overview(outcomes: &[Outcome<'_>]) -> String {
     let mut sentences = BTreeMap::new();
     for outcome in outcomes {
         let terms = meant.get(outcome.entry.name).map_or(&[][..], Vec::as_slice);
-        row(&mut out, outcome, terms);
+        out.extend(row(outcome, terms));
         let claims = outcome.entry.claims.iter().map(|(property, _)| property);
         sentences.extend(claims.map(|property| (property.name, property.sentence)));
     }
     // Each sentence once: many scenarios have the same properties.
     let sentences = serde_json::to_string(&sentences).unwrap_or_default().replace('<', "\\u003c");
-    put(
-        &mut out,
-        format_args!(
-            "</tbody>\n</table>\n<script type=\"application/json\" id=\"properties\">{sentences}</script>\n"
-        ),
-    );
-    out
+    format!(
+        "{out}</tbody>\n</table>\n<script type=\"application/json\" id=\"properties\">{sentences}</script>\n"
+    )
 }
 
-fn row(out: &mut String, outcome: &Outcome<'_>, terms: &[&str]) {
+fn row(outcome: &Outcome<'_>, terms: &[&str]) -> Option<String> {
     let (entry, judgement) = (outcome.entry, &outcome.judgement);
     // A difference from a claim is shown before the property that the scenario is known for.
     let differs = judgement.judged.iter().find(|judged| !judged.is_fine());
-    let Some(judged) = differs.or_else(|| judgement.judged.get(known_for(entry))) else { return };
+    let judged = differs.or_else(|| judgement.judged.get(known_for(entry)))?;
     let tone = tone(judged.finding);
     let result = if judgement.status() >= Status::Differs { "differs" } else { tone };
-    put(
-        out,
-        format_args!(
-            "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{name}.html\">{}</a>\
-             <br><code class=\"faint\">{name}</code></td><td><code>{}</code> \
-             <span class=\"{tone}\">{}</span></td><td class=\"number\">{}</td></tr>\n",
-            escaped(&entry.terms().collect::<Vec<_>>().join("|")),
-            escaped(&terms.join("|")),
-            escaped(&sources(entry.rows).collect::<Vec<_>>().join("|")),
-            escaped(entry.question),
-            judged.statement.name,
-            judged.finding,
-            states(judgement),
-            family = entry.family,
-            name = entry.name,
-        ),
-    );
+    Some(format!(
+        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{name}.html\">{}</a>\
+         <br><code class=\"faint\">{name}</code></td><td><code>{}</code> \
+         <span class=\"{tone}\">{}</span></td><td class=\"number\">{}</td></tr>\n",
+        escaped(&entry.terms().collect::<Vec<_>>().join("|")),
+        escaped(&terms.join("|")),
+        escaped(&sources(entry.rows).collect::<Vec<_>>().join("|")),
+        escaped(entry.question),
+        judged.statement.name,
+        judged.finding,
+        states(judgement),
+        family = entry.family,
+        name = entry.name,
+    ))
 }
