@@ -93,18 +93,14 @@ impl Atlas {
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
         let grades = leaderless::survey(&families(), &cells, self.time(), resources)?;
-        let mut found = leaderless::Atlas::default();
-        for (cell, grade) in cells.iter().zip(&grades) {
-            found.note(cell, *grade);
-        }
-        write!(out, "{}", leaderless::grid(&found))?;
+        let noted = |mut atlas: leaderless::Atlas| {
+            cells.iter().zip(&grades).for_each(|(cell, grade)| atlas.note(cell, *grade));
+            atlas
+        };
+        write!(out, "{}", leaderless::grid(&noted(leaderless::Atlas::default())))?;
         if self.write {
             let root = self.root.map_or_else(nearest_root, Ok)?;
-            let mut known = leaderless::Atlas::read(&root)?;
-            for (cell, grade) in cells.iter().zip(&grades) {
-                known.note(cell, *grade);
-            }
-            known.write(&root)?;
+            noted(leaderless::Atlas::read(&root)?).write(&root)?;
             rewrite(&root, out)?;
         }
         let is_truncated = grades.iter().any(|grade| grade.letters().contains('?'));
@@ -124,18 +120,16 @@ impl Atlas {
         let found = multi_leader::survey(&families, &rows, self.time(), resources)?;
         let is_truncated =
             found.iter().any(|marks| marks.0.values().any(|mark| *mark == Mark::Undecided));
-        let mut atlas = multi_leader::Atlas::default();
-        for (row, marks) in rows.iter().zip(&found) {
-            atlas.note(row, marks.clone());
-        }
+        let noted = |mut atlas: multi_leader::Atlas| {
+            rows.iter().zip(&found).for_each(|(row, marks)| atlas.note(row, marks.clone()));
+            atlas
+        };
+        let mut atlas = noted(multi_leader::Atlas::default());
         write!(out, "{}", multi_leader::grid(&families, &atlas))?;
         if self.write {
             let root = self.root.map_or_else(nearest_root, Ok)?;
             if self.fault.is_some() {
-                atlas = multi_leader::Atlas::read(&root)?;
-                for (row, marks) in rows.iter().zip(found) {
-                    atlas.note(row, marks);
-                }
+                atlas = noted(multi_leader::Atlas::read(&root)?);
             }
             // Also drops recorded lines whose questions no longer exist.
             atlas.write(&root)?;

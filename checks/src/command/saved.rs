@@ -8,9 +8,8 @@ use holdfast_contract::consistency::Guarantee;
 use crate::ask::Workload;
 use crate::catalog::{self, Case, Configuration};
 use crate::explore::{Shrunk, Trace};
-use crate::family::Setting;
 use crate::schedule::{self, Allowance, Job, Resources};
-use crate::source::{self, Source};
+use crate::source;
 use crate::verdict::{Finding, Judged, Kind, Statement};
 
 /// The time limit for exploring the smallest world of a violation.
@@ -20,21 +19,13 @@ const TIME: Duration = Duration::from_secs(20);
 #[derive(Clone, Debug)]
 pub(crate) struct Saved {
     name: String,
-    family: &'static str,
-    protocol: Source,
-    /// The differences between the configuration and the default.
-    settings: Vec<Setting>,
+    configuration: Configuration,
 }
 
 impl Saved {
     /// A scenario called `name` with this configuration.
     pub(super) fn new(name: &str, configuration: &Configuration) -> Self {
-        Self {
-            name: name.to_owned(),
-            family: configuration.family(),
-            protocol: configuration.source(),
-            settings: configuration.settings(),
-        }
+        Self { name: name.to_owned(), configuration: configuration.clone() }
     }
 
     /// The scenario of a violation of `property`, with the requests and faults of `trace` only. `None` if it takes too
@@ -82,11 +73,15 @@ impl Saved {
         clients: &[Client],
         judged: impl Iterator<Item = &'a Judged>,
     ) -> String {
+        let (family, settings) = (self.configuration.family(), self.configuration.settings());
         let with: String =
-            self.settings.iter().map(|one| format!(" --{} {}", one.flag, one.value)).collect();
-        let question = format!("What does {} replication keep with{with}?", self.family);
-        let world =
-            [self.protocol.clone(), source::environment(environment), source::clients(clients)];
+            settings.iter().map(|one| format!(" --{} {}", one.flag, one.value)).collect();
+        let question = format!("What does {family} replication keep with{with}?");
+        let world = [
+            self.configuration.source(),
+            source::environment(environment),
+            source::clients(clients),
+        ];
         source::row(&self.name, &question, world, &judged.filter_map(claim).collect::<Vec<_>>())
     }
 }
