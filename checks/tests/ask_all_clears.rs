@@ -90,6 +90,11 @@ const CORRECTED: &[(&str, &str, bool)] = &[
         "read-your-writes",
         true,
     ),
+    // Stale reads were tried against linearizability alone.
+    ("single-leader --read lease=1/1", "read-your-writes", true),
+    ("single-leader --read lease=1/1", "regular", true),
+    ("single-leader --read leader", "monotonic-reads", true),
+    ("single-leader --read leader", "bounded-staleness", true),
     // No reader went from the only follower to the leader, or came without a token.
     (
         "single-leader --replicas 2 --ack all --ack-means applied --read follower",
@@ -218,6 +223,16 @@ fn a_promise_that_no_client_puts_to_the_test_is_not_said_to_be_kept() {
     let asked = check(&["ask", "postgresql", "--property", "exactly-once"]);
     assert!(asked.out.starts_with("Nothing is known"), "{}", asked.out);
     assert_eq!(asked.code, 3, "not decided");
+}
+
+#[test]
+fn weaker_guarantees_are_answered_in_words_and_with_a_change_that_is_proved() {
+    let ask =
+        |property| check(&["ask", "single-leader", "--read", "follower", "--property", property]);
+    let bounded = ask("bounded-staleness");
+    assert!(bounded.out.contains("can break the promise \"bounded-staleness\""), "{}", bounded.out);
+    let regular = ask("regular");
+    assert!(regular.out.contains("To prevent it: --read read-index.\n"), "{}", regular.out);
 }
 
 /// Reads and writes in steps are no atomic additions, but a repeated addition still counts twice.

@@ -122,7 +122,9 @@ fn recorded_multi_leader_lines_equal_explored_ones() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
     let others = ["registers of three replicas that all write", "locks"];
-    let others = marked(others.into_iter().flat_map(lines).collect());
+    let has_tokens = |row: &Row| row.name().contains("--read copy --tokens");
+    let with_tokens = lines("home regions").into_iter().find(has_tokens).expect("a line");
+    let others = marked(others.into_iter().flat_map(lines).chain([with_tokens]).collect());
     for (row, marks) in REGISTERS.iter().chain(&others) {
         assert_eq!(atlas.marks(row), Some(marks), "{}", row.name());
     }

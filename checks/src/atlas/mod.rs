@@ -13,9 +13,11 @@ use crate::catalog::Family;
 use crate::error::Failure;
 use crate::schedule::{self, Allowance, Resources};
 
-/// The workloads of `check ask` for `flags`: names and values in turn.
+/// The workloads of `check ask` for `flags`: each name with its value, unless it is a switch.
 fn asked(family: &Family, flags: &[String]) -> Result<Vec<Workload>, Failure> {
-    let settings = flags.chunks_exact(2).map(|flag| (flag[0].trim_start_matches('-'), &*flag[1]));
+    let settings = flags
+        .chunk_by(|_, next| !next.starts_with("--"))
+        .map(|flag| (flag[0].trim_start_matches('-'), flag.get(1).map_or("true", String::as_str)));
     Ok(family.configured(settings)?.small_worlds()?.explored)
 }
 

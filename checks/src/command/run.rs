@@ -11,7 +11,7 @@ use holdfast_search::may_resume;
 use super::prove::tell_proved;
 use super::together::Together;
 use super::{Limits, Tiers};
-use crate::catalog::{Entry, families};
+use crate::catalog::{Entry, Family, families};
 
 use crate::error::Failure;
 use crate::explore::{Checkpointing, Storage, interrupt};
@@ -86,10 +86,11 @@ impl Run {
             return Err(Failure::Usage(said));
         }
         interrupt::listen();
+        let begun = Instant::now();
         if self.together.is_asked_for() {
             let joined = self.together.explore(&wanted, self.filter.as_deref(), &self.limits)?;
             if joined.reports() {
-                self.report(slice::from_ref(&joined.outcome), out)?;
+                self.report(slice::from_ref(&joined.outcome), begun, &families, out)?;
             }
             joined.tell(out)?;
             return Ok(joined.outcome.judgement.status());
@@ -100,29 +101,33 @@ impl Run {
             checkpointing: self.checkpointing(&wanted)?,
             ..Storage::PLAIN
         };
-        let begun = Instant::now();
         let outcomes = explore_storing(wanted, &self.limits, self.fail_fast, storage);
-        if self.format_of(&outcomes) == Format::Summary {
-            summary(&outcomes, begun.elapsed(), width(), out)?;
-            if self.filter.is_none() {
-                tell_proved(&families, out)?;
-            }
-        }
-        self.report(&outcomes, out)?;
-        if let Some(folder) = &self.html {
-            site(&outcomes, folder)?;
-            anstream::eprintln!("{}: written", folder.join("index.html").display());
-        }
+        self.report(&outcomes, begun, &families, out)?;
         Ok(status(&outcomes))
     }
 
-    fn report(&self, outcomes: &[Outcome<'_>], out: &mut dyn Write) -> Result<(), Failure> {
+    fn report(
+        &self,
+        outcomes: &[Outcome<'_>],
+        begun: Instant,
+        families: &[Family],
+        out: &mut dyn Write,
+    ) -> Result<(), Failure> {
         let format = self.format_of(outcomes);
-        if format != Format::Summary {
+        if format == Format::Summary {
+            summary(outcomes, begun.elapsed(), width(), out)?;
+            if self.filter.is_none() {
+                tell_proved(families, out)?;
+            }
+        } else {
             write(outcomes, format, out)?;
         }
         if self.coverage && matches!(format, Format::Table | Format::Summary) {
             coverage(outcomes, out)?;
+        }
+        if let Some(folder) = &self.html {
+            site(outcomes, folder)?;
+            anstream::eprintln!("{}: written", folder.join("index.html").display());
         }
         Ok(())
     }

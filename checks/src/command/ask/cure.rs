@@ -84,7 +84,7 @@ impl Search<'_> {
         }
         let neighbours: Vec<_> = configuration.neighbours();
         let settings: &[&str] =
-            if self.property.parse::<Guarantee>().is_ok() { &OF_READS } else { &OF_UPDATES };
+            if Guarantee::called(self.property).is_some() { &OF_READS } else { &OF_UPDATES };
         settings.iter().find_map(|setting| {
             let changes = neighbours.iter().filter(|(change, _)| change.flag == *setting);
             let mut changes: Vec<_> = changes
@@ -163,14 +163,15 @@ impl Search<'_> {
         })
     }
 
-    /// What a write takes, as far as the model shows it.
+    /// What a request takes, as far as the model shows it.
     fn price(&self, configuration: &Configuration) -> Price {
         let last = Setting::replicas(&configuration.settings()).unwrap_or(1) - 1;
         let while_down = configuration.with("down", &last.to_string()).ok();
         let never_ends = |down| self.steps_to(Some(ACKNOWLEDGED), &down).is_none();
         Price {
             waits: last > 0 && while_down.is_none_or(never_ends),
-            steps: self.steps_to(None, configuration).unwrap_or(u16::MAX),
+            steps: self.steps_to(None, configuration).unwrap_or(UNKNOWN),
+            is_unproved: configuration.proved().iter().all(|(name, _)| *name != self.property),
         }
     }
 
@@ -188,24 +189,29 @@ impl Search<'_> {
     }
 }
 
-/// What a write takes. The cheapest comes first.
+/// The steps of a request that is not answered in the world that is explored for it.
+const UNKNOWN: u16 = u16::MAX;
+
+/// What a request takes. The cheapest comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Price {
-    /// Whether it waits while a replica is down.
+    /// Whether a write waits while a replica is down.
     waits: bool,
-    /// The steps until it is acknowledged.
+    /// The steps until it is answered.
     steps: u16,
+    /// Of two changes that cost the same, the one with a proof is better.
+    is_unproved: bool,
 }
 
 impl Price {
     /// The difference from a lower price, in words.
     fn above(self, other: Self) -> Option<String> {
-        let more = self.steps.saturating_sub(other.steps);
+        let more = if self.steps == UNKNOWN { 0 } else { self.steps.saturating_sub(other.steps) };
         match (self.waits && !other.waits, more) {
             (true, _) => Some("writes wait while a replica is down".to_owned()),
             (false, 0) => None,
-            (false, 1) => Some("a write waits for 1 more step".to_owned()),
-            (false, more) => Some(format!("a write waits for {more} more steps")),
+            (false, 1) => Some("a request waits for 1 more step".to_owned()),
+            (false, more) => Some(format!("a request waits for {more} more steps")),
         }
     }
 }

@@ -140,7 +140,7 @@ pub fn judge(
     // The answer says that it is not about updates that read first. Only additions can take effect twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
     let is_excluded = |name: &str| {
-        reads_first && name.parse().is_ok_and(|one: Guarantee| one != Guarantee::ExactlyOnce)
+        reads_first && Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce)
     };
     let outcome = |(name, is_violated)| {
         let is_part = |world: &Workload| {

@@ -14,6 +14,7 @@ pub mod product;
 mod promise;
 mod race;
 mod safeguards;
+mod stale;
 mod ways;
 mod words;
 
@@ -188,7 +189,7 @@ impl Ask {
             Vec::new()
         };
         let is_kept_guarantee =
-            |name: &&str| name.parse::<Guarantee>().is_ok() && decision.holds(name);
+            |name: &&str| Guarantee::called(name).is_some() && decision.holds(name);
         let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
         let notes =
             &[Vec::from_iter(is_limited.then(|| IN_STEPS.to_owned())), notes.to_vec()].concat();

@@ -16,6 +16,7 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::Limits;
+use super::stale::StaleRead;
 use crate::catalog::{Entry, Family, entries};
 use crate::error::Failure;
 use crate::explore::{Shrunk, Sought, Supervisor, Trace};
@@ -79,7 +80,10 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
         let (statement, _) = entry.claims[index];
         let wanted = properties.iter().filter(|wanted| implies(wanted, statement.name));
         let wanted: Vec<_> = wanted.copied().collect();
-        if wanted.is_empty() {
+        let may_be_stale = statement.name == Guarantee::Linearizable.name();
+        let weaker = properties.iter().filter_map(|name| Guarantee::called(name));
+        let weaker: Vec<_> = weaker.filter(|_| may_be_stale).collect();
+        if wanted.is_empty() && weaker.is_empty() {
             continue;
         }
         let Some((environment, clients)) = smallest(entry, index) else { continue };
@@ -88,6 +92,11 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
         let way = |property| Way { scenario: entry.name, property, environment, clients };
         let wanted = wanted.into_iter().filter(|name| is_short || *name == statement.name);
         found.extend(wanted.map(|property| (steps, way(property))));
+        let Some(stale) = StaleRead::of(clients) else { continue };
+        for guarantee in weaker {
+            let way = |clients| (steps, Way { clients, ..way(guarantee.name()) });
+            found.extend(stale.against(guarantee).map(way));
+        }
     }
     found
 }
@@ -102,8 +111,7 @@ pub(super) fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
 
 /// Whether `wanted` is violated wherever `violated` is.
 fn implies(wanted: &str, violated: &str) -> bool {
-    let guarantee = |name: &str| name.parse::<Guarantee>().ok();
-    let both = guarantee(wanted).zip(guarantee(violated));
+    let both = Guarantee::called(wanted).zip(Guarantee::called(violated));
     wanted == violated || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
 }
 

@@ -107,6 +107,12 @@ impl Guarantee {
         }
     }
 
+    /// The guarantee behind the property called `name`: the inverse of [`Self::name`]. Bounded staleness has one version.
+    #[must_use]
+    pub fn called(name: &str) -> Option<Self> {
+        Self::ALL.iter().chain(Self::OF_TRANSACTIONS).copied().find(|one| one.name() == name)
+    }
+
     /// The name on the command line and in documents. That of bounded staleness lacks its number:
     /// `Display` and `FromStr` have it.
     #[must_use]

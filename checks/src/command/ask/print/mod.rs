@@ -132,7 +132,7 @@ impl Report<'_> {
     fn statement(&self, name: &str) -> Option<Statement> {
         let own = self.family.properties.iter().find(|statement| statement.name == name);
         let guarantee = || {
-            let guarantee = name.parse::<Guarantee>().ok()?;
+            let guarantee = Guarantee::called(name)?;
             let (name, sentence) = (guarantee.name(), guarantee.sentence());
             Some(Statement { name, sentence, kind: Kind::Guarantee })
         };
