@@ -64,8 +64,7 @@ impl Environment {
     /// The same, where senders repeat messages without end, and obsolete messages are dropped.
     #[must_use]
     pub const fn repeating(self) -> Self {
-        let faults = FaultBudget { repeats: FaultBudget::UNLIMITED, ..self.faults };
-        Self { faults, forgets: true, ..self }
+        Self { forgets: true, ..self.with_repeats(FaultBudget::UNLIMITED) }
     }
 
     /// The same, where a message arrives at most once.
@@ -80,11 +79,16 @@ impl Environment {
         Self { network: NetworkKind::AtMostOnce, forgets: true, ..self }
     }
 
+    /// The same, where each link delivers its messages once and in order.
+    #[must_use]
+    pub const fn in_order(self) -> Self {
+        Self { network: NetworkKind::Fifo, ..self }
+    }
+
     /// The same, where clients retry until they are answered.
     #[must_use]
     pub const fn retrying(self) -> Self {
-        let faults = FaultBudget { retries: FaultBudget::UNLIMITED, ..self.faults };
-        Self { faults, ..self }
+        self.with_retries(FaultBudget::UNLIMITED)
     }
 
     /// The same, where a replica is not told that its disk has lost synced data.
@@ -97,6 +101,36 @@ impl Environment {
     #[must_use]
     pub const fn suspected_by(self, replicas: &[u8]) -> Self {
         Self { suspecting: ReplicaSet::of(replicas), ..self }
+    }
+
+    /// The same, where these replicas have no faults and get no requests.
+    #[must_use]
+    pub const fn sparing(self, replicas: &[u8]) -> Self {
+        Self { spared: ReplicaSet::of(replicas), ..self }
+    }
+
+    /// The same, where these replicas are down and stay down.
+    #[must_use]
+    pub const fn with_down(self, replicas: &[u8]) -> Self {
+        Self { down: ReplicaSet::of(replicas), ..self }
+    }
+
+    /// The same, where these links are cut and stay cut.
+    #[must_use]
+    pub const fn cutting(self, links: &'static [(u8, u8)]) -> Self {
+        Self { cut: Links::of(links), ..self }
+    }
+
+    /// The same, where a partition cuts these links.
+    #[must_use]
+    pub const fn splitting(self, links: &'static [(u8, u8)]) -> Self {
+        Self { partition: Links::of(links), ..self }
+    }
+
+    /// The same, where two clocks may differ by so many ticks.
+    #[must_use]
+    pub const fn with_skew(self, clock_skew: u64) -> Self {
+        Self { clock_skew, ..self }
     }
 
     /// The same, where faults end and time goes on: up to `ticks` ticks of the clocks and `timeouts` suspicions, each once

@@ -1,9 +1,12 @@
-//! Faults: how many of each kind may happen. Each kind is declared once, in [`FaultBudget`].
+//! Faults: how many of each kind may happen. Each kind is declared once, in [`FaultBudget`], with the method
+//! of [`Environment`] that allows it.
 
 use serde::Serialize;
 
+use super::Environment;
+
 macro_rules! fault_budget {
-    ($(#[$about:meta])* FaultBudget { $($(#[$meaning:meta])* $fault:ident,)+ }) => {
+    ($(#[$about:meta])* FaultBudget { $($(#[$meaning:meta])* $fault:ident => $with:ident,)+ }) => {
         $(#[$about])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
         pub struct FaultBudget {
@@ -24,6 +27,14 @@ macro_rules! fault_budget {
                 Self { $($fault: each(self.$fault, other.$fault)),+ }
             }
         }
+
+        impl Environment {$(
+            #[doc = concat!("The same, with this budget of [`FaultBudget::", stringify!($fault), "`].")]
+            #[must_use]
+            pub const fn $with(self, $fault: u8) -> Self {
+                Self { faults: FaultBudget { $fault, ..self.faults }, ..self }
+            }
+        )+}
     };
 }
 
@@ -31,33 +42,33 @@ fault_budget! {
     /// How many faults of each kind may still happen. Part of the state, so that bounds are explicit.
     FaultBudget {
         /// Crashes of a process: what it handed to the operating system survives.
-        crashes,
+        crashes => with_crashes,
         /// Crashes of a machine: what was not synced is lost.
-        unclean_crashes,
+        unclean_crashes => with_unclean_crashes,
         /// Crashes that empty the disk; the replica restarts under its old identity.
-        amnesias,
+        amnesias => with_amnesias,
         /// Disks that return to an earlier synced state: an older copy, or a log whose end is missing, which
         /// has the same effect.
-        forgets,
+        forgets => with_forgets,
         /// Crashes for good: the replica never restarts.
-        permanent_crashes,
+        permanent_crashes => with_permanent_crashes,
         /// Suspicions of a replica, right or wrong.
-        suspicions,
+        suspicions => with_suspicions,
         /// Firings of timers that only repeat messages.
-        repeats,
+        repeats => with_repeats,
         /// Ticks of any clock.
-        ticks,
+        ticks => with_ticks,
         /// Clocks that are set back or ahead. A machine that was suspended looks like one whose clock was set back.
-        clock_jumps,
+        clock_jumps => with_clock_jumps,
         /// Messages that are lost for good. A message may stay undelivered without that, but then the cluster
         /// is not at rest.
-        losses,
+        losses => with_losses,
         /// Times that the partition appears. It may heal at any time.
-        partitions,
+        partitions => with_partitions,
         /// Retries by clients.
-        retries,
+        retries => with_retries,
         /// Timeouts of clients, which go on without knowing the result of their request.
-        give_ups,
+        give_ups => with_give_ups,
     }
 }
 

@@ -8,6 +8,16 @@ pub const fn client(script: &'static [Step]) -> Client {
     Client { session: Session::Plain, script }
 }
 
+/// A client whose requests carry the token of what its session has seen.
+pub const fn client_with_token(script: &'static [Step]) -> Client {
+    Client { session: Session::WithToken, script }
+}
+
+/// A client that tracks its causal context.
+pub const fn client_with_context(script: &'static [Step]) -> Client {
+    Client { session: Session::WithContext, script }
+}
+
 /// A write at a replica.
 pub const fn write(key: &'static str, value: &'static str, replica: u8) -> Step {
     Step::Ask(Ask::Write(key, value), At::Replica(replica))
@@ -18,9 +28,43 @@ pub const fn write_anywhere(key: &'static str, value: &'static str) -> Step {
     Step::Ask(Ask::Write(key, value), At::Any)
 }
 
+/// A deletion at a replica.
+pub const fn delete(key: &'static str, replica: u8) -> Step {
+    Step::Ask(Ask::Delete(key), At::Replica(replica))
+}
+
+/// A deletion that returns the value, at a replica.
+pub const fn take(key: &'static str, replica: u8) -> Step {
+    Step::Ask(Ask::Take(key), At::Replica(replica))
+}
+
+/// A write at a replica, if the key holds `expected`.
+pub const fn compare_and_set(
+    key: &'static str,
+    expected: Option<&'static str>,
+    value: &'static str,
+    replica: u8,
+) -> Step {
+    Step::Ask(Ask::CompareAndSet(key, expected, value), At::Replica(replica))
+}
+
+/// A transaction that reads and writes, at `replica`.
+pub const fn transact(
+    reads: &'static [&'static str],
+    writes: &'static [(&'static str, &'static str)],
+    replica: u8,
+) -> Step {
+    Step::Ask(Ask::Transact(reads, writes), At::Replica(replica))
+}
+
 /// An addition to a counter, at a replica.
 pub const fn add(key: &'static str, amount: i64, replica: u8) -> Step {
     Step::Ask(Ask::Add(key, amount), At::Replica(replica))
+}
+
+/// An addition to a counter, at any replica.
+pub const fn add_anywhere(key: &'static str, amount: i64) -> Step {
+    Step::Ask(Ask::Add(key, amount), At::Any)
 }
 
 /// An element that is added to a set, at a replica.
@@ -46,6 +90,11 @@ pub const fn erase(key: &'static str, place: u32, replica: u8) -> Step {
 /// A read at a replica.
 pub const fn read(key: &'static str, replica: u8) -> Step {
     Step::Ask(Ask::Read(key), At::Replica(replica))
+}
+
+/// A read at any replica.
+pub const fn read_anywhere(key: &'static str) -> Step {
+    Step::Ask(Ask::Read(key), At::Any)
 }
 
 /// A request of the protocol's own type, at a replica.

@@ -2,18 +2,16 @@
 
 use super::*;
 use crate::Fallback;
-use holdfast_cluster::Links;
 
 const fn down(replicas: &[u8]) -> Environment {
-    Environment { down: ReplicaSet::of(replicas), ..ONCE }
+    ONCE.with_down(replicas)
 }
 
 const WRITE: &[Client] = &[client(&[write("z", "1", 0)])];
 const READ: &[Client] = &[client(&[read("z", 0)])];
 
 /// The first replica on one side, all others on the other.
-const SPLIT: Environment =
-    Environment { cut: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0)]), ..ONCE };
+const SPLIT: Environment = ONCE.cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]);
 
 /// One client on each side.
 const BOTH_SIDES: &[Client] = &[client(&[write("z", "1", 0)]), client(&[read("z", 1)])];
@@ -23,10 +21,7 @@ const ONE_SIDE_THEN_THE_OTHER: &[Client] =
     &[client(&[write("z", "1", 0), Step::Tell(1)]), client(&[Step::HearFrom(0), read("z", 1)])];
 
 /// A partition that appears, and heals.
-const HEALING: Environment = Environment {
-    partition: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0)]),
-    ..faults(FaultBudget { partitions: 1, ..FaultBudget::NONE })
-};
+const HEALING: Environment = ONCE.with_partitions(1).splitting(&[(0, 1), (1, 0), (0, 2), (2, 0)]);
 
 /// The first three of four replicas are homes of `z`. Reads can see the hints that the last keeps for them.
 const STANDING_IN: Leaderless =
@@ -54,12 +49,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
 
     "read-with-two-of-three-down" [C31]
         "Does a read with r = 2 complete while two of three homes are down?"
-        quorums(2, 2, 3),
-        Environment {
-            suspecting: ReplicaSet::of(&[0]),
-            faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-            ..down(&[1, 2])
-        }, READ;
+        quorums(2, 2, 3), down(&[1, 2]).with_suspicions(1).suspected_by(&[0]), READ;
         reached A_READ_IS_REFUSED;
         unreachable A_READ_IS_ANSWERED;
         holds REGISTERS_ARE_WELL_FORMED;
@@ -101,34 +91,28 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
     "fallback-with-two-of-three-down" [C31]
         "Does a write with w = 2 complete while two homes are down, if hints count?"
         Leaderless { replicas: 4, fallback: Fallback::CountsForWrites, ..quorums(2, 2, 3) },
-        Environment { down: ReplicaSet::of(&[1, 2]), ..suspicions(1, &[0]) }, WRITE;
+        suspicions(1, &[0]).with_down(&[1, 2]), WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "coordinator-stands-in" [C31]
         "Does a write complete while its only home is down, if the coordinator's own hint counts?"
         Leaderless { replicas: 2, fallback: Fallback::CountsForWrites, ..quorums(1, 1, 1) },
-        Environment { down: ReplicaSet::of(&[1]), ..suspicions(1, &[0]) },
-        &[client(&[write("x", "1", 0)])];
+        suspicions(1, &[0]).with_down(&[1]), &[client(&[write("x", "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "coordinator-stands-in-for-a-read" [C31]
         "Is a read answered by one of two homes and its coordinator, if replicas with hints count?"
         Leaderless { replicas: 3, fallback: Fallback::CountsForReads, ..quorums(1, 2, 2) },
-        Environment { down: ReplicaSet::of(&[1]), ..suspicions(1, &[2]) },
-        &[client(&[read("x", 2)])];
+        suspicions(1, &[2]).with_down(&[1]), &[client(&[read("x", 2)])];
         reached A_READ_IS_ANSWERED;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "stand-in-is-read"
         "Does a home that is cut off from the writer see a write through a hint?"
         Leaderless { write_quorum: 1, ..STANDING_IN },
-        Environment {
-            suspecting: ReplicaSet::of(&[0, 1]),
-            faults: FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-            ..SPLIT
-        }, BOTH_SIDES;
+        SPLIT.with_suspicions(2).suspected_by(&[0, 1]), BOTH_SIDES;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 

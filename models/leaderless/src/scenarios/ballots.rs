@@ -123,7 +123,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
 
     "change-is-asked-for-again-after-a-read" [C37]
         "What is a client told that retries a compare-and-set after others have read the value?"
-        ONE_COPY, faults(FaultBudget { retries: 1, ..FaultBudget::NONE }),
+        ONE_COPY, RETRYING,
         &[
             client(&[Step::Ask(Ask::CompareAndSet("x", None, "1"), At::Any)]),
             client(&[read("x", 1)]),

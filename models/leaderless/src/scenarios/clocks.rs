@@ -4,17 +4,13 @@ use super::*;
 use crate::TieBreak;
 
 /// Clocks that may be one tick apart, and move on once.
-const SKEWED: Environment =
-    Environment { clock_skew: 1, ..faults(FaultBudget { ticks: 1, ..FaultBudget::NONE }) };
+const SKEWED: Environment = ONCE.with_ticks(1).with_skew(1);
 
 /// Clocks that agree, and time to wait for them.
-const AGREEING: Environment = faults(FaultBudget { ticks: 2, repeats: 2, ..FaultBudget::NONE });
+const AGREEING: Environment = ONCE.with_ticks(2).with_repeats(2);
 
 /// Clocks that may be one tick apart, and time to wait for them.
-const SKEWED_WITH_TIME: Environment = Environment {
-    clock_skew: 1,
-    ..faults(FaultBudget { ticks: 3, repeats: 1, ..FaultBudget::NONE })
-};
+const SKEWED_WITH_TIME: Environment = ONCE.with_ticks(3).with_repeats(1).with_skew(1);
 
 /// One client that writes at one replica, then at another, and reads.
 const ONE_AFTER_THE_OTHER: &[Client] =
@@ -25,10 +21,6 @@ const BY_WORD_OF_MOUTH: &[Client] = &[
     client(&[Step::HearFrom(1), write("x", "2", 1), read("x", 1)]),
     client(&[write("x", "1", 0), Step::Tell(0)]),
 ];
-
-/// Two writers at different replicas, one of which reads.
-const TWO_WRITERS: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1), read("x", 1)])];
 
 /// Two clients write a row of two cells, one after the other: no request is about both.
 const TWO_ROWS: &[Client] = &[
@@ -125,10 +117,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
     "commit-wait-as-long-as-the-skew"
         "Does a later write survive if commit wait is as long as the clock skew?"
         clocked(2, 1, 2, Versions::CommitWait { uncertainty: 1 }),
-        Environment {
-            clock_skew: 1,
-            ..faults(FaultBudget { ticks: 6, repeats: 2, ..FaultBudget::NONE })
-        }, BY_WORD_OF_MOUTH;
+        ONCE.with_ticks(6).with_repeats(2).with_skew(1), BY_WORD_OF_MOUTH;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN, SAFE;
 
@@ -147,11 +136,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
 
     "hybrid-clock-restarts"
         "Does a later write survive with hybrid clocks if a replica restarts?"
-        clocked(2, 1, 2, Versions::HybridClock),
-        Environment {
-            clock_skew: 1,
-            ..faults(FaultBudget { ticks: 1, crashes: 1, ..FaultBudget::NONE })
-        }, BY_WORD_OF_MOUTH;
+        clocked(2, 1, 2, Versions::HybridClock), ONCE.with_ticks(1).with_crashes(1).with_skew(1),
+        BY_WORD_OF_MOUTH;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 

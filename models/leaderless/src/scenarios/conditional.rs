@@ -21,9 +21,6 @@ const GRAB: &[Client] = &[
 /// One copy, and two replicas that coordinate.
 const ONE_COPY: Leaderless = Leaderless { replicas: 2, ..Leaderless::majority(1) };
 
-/// A client that may retry at any replica.
-const RETRYING: Environment = faults(FaultBudget { retries: 1, ..FaultBudget::NONE });
-
 /// One client changes the register, with a retry; another changes it back.
 const CHANGE_BACK: &[Client] = &[
     client(&[Step::Ask(Ask::CompareAndSet("x", None, "1"), At::Any)]),
@@ -31,7 +28,7 @@ const CHANGE_BACK: &[Client] = &[
 ];
 
 const COUNT: &[Client] =
-    &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)]), client(&[add("n", 2, 1), read("n", 1)])];
+    &[client(&[add_anywhere("n", 1)]), client(&[add("n", 2, 1), read("n", 1)])];
 
 /// One client gives up a read and then adds, at a replica that is no home; another adds to that and reads.
 const GIVE_UP_AND_COUNT: &[Client] =
@@ -47,7 +44,7 @@ const EVERYTHING: &[Client] = &[client(&[
     read("x", 0),
     write("x", "many", 0),
     add("x", 1, 0),
-    Step::Ask(Ask::Take("x"), At::Replica(0)),
+    take("x", 0),
     read("x", 0),
     write("x", "9223372036854775807", 0),
     add("x", 1, 0),
@@ -77,10 +74,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
     "value-is-taken-once" [C34]
         "Does only one of two clients take a value if replicas agree by Paxos?"
         Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE,
-        &[
-            client(&[add("n", 1, 0), Step::Ask(Ask::Take("n"), At::Replica(0))]),
-            client(&[Step::Ask(Ask::Take("n"), At::Replica(1))]),
-        ];
+        &[client(&[add("n", 1, 0), take("n", 0)]), client(&[take("n", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -156,8 +150,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
 
     "earlier-request-is-answered-late"
         "Is an addition counted once if an earlier request of its client is answered late?"
-        ONE_COPY, faults(FaultBudget { retries: 1, give_ups: 1, ..FaultBudget::NONE }),
-        GIVE_UP_AND_COUNT;
+        ONE_COPY, ONCE.with_retries(1).with_give_ups(1), GIVE_UP_AND_COUNT;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, EXACTLY_ONCE;
 

@@ -3,27 +3,14 @@
 use super::membership::{add_home, changing};
 use super::*;
 use crate::{Agreement, AntiEntropy, TieBreak};
-use holdfast_cluster::Links;
 
 /// A network that loses this many messages for good; timers that repeat lost messages fire without end.
 const fn losing(losses: u8) -> Environment {
-    Environment {
-        faults: FaultBudget { losses, repeats: FaultBudget::UNLIMITED, ..FaultBudget::NONE },
-        forgets: true,
-        ..Environment::CALM
-    }
+    Environment::CALM.with_losses(losses).repeating()
 }
 
 /// One message is lost for good; clients and replicas retry until they are answered.
-const INSISTING: Environment = Environment {
-    faults: FaultBudget {
-        losses: 1,
-        repeats: FaultBudget::UNLIMITED,
-        retries: FaultBudget::UNLIMITED,
-        ..FaultBudget::NONE
-    },
-    ..losing(1)
-};
+const INSISTING: Environment = losing(1).retrying();
 
 /// One of two homes has to store; the other may miss the update.
 const LAZY: Leaderless = quorums(1, 1, 2);
@@ -104,8 +91,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Convergence";
 
     "two-homes-are-out-of-reach" [C31]
         "Is every request answered if its coordinator is cut off from both other homes?"
-        quorums(2, 2, 3),
-        Environment { cut: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0)]), ..losing(0) },
+        quorums(2, 2, 3), losing(0).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]),
         &[client(&[write("x", "1", 0)])];
         reached AN_UPDATE_IS_UNDER_WAY;
         holds REGISTERS_ARE_WELL_FORMED;

@@ -25,7 +25,7 @@ const DILIGENT: Leaderless = Leaderless { write_quorum: 2, ..LAZY };
 
 const WRITE_DELETE: &[Client] = &[client(&[write("x", "1", 0), delete("x", 0)])];
 
-const REPEATING: Environment = faults(FaultBudget { repeats: 1, ..FaultBudget::NONE });
+const REPEATING: Environment = ONCE.with_repeats(1);
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
     "tombstone-is-kept" [C28]
@@ -64,7 +64,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
 
     "connections-keep-the-order" [C28]
         "Can a deleted value return if its tombstone is dropped early but links keep their order?"
-        LAZY, Environment { network: NetworkKind::Fifo, ..REPEATING }, WRITE_DELETE;
+        LAZY, REPEATING.in_order(), WRITE_DELETE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD, A_DELETION_IS_FORGOTTEN;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN,
             TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE;
@@ -76,7 +76,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
             fallback: Fallback::KeepsHints,
             anti_entropy: AntiEntropy::Off,
             ..LAZY
-        }, Environment { network: NetworkKind::Fifo, ..suspicions(1, &[0]) }, WRITE_DELETE;
+        }, suspicions(1, &[0]).in_order(), WRITE_DELETE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
         violated TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE 13;

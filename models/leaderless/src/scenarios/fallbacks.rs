@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::{Fallback, HintExpiry};
-use holdfast_cluster::Links;
 
 /// Four replicas, of which `z` has the first three as homes; the last stands in for them.
 const fn standing_in(fallback: Fallback) -> Leaderless {
@@ -24,22 +23,11 @@ const WRITE_Z: &[Client] = &[client(&[write("z", "1", 0)])];
 
 /// A network that loses messages for good; timers that repeat lost messages fire without end.
 const fn losing(losses: u8, suspicions: u8) -> Environment {
-    Environment {
-        faults: FaultBudget {
-            losses,
-            suspicions,
-            repeats: FaultBudget::UNLIMITED,
-            ..FaultBudget::NONE
-        },
-        suspecting: ReplicaSet::of(&[0]),
-        forgets: true,
-        ..Environment::CALM
-    }
+    Environment::CALM.with_losses(losses).with_suspicions(suspicions).suspected_by(&[0]).repeating()
 }
 
 /// The first two homes are cut off from each other, and only the last replica reaches both.
-const HALF_CUT: Environment =
-    Environment { cut: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0)]), ..suspicions(1, &[0]) };
+const HALF_CUT: Environment = suspicions(1, &[0]).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]);
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "hints-count-for-writes" [C20]
@@ -52,10 +40,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "hints-count-for-nothing" [C22]
         "Does a read from two of three homes see a write if hints do not count toward w?"
         standing_in(Fallback::KeepsHints),
-        Environment {
-            suspecting: ReplicaSet::of(&[0]),
-            ..faults(FaultBudget { suspicions: 1, crashes: 1, ..FaultBudget::NONE })
-        }, Z_AND_READ;
+        ONCE.with_suspicions(1).with_crashes(1).suspected_by(&[0]), Z_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED,
             READ_QUORUMS_MEET_WRITE_QUORUMS, REGULAR;
@@ -106,15 +91,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "hint-expires" [C24]
         "Do homes converge if hints expire and nothing else repairs?"
         Leaderless { hints: HintExpiry::AfterAWhile, ..standing_in(Fallback::KeepsHints) },
-        Environment { suspecting: ReplicaSet::of(&[0, 3]), ..losing(1, 2) }, WRITE_Z;
+        losing(1, 2).suspected_by(&[0, 3]), WRITE_Z;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
         violated HINTS_ARE_KEPT_UNTIL_HANDED_OVER 5, HOMES_CONVERGE 7;
 
     "owner-is-cut-off-from-its-stand-in" [C22]
         "Does a hint reach its home if the replica that keeps it cannot?"
-        standing_in(Fallback::KeepsHints),
-        Environment { cut: Links::of(&[(3, 1), (3, 2)]), ..losing(1, 1) }, WRITE_Z;
+        standing_in(Fallback::KeepsHints), losing(1, 1).cutting(&[(3, 1), (3, 2)]), WRITE_Z;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, HINTS_ARE_KEPT_UNTIL_HANDED_OVER;
         violated HINTS_CAN_BE_HANDED_OVER 4;
@@ -134,16 +118,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
 
     "stand-in-restarts" [C22]
         "Does a hint reach its home if the replica that keeps it restarts?"
-        ONE_HOME,
-        Environment {
-            faults: FaultBudget {
-                crashes: 1,
-                suspicions: 1,
-                repeats: FaultBudget::UNLIMITED,
-                ..FaultBudget::NONE
-            },
-            ..losing(0, 1)
-        }, &[client(&[write("x", "1", 0)])];
+        ONE_HOME, losing(0, 1).with_crashes(1), &[client(&[write("x", "1", 0)])];
         reached A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED,
             HINTS_ARE_KEPT_UNTIL_HANDED_OVER, HINTS_CAN_BE_HANDED_OVER;
@@ -157,11 +132,9 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "one-owner-stays-away" [C22]
         "Does a replica keep offering a hint if one of its two homes stays unreachable?"
         all_store(Fallback::KeepsHints),
-        Environment {
-            cut: Links::of(&[(0, 1), (0, 2), (3, 1)]),
-            suspecting: ReplicaSet::of(&[0]),
-            ..faults(FaultBudget { suspicions: 2, repeats: 1, ..FaultBudget::NONE })
-        }, &[client(&[write("z", "1", 0)]), client(&[read("z", 2)])];
+        ONCE.with_suspicions(2).with_repeats(1).suspected_by(&[0])
+            .cutting(&[(0, 1), (0, 2), (3, 1)]),
+        &[client(&[write("z", "1", 0)]), client(&[read("z", 2)])];
         reached A_HINT_IS_KEPT, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
 

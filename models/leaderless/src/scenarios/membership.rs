@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::Membership;
-use holdfast_cluster::{Links, Verdict};
+use holdfast_cluster::Verdict;
 
 /// One writer, reads that repair nothing, and majorities; `homes` is the number of homes at first.
 pub(super) const fn changing(homes: u8, replicas: u8) -> Leaderless {
@@ -54,8 +54,7 @@ const WRITE_THEN_TWO_JOIN_THREE: &[Client] = &[
 ];
 
 /// Of five replicas, only the second and the last hear from the first.
-const TWO_SIDES: Links =
-    Links::of(&[(0, 2), (2, 0), (0, 3), (3, 0), (1, 2), (1, 3), (1, 4), (4, 1)]);
+const TWO_SIDES: &[(u8, u8)] = &[(0, 2), (2, 0), (0, 3), (3, 0), (1, 2), (1, 3), (1, 4), (4, 1)];
 
 /// Properties that a change of homes must not violate.
 const CHANGES_HOLD: &[(Property<Leaderless>, Verdict)] = claims! {
@@ -84,20 +83,17 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Membership";
 
     "keeper-crashes" [C40]
         "Does a read see an acknowledged write if the keeper of the home list crashes during a change?"
-        changing(1, 3), faults(FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE }),
-        WRITE_THEN_TWO_JOIN;
+        changing(1, 3), ONCE.with_crashes(1).with_retries(1), WRITE_THEN_TWO_JOIN;
         claims CHANGES_HOLD;
 
     "homes-join-range-by-range" [C40]
         "Does a read see an acknowledged write if a new home receives its data key by key?"
-        Leaderless { batch: 1, ..changing(1, 3) },
-        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }), WRITE_BOTH_THEN_TWO_JOIN;
+        Leaderless { batch: 1, ..changing(1, 3) }, ONCE.with_repeats(1), WRITE_BOTH_THEN_TWO_JOIN;
         claims CHANGES_HOLD;
 
     "home-leaves-range-by-range" [C40]
         "Is acknowledged data handed over if a home leaves and the others hold different keys?"
-        Leaderless { batch: 1, ..changing(3, 3) },
-        Environment { cut: Links::of(&[(1, 2), (2, 1)]), ..ONCE },
+        Leaderless { batch: 1, ..changing(3, 3) }, ONCE.cutting(&[(1, 2), (2, 1)]),
         &[client(&[
             write("b", "1", 0), write("c", "1", 0), write("a", "1", 1), write("b", "2", 1),
             remove_home(1),
@@ -141,16 +137,15 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Membership";
 
     "keeper-loses-its-disk"
         "Do replicas agree on the homes if the keeper of the list loses its disk?"
-        changing(1, 3), faults(FaultBudget { amnesias: 1, ..FaultBudget::NONE }),
-        &[client(&[add_home(1), add_home(2)])];
+        changing(1, 3), ONCE.with_amnesias(1), &[client(&[add_home(1), add_home(2)])];
         reached HOMES_CHANGE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated CHANGES_LEAD_TO_THE_SAME_HOMES 9;
 
     "three-homes-become-five-at-once" [C39]
         "Does a majority of five homes always include one of the previous three's majority?"
-        without(Safeguard::OneChangeAtATime, changing(3, 5)),
-        Environment { cut: TWO_SIDES, ..ONCE }, WRITE_THEN_TWO_JOIN_THREE;
+        without(Safeguard::OneChangeAtATime, changing(3, 5)), ONCE.cutting(TWO_SIDES),
+        WRITE_THEN_TWO_JOIN_THREE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, HOMES_CHANGE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated READ_QUORUMS_MEET_WRITE_QUORUMS 11, SAFE 19;

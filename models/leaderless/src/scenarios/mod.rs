@@ -24,13 +24,14 @@ mod writers;
 use super::{Leaderless, Safeguard, Versions, WriteBack};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write};
+use holdfast_cluster::script::{
+    add, add_anywhere, client, client_with_context, client_with_token, compare_and_set, delete,
+    read, read_anywhere, take, write, write_anywhere,
+};
 use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Session, Step,
-    claims, scenarios,
+    Ask, At, Client, Environment, Property, Section, Session, Step, claims, scenarios,
 };
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<Leaderless>] = &[
@@ -78,38 +79,16 @@ const fn without(safeguard: Safeguard, protocol: Leaderless) -> Leaderless {
 }
 
 /// Messages arrive once, in any order, late or never. No fault beside that.
-const ONCE: Environment =
-    Environment { network: NetworkKind::AtMostOnce, forgets: true, ..Environment::CALM };
-
-/// The same with these faults.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, ..ONCE }
-}
+const ONCE: Environment = Environment::CALM.at_most_once();
 
 /// The same with crashes of processes.
 const fn crashes(crashes: u8) -> Environment {
-    faults(FaultBudget { crashes, ..FaultBudget::NONE })
+    ONCE.with_crashes(crashes)
 }
 
 /// The same where the coordinators in `by` time out, rightly or not.
 const fn suspicions(suspicions: u8, by: &[u8]) -> Environment {
-    Environment {
-        suspecting: ReplicaSet::of(by),
-        ..faults(FaultBudget { suspicions, ..FaultBudget::NONE })
-    }
-}
-
-const fn delete(key: &'static str, replica: u8) -> Step {
-    Step::Ask(Ask::Delete(key), At::Replica(replica))
-}
-
-const fn compare_and_set(
-    key: &'static str,
-    expected: Option<&'static str>,
-    value: &'static str,
-    replica: u8,
-) -> Step {
-    Step::Ask(Ask::CompareAndSet(key, expected, value), At::Replica(replica))
+    ONCE.with_suspicions(suspicions).suspected_by(by)
 }
 
 /// A writer at the first replica, and a reader at the second.
@@ -118,3 +97,10 @@ const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 0)]), client(&[read
 /// A writer at the first replica, and a reader that moves to another replica after its first answer.
 const WRITE_AND_READ_TWICE: &[Client] =
     &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
+
+/// Two writers at different replicas, one of which reads.
+const TWO_WRITERS: &[Client] =
+    &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1), read("x", 1)])];
+
+/// A client that may retry at any replica. Every coordinator remembers its answers.
+const RETRYING: Environment = ONCE.with_retries(1);

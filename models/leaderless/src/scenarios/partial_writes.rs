@@ -57,25 +57,20 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
     "client-gives-up" [C18]
         "Can a reader see a write and then miss it after the writing client gave up?"
         partial(PartialWrite::Indeterminate, WriteBack::WriteQuorum),
-        faults(FaultBudget { give_ups: 1, crashes: 1, ..FaultBudget::NONE }), READS_AFTERWARDS;
+        ONCE.with_give_ups(1).with_crashes(1), READS_AFTERWARDS;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "timer-of-another-request"
         "Does a coordinator's shared timer end a request that has just begun?"
-        PATIENT, Environment { down: ReplicaSet::of(&[1, 2]), ..GIVING_UP }, WRITE;
+        PATIENT, GIVING_UP.with_down(&[1, 2]), WRITE;
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
 
     "timer-after-time-has-passed"
         "Does a coordinator end a request after its own deadline?"
-        PATIENT,
-        Environment {
-            down: ReplicaSet::of(&[1, 2]),
-            suspecting: ReplicaSet::of(&[0]),
-            ..faults(FaultBudget { suspicions: 1, ticks: 1, ..FaultBudget::NONE })
-        }, WRITE;
+        PATIENT, ONCE.with_suspicions(1).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]), WRITE;
         reached AN_UPDATE_IS_UNDER_WAY, AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED;
 
@@ -86,12 +81,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
             fallback: Fallback::CountsForWrites,
             patience: Some(Patience { fallback: 1, deadline: 2 }),
             ..quorums(2, 2, 3)
-        },
-        Environment {
-            down: ReplicaSet::of(&[1, 2]),
-            suspecting: ReplicaSet::of(&[0]),
-            ..faults(FaultBudget { suspicions: 2, ticks: 1, ..FaultBudget::NONE })
-        }, &[client(&[write("z", "1", 0)])];
+        }, ONCE.with_suspicions(2).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]),
+        &[client(&[write("z", "1", 0)])];
         reached A_HINT_IS_KEPT, EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;

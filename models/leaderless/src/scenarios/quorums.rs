@@ -1,7 +1,7 @@
 //! Strict quorums, one writer, and no repair: what w + r > n alone guarantees.
 
 use super::*;
-use holdfast_cluster::Verdict::{Holds, Reached, Violated};
+use holdfast_cluster::Verdict;
 
 const CAUSAL_ACROSS_NOTIFICATION: Property<Leaderless> =
     Property::guarantee(Guarantee::CausalAcrossNotification);
@@ -104,13 +104,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Quorums";
             REGULAR;
 };
 
-const NEW_THEN_OLD_OF_TWO: &[(Property<Leaderless>, holdfast_cluster::Verdict)] = &[
-    (EVERY_CLIENT_IS_DONE, Reached),
-    (A_READ_FINDS_A_VALUE, Reached),
-    (AN_UPDATE_IS_UNDER_WAY, Reached),
-    (REGISTERS_ARE_WELL_FORMED, Holds),
-    (READ_QUORUMS_MEET_WRITE_QUORUMS, Holds),
-    (REGULAR, Holds),
-    (MONOTONIC_READS, Violated { steps: 8 }),
-    (LINEARIZABLE, Violated { steps: 8 }),
-];
+const NEW_THEN_OLD_OF_TWO: &[(Property<Leaderless>, Verdict)] = claims! {
+    reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, AN_UPDATE_IS_UNDER_WAY;
+    holds REGISTERS_ARE_WELL_FORMED, READ_QUORUMS_MEET_WRITE_QUORUMS, REGULAR;
+    violated MONOTONIC_READS 8, LINEARIZABLE 8;
+};

@@ -5,32 +5,25 @@ use super::*;
 use holdfast_cluster::CrashPoints;
 
 /// One disk is lost, and its replica comes back under its old identity.
-const AMNESIA: Environment = faults(FaultBudget { amnesias: 1, ..FaultBudget::NONE });
+const AMNESIA: Environment = ONCE.with_amnesias(1);
 
 /// One replica crashes for good.
-const NEVER_RETURNS: Environment =
-    faults(FaultBudget { permanent_crashes: 1, ..FaultBudget::NONE });
+const NEVER_RETURNS: Environment = ONCE.with_permanent_crashes(1);
 
 /// Power fails, once.
-const POWER_FAILURE: Environment = faults(FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE });
+const POWER_FAILURE: Environment = ONCE.with_unclean_crashes(1);
 
 /// Crashes also in the middle of a step, where every message arrives.
 const MIDDLE_OF_A_STEP: Environment = Environment {
-    network: NetworkKind::Fifo,
     crash_points: CrashPoints::BetweenEffects,
-    faults: FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE },
-    ..ONCE
+    ..ONCE.in_order().with_crashes(1).with_unclean_crashes(1)
 };
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = Environment {
-    network: NetworkKind::Fifo,
-    faults: FaultBudget { forgets: 1, ..FaultBudget::NONE },
-    ..ONCE
-};
+const FORGETFUL: Environment = ONCE.in_order().with_forgets(1);
 
 /// Only the disk of the second replica does.
-const SECOND_FORGETS: Environment = Environment { spared: ReplicaSet::of(&[0, 2]), ..FORGETFUL };
+const SECOND_FORGETS: Environment = FORGETFUL.sparing(&[0, 2]);
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
     "quorums-with-a-lost-disk" [C27]
@@ -43,8 +36,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
 
     "quorums-with-an-older-copy"
         "Does a read from two of three replicas see an acknowledged write if one disk returns to an older copy?"
-        quorums(2, 2, 3), faults(FaultBudget { forgets: 1, ..FaultBudget::NONE }).unnoticed(),
-        WRITE_AND_READ;
+        quorums(2, 2, 3), ONCE.with_forgets(1).unnoticed(), WRITE_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_STORED 7, SAFE 13;
@@ -77,7 +69,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
 
     "keeper-restarts-before-a-change-is-settled" [C40]
         "Can an operator continue with the next membership change if the keeper of the list restarts?"
-        changing(1, 3), faults(FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE }),
+        changing(1, 3), ONCE.with_crashes(1).with_retries(1),
         &[client(&[add_home(1), add_home(2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_REFUSED;
@@ -119,7 +111,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
     "forgotten-copy-is-not-counted"
         "Does a coordinator that is no home stop counting a copy on a disk that returned to an older state?"
         Leaderless { replicas: 3, ..quorums(2, 1, 2) }, FORGETFUL,
-        &[client(&[Step::Ask(Ask::Write("x", "1"), At::Any), Step::Ask(Ask::Read("x"), At::Any)])];
+        &[client(&[write_anywhere("x", "1"), read_anywhere("x")])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_DOUBT_ENDS;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 
@@ -137,11 +129,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
     "recovery-of-ranges-ends"
         "Does a replica in doubt recover its last range of keys if a question or an answer is lost?"
         Leaderless { batch: 1, ..quorums(2, 1, 2) },
-        Environment {
-            faults: FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE },
-            spared: ReplicaSet::of(&[0]),
-            ..Environment::CALM
-        }.repeating(), &[client(&[write("x", "1", 1), write("y", "1", 1)])];
+        Environment::CALM.with_forgets(1).with_losses(1).sparing(&[0]).repeating(),
+        &[client(&[write("x", "1", 1), write("y", "1", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds DOUBTS_END;
 };

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::Deletion;
-use holdfast_cluster::Session;
-use holdfast_cluster::script::write_anywhere;
 
 /// Every update reaches two of three homes.
 const SIBLINGS: Leaderless = Leaderless { versions: Versions::Siblings, ..quorums(2, 2, 3) };
@@ -30,10 +28,8 @@ const LOOK_AND_MERGE: &[Client] = &[
 const MOVING: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 1)])];
 
 /// The same, with the causal context that it has been given.
-const MOVING_AND_KNOWING: &[Client] = &[Client {
-    session: Session::WithContext,
-    script: &[write("x", "1", 0), write("x", "2", 1), write_anywhere("x", "3")],
-}];
+const MOVING_AND_KNOWING: &[Client] =
+    &[client_with_context(&[write("x", "1", 0), write("x", "2", 1), write_anywhere("x", "3")])];
 
 /// One of two homes has to store; a tombstone is dropped once both have it.
 const DROPPING: Leaderless = Leaderless {
@@ -109,12 +105,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
 
     "client-knows-more-than-its-coordinator" [C27 C33]
         "Does a client see its latest write if its coordinator has lost its disk?"
-        Leaderless { versions: Versions::Siblings, ..quorums(2, 2, 2) },
-        faults(FaultBudget { amnesias: 1, ..FaultBudget::NONE }),
-        &[Client {
-            session: Session::WithContext,
-            script: &[write("x", "1", 0), write("x", "2", 0), read("x", 1)],
-        }];
+        Leaderless { versions: Versions::Siblings, ..quorums(2, 2, 2) }, ONCE.with_amnesias(1),
+        &[client_with_context(&[write("x", "1", 0), write("x", "2", 0), read("x", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, READ_YOUR_WRITES;
 
@@ -125,7 +117,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
             add("x", 1, 0),
             add("x", 1, 1),
             compare_and_set("x", Some("2"), "5", 0),
-            Step::Ask(Ask::Take("x"), At::Replica(1)),
+            take("x", 1),
             read("x", 0),
         ])];
         reached EVERY_CLIENT_IS_DONE;
@@ -148,7 +140,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         &[
             client(&[write("x", "1", 0)]),
             client(&[write("x", "2", 1)]),
-            client(&[add("x", 5, 1), Step::Ask(Ask::Take("x"), At::Replica(1))]),
+            client(&[add("x", 5, 1), take("x", 1)]),
         ];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_REFUSED;
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
@@ -175,11 +167,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
 
     "tombstone-is-sent-again" [C28]
         "Does a repeated tombstone still name what it deletes?"
-        DROPPING,
-        Environment {
-            network: NetworkKind::Fifo,
-            ..faults(FaultBudget { repeats: 1, losses: 1, ..FaultBudget::NONE })
-        }, &[client(&[write("x", "1", 0), delete("x", 0)])];
+        DROPPING, ONCE.with_repeats(1).with_losses(1).in_order(),
+        &[client(&[write("x", "1", 0), delete("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE;
 };

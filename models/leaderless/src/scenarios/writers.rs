@@ -3,21 +3,13 @@
 use super::*;
 use crate::{Fallback, TieBreak};
 
-/// Two writers at different replicas, one of which reads.
-const TWO_WRITERS: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1), read("x", 1)])];
-
 /// One writer that writes twice, and a reader.
 const ONE_WRITER: &[Client] =
     &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[read("x", 1)])];
 
-/// Every coordinator remembers its answers; a client retries at another one.
-const RETRYING: Environment =
-    Environment { faults: FaultBudget { retries: 1, ..FaultBudget::NONE }, ..ONCE };
-
 /// A client that retries at any replica; another that writes once the first value has been seen.
 const REPEATED: &[Client] = &[
-    client(&[Step::Ask(Ask::Write("x", "1"), At::Any)]),
+    client(&[write_anywhere("x", "1")]),
     client(&[read("x", 0), write("x", "2", 0), read("x", 0)]),
 ];
 
@@ -103,10 +95,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
         "Can a replaced value return if its client numbers writes and retries at another coordinator?"
         Leaderless { versions: Versions::SingleWriter, ..Leaderless::majority(2) }, RETRYING,
         &[
-            client(&[
-                Step::Ask(Ask::Write("x", "1"), At::Any),
-                Step::Ask(Ask::Write("x", "2"), At::Any),
-            ]),
+            client(&[write_anywhere("x", "1"), write_anywhere("x", "2")]),
             client(&[read("x", 0), read("x", 0)]),
         ];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -119,25 +108,20 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
             versions: Versions::HybridClock,
             fallback: Fallback::CountsForWrites,
             ..quorums(1, 1, 1)
-        },
-        Environment {
-            down: ReplicaSet::of(&[1]),
-            clock_skew: 1,
-            ..faults(FaultBudget { suspicions: 2, ticks: 1, ..FaultBudget::NONE })
-        }, &[client(&[write("x", "1", 2), write("x", "2", 0)])];
+        }, ONCE.with_suspicions(2).with_ticks(1).with_skew(1).with_down(&[1]),
+        &[client(&[write("x", "1", 2), write("x", "2", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "repeated-write-is-found"
         "Do both homes hold a write if a retry's coordinator found it at one of them?"
-        Leaderless::majority(2), RETRYING, &[client(&[Step::Ask(Ask::Write("x", "1"), At::Any)])];
+        Leaderless::majority(2), RETRYING, &[client(&[write_anywhere("x", "1")])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED;
 
     "repeated-addition-finds-something-else"
         "Can two values have the same version if a coordinator restarts and an addition is retried?"
-        Leaderless { replicas: 2, ..Leaderless::majority(1) },
-        faults(FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE }),
+        Leaderless { replicas: 2, ..Leaderless::majority(1) }, ONCE.with_crashes(1).with_retries(1),
         &[client(&[write("n", "1", 1), add("n", 1, 0)]), client(&[write("n", "10", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, EQUAL_VERSIONS_ARE_EQUAL;

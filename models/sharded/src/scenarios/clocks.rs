@@ -3,7 +3,7 @@
 use super::*;
 
 /// Clocks that differ by a tick.
-const APART: Environment = Environment { clock_skew: 1, ..TICKING };
+const APART: Environment = TICKING.with_skew(1);
 
 /// A client writes through one shard, and tells another client, which reads through the other shard.
 const TOLD: &[Client] =
@@ -37,7 +37,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Clocks that differ";
 
     "clock-is-set-back-before-a-read"
         "Does a read see the last write if its clock is set back by more than readers allow for?"
-        EXACT, faults(FaultBudget { ticks: 1, clock_jumps: 1, ..FaultBudget::NONE }), TOLD;
+        EXACT, QUIET.with_ticks(1).with_clock_jumps(1), TOLD;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 11;
 };

@@ -1,16 +1,12 @@
 //! Crashes between prepare and commit.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
-/// Datagrams that are repeated without end, clients that retry, and these faults.
-const fn repeating(faults: FaultBudget) -> Environment {
-    Environment { faults, ..Environment::CALM }.repeating().retrying()
-}
+/// Datagrams that are repeated without end, and clients that retry.
+const REPEATING: Environment = Environment::CALM.repeating().retrying();
 
 /// One crash of a process and one of a machine, and a client that may stop waiting.
-const CRASHES: Environment =
-    repeating(FaultBudget { crashes: 1, unclean_crashes: 1, give_ups: 1, ..FaultBudget::NONE });
+const CRASHES: Environment = REPEATING.with_crashes(1).with_unclean_crashes(1).with_give_ups(1);
 
 /// A transaction that writes on both shards.
 const WRITER: &[Client] = &[client(&[transact(&[], &[("x", "1"), ("y", "1")], 0)])];
@@ -37,18 +33,15 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Crashes";
 
     "coordinator-of-two-shards-is-gone"
         "Do readers wait for ever if the coordinator is gone after a shard has prepared?"
-        EXACT,
-        Environment {
-            spared: ReplicaSet::of(&[1]),
-            ..repeating(FaultBudget { permanent_crashes: 1, ..FaultBudget::NONE })
-        }, &[WRITER[0], client(&[read("y", 1)])];
+        EXACT, REPEATING.with_permanent_crashes(1).sparing(&[1]),
+        &[WRITER[0], client(&[read("y", 1)])];
         reached A_READER_IS_BLOCKED, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
         violated NOTHING_STAYS_PREPARED 6, EVERY_REQUEST_IS_ANSWERED 5;
 
     "second-coordinator-is-asked"
         "Can a transaction commit although its client was told that it was refused?"
-        EXACT, faults(FaultBudget { retries: 1, ..FaultBudget::NONE }),
+        EXACT, QUIET.with_retries(1),
         &[
             client(&[Step::Ask(Ask::Transact(&[], &[("x", "1"), ("y", "1")]), At::Any)]),
             client(&[read("y", 1)]),
@@ -58,21 +51,21 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Crashes";
 
     "shards-on-datagrams"
         "Does every transaction over two shards end if messages are lost and duplicated?"
-        EXACT, repeating(FaultBudget { losses: 3, ..FaultBudget::NONE }), WRITER;
+        EXACT, REPEATING.with_losses(3), WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_REFUSED, AN_UPDATE_IS_INDETERMINATE;
         holds NO_PART_IS_LOST, NOTHING_STAYS_PREPARED, EVERY_REQUEST_IS_ANSWERED;
 
     "reader-on-datagrams"
         "Does a read of two shards end if messages are lost and duplicated?"
-        EXACT, repeating(FaultBudget { losses: 2, ..FaultBudget::NONE }),
+        EXACT, REPEATING.with_losses(2),
         &[client(&[transact(&["x", "y"], &[], 1)]), client(&[transact(&[], &[], 0)])];
         reached EVERY_CLIENT_IS_DONE;
         holds EVERY_REQUEST_IS_ANSWERED;
 
     "refused-transaction-is-prepared-later"
         "Does a refused transaction stay refused if a shard is asked again once the keys are free?"
-        EXACT, faults(FaultBudget { repeats: 2, ..FaultBudget::NONE }),
+        EXACT, QUIET.with_repeats(2),
         &[
             client(&[transact(&[], &[("x", "1"), ("y", "1")], 0)]),
             client(&[transact(&[], &[("x", "2"), ("y", "2")], 1), read("y", 1)]),

@@ -10,10 +10,8 @@ mod snapshots;
 use super::{CommitRule, ReadRule, Safeguard, Sharded};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{client, read, write};
-use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Step, scenarios,
-};
+use holdfast_cluster::script::{client, read, transact, write};
+use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
@@ -34,22 +32,11 @@ const fn without(safeguard: Safeguard) -> Sharded {
     Sharded { safeguards: EXACT.safeguards.without(safeguard), ..EXACT }
 }
 
-/// No faults but these, where a message arrives at most once.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, network: NetworkKind::AtMostOnce, ..Environment::CALM }
-}
+/// No faults, and a message arrives at most once.
+const QUIET: Environment = Environment::CALM.arriving_once();
 
 /// One tick of all clocks.
-const TICKING: Environment = faults(FaultBudget { ticks: 1, ..FaultBudget::NONE });
-
-/// A transaction that reads and writes, at `replica`.
-const fn transact(
-    reads: &'static [&'static str],
-    writes: &'static [(&'static str, &'static str)],
-    replica: u8,
-) -> Step {
-    Step::Ask(Ask::Transact(reads, writes), At::Replica(replica))
-}
+const TICKING: Environment = QUIET.with_ticks(1);
 
 /// A transaction that writes on both shards, and one that reads both.
 const WRITER_AND_READER: &[Client] = &[

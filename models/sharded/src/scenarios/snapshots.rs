@@ -39,7 +39,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
 
     "earlier-transaction-commits-later"
         "Does a shard's next write replace the last one after an earlier transaction has committed late?"
-        EXACT, faults(FaultBudget::NONE),
+        EXACT, QUIET,
         &[
             client(&[write("x", "1", 1)]),
             client(&[write("z", "1", 0), write("z", "2", 0), write("z", "3", 0), read("z", 0)]),
@@ -50,13 +50,13 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
 
     "doctors-on-two-shards"
         "Does write skew occur between transactions that lock what they read on two shards?"
-        EXACT, faults(FaultBudget::NONE), ON_CALL;
+        EXACT, QUIET, ON_CALL;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_TRANSACTION_SEES_ANOTHER;
         holds SERIALIZABLE;
 
     "update-reads-two-shards"
         "Does a transaction that reads two shards and writes one see an earlier transaction on both?"
-        EXACT, faults(FaultBudget::NONE),
+        EXACT, QUIET,
         &[client(&[
             transact(&[], &[("x", "1"), ("y", "1")], 0),
             transact(&["x", "y"], &[("x", "2")], 0),

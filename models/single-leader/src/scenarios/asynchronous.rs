@@ -3,10 +3,6 @@
 use super::*;
 use crate::Persistence;
 
-/// The leader never changes, and every replica answers reads.
-const FOLLOWER_READS: SingleLeader =
-    SingleLeader { election: Election::Never, read: ReadRule::FollowerLocal, ..ASYNCHRONOUS };
-
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
     "asynchronous-failover" [A01]
         "Does an acknowledged write survive a failover under asynchronous replication?"
@@ -35,14 +31,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
     "asynchronous-lazy-disk" [A03]
         "Does an acknowledged write survive a power failure of the leader if its disk is synced later?"
         SingleLeader { election: Election::Never, persistence: Persistence::Lazy, ..ASYNCHRONOUS },
-        faults(FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE }), ONE_WRITE;
+        CALM.with_unclean_crashes(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
 
     "follower-reads" [A04 A06]
         "What does a client see that writes at the leader and always reads at one follower?"
-        FOLLOWER_READS, Environment::CALM,
+        FOLLOWER_READS, CALM,
         &[client(&[write("x", "1", 0), read("x", 1), read("x", 1)]), client(&[write("x", "2", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX, MONOTONIC_READS;
@@ -50,7 +46,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "reads-hop-between-replicas" [A05]
         "What does a client see that reads at changing replicas?"
-        FOLLOWER_READS, Environment::CALM,
+        FOLLOWER_READS, CALM,
         &[client(&[write("x", "1", 0)]), client(&[read_anywhere("x"), read_anywhere("x")])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -58,7 +54,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "reads-carry-a-token" [A07]
         "Are a session's reads monotonic if they carry a token and replicas that are behind refuse?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, Environment::CALM,
+        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
         &[
             client_with_token(&[write("x", "1", 0), read_anywhere("x"), read_anywhere("x")]),
             client(&[write("x", "2", 0)]),
@@ -68,7 +64,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "reading-session-carries-a-token" [A07]
         "Does a token serve a session that only reads?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, Environment::CALM,
+        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
         &[
             client(&[write("x", "1", 0)]),
             client_with_token(&[read_anywhere("x"), read_anywhere("x")]),
@@ -86,14 +82,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "updates-arrive-out-of-order" [A08]
         "Can a follower show a later update without an earlier one?"
-        FOLLOWER_READS, Environment::CALM,
+        FOLLOWER_READS, CALM,
         &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, CONSISTENT_PREFIX;
 
     "updates-are-applied-as-they-arrive" [A08]
         "Can a follower show a later write without an earlier one if it does not check the previous entry?"
-        without(Safeguard::PrefixChecked, FOLLOWER_READS), Environment::CALM,
+        without(Safeguard::PrefixChecked, FOLLOWER_READS), CALM,
         &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 1)])];
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED;

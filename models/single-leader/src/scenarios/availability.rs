@@ -1,21 +1,16 @@
 //! Availability: which operation still completes with how many replicas down or out of reach.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 pub(super) const fn down(replicas: &[u8], suspicions: u8) -> Environment {
-    Environment {
-        down: ReplicaSet::of(replicas),
-        faults: FaultBudget { suspicions, ..FaultBudget::NONE },
-        ..Environment::CALM
-    }
+    CALM.with_suspicions(suspicions).with_down(replicas)
 }
 
 /// Links from and to replica 0.
-const ISOLATED: Links = Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0)]);
+const ISOLATED: &[(u8, u8)] = &[(0, 1), (1, 0), (0, 2), (2, 0)];
 
 /// Replica 0 reaches the others, and receives nothing from them.
-const DEAF: Links = Links::of(&[(1, 0), (2, 0)]);
+const DEAF: &[(u8, u8)] = &[(1, 0), (2, 0)];
 
 const READ: &[Client] = &[client(&[read_anywhere("x")])];
 
@@ -87,15 +82,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
 
     "isolated-leader" [A67]
         "Does a write complete at a leader that is cut off?"
-        SingleLeader::majority(3), Environment { cut: ISOLATED, ..suspicions(1) }.alike(&[1, 2]),
-        ONE_WRITE;
+        SingleLeader::majority(3), suspicions(1).cutting(ISOLATED).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_APPENDED, TWO_REPLICAS_LEAD_AT_ONCE;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "majority-side" [A67]
         "Does a write complete on the majority side of a partition?"
-        SingleLeader::majority(3), Environment { cut: ISOLATED, ..suspicions(1) },
+        SingleLeader::majority(3), suspicions(1).cutting(ISOLATED),
         &[client(&[write("x", "1", 1), read("x", 1)]), client(&[read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -103,17 +97,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
     "partition-heals" [A67]
         "Are writes and reads linearizable while a partition appears and heals?"
         SingleLeader::majority(3),
-        Environment {
-            partition: ISOLATED,
-            faults: FaultBudget { partitions: 1, suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating().alike(&[1, 2]), ONE_WRITE;
+        CALM.with_partitions(1).with_suspicions(1).splitting(ISOLATED).repeating().alike(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, QUIET_MEANS_CONVERGED;
 
     "deaf-leader" [A68]
         "Does a write complete at a leader whose messages arrive but which receives none?"
-        SingleLeader::majority(3),
-        Environment { cut: DEAF, ..Environment::CALM }.repeating().alike(&[1, 2]), ONE_WRITE;
+        SingleLeader::majority(3), CALM.cutting(DEAF).repeating().alike(&[1, 2]), ONE_WRITE;
         claims NO_WRITES;
 };

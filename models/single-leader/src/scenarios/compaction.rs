@@ -15,8 +15,7 @@ const COMPACTING: SingleLeader = SingleLeader {
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-the-compacted-log" [A64]
         "Does a follower catch up if the leader has compacted its next entries?"
-        COMPACTING,
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
+        COMPACTING, CALM.with_losses(1).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
@@ -24,7 +23,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-a-log-that-keeps-its-end" [A64]
         "Does a follower catch up if the leader compacts its log but keeps the last entry?"
         SingleLeader { compact_keeping: 1, ..COMPACTING },
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
+        CALM.with_losses(1).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
@@ -32,7 +31,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "no-snapshot-for-what-was-compacted" [A64]
         "Does a follower catch up if the leader sends its remaining entries instead of a snapshot?"
         without(Safeguard::SnapshotForPurged, COMPACTING),
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
+        CALM.with_losses(1).repeating().alike(&[1, 2]),
         &[client(&[add("n", 1, 0), add("n", 10, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -41,14 +40,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-skips-what-was-compacted" [A64]
         "Do readers see a gap if a follower accepts entries after the compacted ones without checking?"
         without(Safeguard::SnapshotForPurged, without(Safeguard::PrefixChecked, COMPACTING)),
-        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }),
+        CALM.with_repeats(1),
         &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated CONSISTENT_PREFIX 11;
 
     "replica-joins-by-a-snapshot" [A60 A64]
         "Does a replica that joins through a snapshot learn the members from it?"
-        SingleLeader { members: ReplicaSet::first(2), ..COMPACTING }, Environment::CALM,
+        SingleLeader { members: ReplicaSet::first(2), ..COMPACTING }, CALM,
         &[client(&[Step::Ask(Ask::AddReplica(2), At::Replica(0))])];
         reached MEMBERS_CHANGE, EVERYBODY_KNOWS_THE_CHANGE, A_FOLLOWER_HAS_A_SNAPSHOT;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -56,10 +55,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "voters-have-compacted-their-logs" [A34 A64]
         "Does an acknowledged write survive an election by replicas that have compacted it?"
         SingleLeader { compact_after: Some(1), ..SingleLeader::majority(3) },
-        Environment {
-            faults: FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), ONE_WRITE;
+        suspicions(1).with_repeats(1).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, A_LATER_LEADER_ACKNOWLEDGES,
             A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, DISKS_CAN_KEEP_DIFFERENCES, LOGS_MATCH,
@@ -87,22 +83,16 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "lost-update-was-about-to-be-compacted" [A64]
         "Does a deposed leader converge if it was about to compact entries that its successor never had?"
         SingleLeader { compact_after: Some(1), compact_keeping: 1, ..ASYNCHRONOUS },
-        suspicions(1).repeating(), &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+        suspicions(1).repeating(), WRITE_TWICE;
         claims COMES_ROUND;
 
     "next-leader-holds-something-else" [A64]
         "Does a deposed leader converge if its successor holds other entries where it has compacted its own?"
         SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
             ack: AckRule::Followers(1),
             compact_after: Some(1),
-            ..ASYNCHRONOUS
-        },
-        Environment {
-            cut: Links::of(&[(1, 2), (2, 1)]),
-            ..suspicions(1).suspected_by(&[1]).repeating()
-        }, ONE_WRITE;
+            ..of_three(ASYNCHRONOUS)
+        }, suspicions(1).suspected_by(&[1]).repeating().cutting(&[(1, 2), (2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
@@ -110,7 +100,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "more-was-compacted-than-the-next-leader-holds" [A64]
         "Does a deposed leader converge if it has compacted more than its successor's whole log?"
         SingleLeader { compact_after: Some(2), ..ASYNCHRONOUS }, suspicions(1).repeating(),
-        &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+        WRITE_TWICE;
         claims COMES_ROUND;
 
     "leaders-compact-in-turn" [A64]
@@ -126,8 +116,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
             compact_after: Some(2),
             batch: 1,
             ..ASYNCHRONOUS
-        }, faults(FaultBudget { suspicions: 2, losses: 1, ..FaultBudget::NONE }).repeating(),
-        ONE_WRITE;
+        }, suspicions(2).with_losses(1).repeating(), ONE_WRITE;
         claims COMES_ROUND;
 };
 

@@ -11,13 +11,8 @@ const WITNESSED: SingleLeader = SingleLeader { witnesses: ReplicaSet::of(&[2]), 
 /// Two replicas, and an arbiter.
 const ARBITRATED: SingleLeader = SingleLeader { arbiters: ReplicaSet::of(&[2]), ..MAJORITY };
 
-/// Replica 1 suspects the leader.
-const ONE_SUSPECTS: Environment = suspicions(1).suspected_by(&[1]).at_most_once();
-
 /// Both replicas suspect the leader, and any member may restart.
 const FAILURES: Environment = failures(1, 2).suspected_by(&[0, 1]).at_most_once();
-
-const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
 
 const SURVIVES: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
@@ -45,10 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
     "witness-forgets-in-a-restart"
         "Does an acknowledged write survive if a witness keeps in memory alone what it acknowledged?"
         SingleLeader { persistence: Persistence::EpochOnly, ..WITNESSED },
-        Environment {
-            spared: ReplicaSet::of(&[0, 1]),
-            ..failures(1, 1).suspected_by(&[1]).at_most_once()
-        }, ONE_WRITE;
+        failures(1, 1).suspected_by(&[1]).at_most_once().sparing(&[0, 1]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
@@ -65,14 +57,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
 
     "leader-dies-and-the-witness-knows-more"
         "Can a leader be elected if the last one dies after a witness alone has acknowledged a write?"
-        WITNESSED, Environment::CALM, ONE_WRITE;
+        WITNESSED, CALM, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LEADERS_CAN_BE_REPLACED 3;
 
     "leader-dies-and-another-replica-knows-more"
         "Can a leader be elected if the last one dies after one of two other replicas has acknowledged a write?"
-        MAJORITY, Environment::CALM, ONE_WRITE;
+        MAJORITY, CALM, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_CAN_BE_REPLACED;
 

@@ -5,17 +5,12 @@ use super::*;
 use crate::{Notice, Rejoin};
 
 /// The disk of replica 2 returns to an older copy, and replica 1 suspects the leader.
-const ONE_FORGETS: Environment = Environment {
-    faults: FaultBudget { forgets: 1, suspicions: 1, ..FaultBudget::NONE },
-    spared: ReplicaSet::of(&[0, 1]),
-    ..Environment::CALM
-}
-.at_most_once()
-.suspected_by(&[1]);
+const ONE_FORGETS: Environment =
+    CALM.with_forgets(1).with_suspicions(1).sparing(&[0, 1]).at_most_once().suspected_by(&[1]);
 
 /// The same where replica 1 is not heard by the leader, and hears it or not.
 const fn apart(cut: &'static [(u8, u8)]) -> Environment {
-    Environment { cut: Links::of(cut), ..ONE_FORGETS }
+    ONE_FORGETS.cutting(cut)
 }
 
 const fn rejoining(rejoin: Rejoin) -> SingleLeader {
@@ -26,12 +21,6 @@ const IN_DOUBT: SingleLeader = rejoining(Rejoin::InDoubt);
 
 /// The same where followers hear later what is committed.
 const IN_DOUBT_LATER: SingleLeader = SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY };
-
-/// One update at the next leader, one read at the first.
-const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
-
-/// Two updates at the first leader, one after the other.
-const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forget";
     "disk-returns-to-an-older-copy"
@@ -111,13 +100,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is in doubt and one is down?"
-        IN_DOUBT_LATER,
-        Environment {
-            faults: FaultBudget { forgets: 1, ..FaultBudget::NONE },
-            spared: ReplicaSet::of(&[0]),
-            down: ReplicaSet::of(&[1]),
-            ..Environment::CALM
-        }.repeating(), ONE_WRITE;
+        IN_DOUBT_LATER, CALM.with_forgets(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         unreachable A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -40,8 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "truncation-to-the-high-watermark" [A46]
         "Does an acknowledged write survive if a restarted follower truncates to its high watermark and takes over?"
         SingleLeader { election: Election::Fenced, ..truncating(Truncation::HighWatermark, BOTH) },
-        faults(FaultBudget { crashes: 1, suspicions: 1, repeats: 1, ..FaultBudget::NONE }),
-        ONE_WRITE;
+        failures(1, 1).with_repeats(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
@@ -65,11 +64,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "message-proves-a-part-of-the-log" [A47]
         "Does a follower commit only the part of its log that a message has verified?"
         SingleLeader { batch: 1, ..SingleLeader::majority(3) },
-        Environment {
-            faults: FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE },
-            cut: Links::of(&[(0, 2), (2, 0)]),
-            ..Environment::CALM
-        }.suspected_by(&[1]).at_most_once().with_clients_alike(),
+        suspicions(1).with_repeats(1).cutting(&[(0, 2), (2, 0)]).suspected_by(&[1]).at_most_once()
+            .with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
@@ -77,24 +73,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
 
     "logs-converge" [A45]
         "Do all logs become equal once nothing more happens?"
-        SingleLeader::majority(3),
-        faults(FaultBudget { suspicions: 1, ..FaultBudget::NONE }).repeating().alike(&[1, 2]),
-        ONE_WRITE;
+        SingleLeader::majority(3), suspicions(1).repeating().alike(&[1, 2]), ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
 
     "lost-messages-are-repeated" [A45]
         "Do all logs become equal if a message is lost?"
         SingleLeader { election: Election::Never, ..ASYNCHRONOUS },
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating().with_clients_alike(),
+        CALM.with_losses(1).repeating().with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG, QUIET_MEANS_CONVERGED;
 
     "truncation-by-epoch-and-position-at-length" [A47] thorough
         "Do acknowledged writes survive two failovers of three replicas whose logs diverge?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..BOTH },
-        failures(1, 2).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        of_three(BOTH), failures(1, 2).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 };

@@ -2,56 +2,41 @@
 
 use super::*;
 
-const MONOTONIC_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicWrites);
 const EXACTLY_ONCE: Property<SingleLeader> = Property::guarantee(Guarantee::ExactlyOnce);
-
-/// One leader that never changes.
-const ALONE: SingleLeader = SingleLeader {
-    election: Election::Never,
-    read: ReadRule::LeaderLocal,
-    ..SingleLeader::majority(1)
-};
 
 /// Adds one and reads the result.
 const COUNT: &[Client] = &[client(&[add("n", 1, 0), read("n", 0)])];
 
 /// Adds one at any leader, and retries at other replicas if need be.
-const COUNT_ANYWHERE: &[Client] = &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+const COUNT_ANYWHERE: &[Client] = &[client(&[add_anywhere("n", 1)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
     "request-arrives-twice" [A61]
         "Is a write applied twice if its request arrives twice and the leader keeps no client table?"
-        without(Safeguard::DuplicatesRecognised, ALONE),
-        Environment {
-            network: NetworkKind::AtMostOnce,
-            faults: FaultBudget { retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }, COUNT;
+        without(Safeguard::DuplicatesRecognised, ALONE), CALM.arriving_once().with_retries(1),
+        COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated REQUESTS_ARE_APPENDED_ONCE 4, EXACTLY_ONCE 5, LINEARIZABLE 5;
 
     "duplicate-is-recognised" [A62]
         "Is a retried write applied once if the leader keeps a client table?"
-        ALONE, faults(FaultBudget { crashes: 1, retries: 1, ..FaultBudget::NONE }), COUNT;
+        ALONE, CALM.with_crashes(1).with_retries(1), COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, DUPLICATES_HEAR_THE_SAME, REQUESTS_ARE_APPENDED_ONCE,
             EXACTLY_ONCE, LINEARIZABLE;
 
     "client-stops-waiting" [A62]
         "Can a write that its client gave up take effect after a later write?"
-        ALONE, faults(FaultBudget { give_ups: 1, ..FaultBudget::NONE }),
+        ALONE, CALM.with_give_ups(1),
         &[client(&[write("x", "1", 0), write("x", "2", 0), read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, MONOTONIC_WRITES, EXACTLY_ONCE, LINEARIZABLE;
 
     "duplicate-reaches-the-next-leader" [A62]
         "Does the next leader recognise a retried write?"
-        SingleLeader::majority(3),
-        Environment {
-            faults: FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
+        SingleLeader::majority(3), suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]),
+        COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_INHERITED_UPDATE_IS_AWAITED,
             A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
@@ -59,16 +44,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
 
     "duplicate-of-what-the-next-leader-has-shown" [A62]
         "Does a new leader recognise a retry of a write that it showed to readers as a follower?"
-        ASYNCHRONOUS,
-        faults(FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE }).at_most_once(),
-        COUNT_ANYWHERE;
+        ASYNCHRONOUS, suspicions(1).with_retries(1).at_most_once(), COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE;
 
     "duplicate-after-a-later-update" [A62]
         "Does a restarted leader answer a retry with the result of the right write?"
         SingleLeader { ack: AckRule::Followers(1), election: Election::Never, ..ASYNCHRONOUS },
-        Environment { spared: ReplicaSet::of(&[1]), ..failures(1, 0) }.with_clients_alike(),
+        failures(1, 0).sparing(&[1]).with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE,
@@ -77,27 +60,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
     "next-leader-starts-an-empty-table" [A62]
         "Is a retried write applied twice if the next leader does not inherit the client table?"
         without(Safeguard::ClientTableInherited, SingleLeader::majority(3)),
-        Environment {
-            faults: FaultBudget { suspicions: 1, retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
+        suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         violated REQUESTS_ARE_APPENDED_ONCE 8;
 
     "duplicate-reaches-later-leaders" [A62] thorough
         "Do two later leaders recognise a retried write?"
-        SingleLeader::majority(3),
-        Environment {
-            faults: FaultBudget { suspicions: 2, retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
+        SingleLeader::majority(3), suspicions(2).with_retries(1).at_most_once().alike(&[1, 2]),
+        COUNT_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "duplicate-arrives-after-the-next-request"
         "Does a write stay in place if a duplicate of its client's earlier write arrives afterwards?"
-        SingleLeader::majority(1), Environment::CALM,
+        SingleLeader::majority(1), CALM,
         &[client(&[write("x", "1", 0), write("x", "2", 0), read("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REQUESTS_ARE_APPENDED_ONCE, LINEARIZABLE;

@@ -10,20 +10,13 @@ const SET: Step = call(&Limited { key: "x", value: Some("1"), ticks: 1 }, 0);
 const EXTEND: Step = call(&Limited { key: "x", value: None, ticks: 1_000 }, 0);
 
 /// Two replicas whose clocks may differ. The second may take over.
-const CLOCKS_DIFFER: Environment = Environment {
-    faults: FaultBudget { suspicions: 1, ticks: 1, ..FaultBudget::NONE },
-    clock_skew: 1,
-    ..Environment::CALM
-}
-.at_most_once()
-.suspected_by(&[1]);
+const CLOCKS_DIFFER: Environment =
+    suspicions(1).with_ticks(1).with_skew(1).at_most_once().suspected_by(&[1]);
 
 /// The key is read at the first leader, and then at the next one.
 const READ_AT_BOTH: &[Client] = &[client(&[SET, read("x", 0), read("x", 1)])];
 
-const ONE_TICK: Environment =
-    Environment { faults: FaultBudget { ticks: 1, ..FaultBudget::NONE }, ..Environment::CALM }
-        .at_most_once();
+const ONE_TICK: Environment = CALM.with_ticks(1).at_most_once();
 
 /// One client extends the deadline, and another one reads the key meanwhile.
 const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), client(&[read("x", 0)])];

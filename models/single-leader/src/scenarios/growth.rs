@@ -4,13 +4,10 @@ use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;
 
 /// Replicas 0 and 2 reach each other through 1 alone, which may take over.
-const GROWING: Environment = Environment {
-    cut: Links::of(&[(0, 2), (2, 0)]),
-    ..suspicions(1).suspected_by(&[1]).at_most_once()
-};
+const GROWING: Environment = ONE_SUSPECTS.cutting(&[(0, 2), (2, 0)]);
 
 /// Of five, replicas 0, 3 and 4 reach each other through 0 alone, and 1 reaches 2.
-pub(super) const NEW_ONES_HEAR_ONLY_ZERO: Links = Links::of(&[
+pub(super) const NEW_ONES_HEAR_ONLY_ZERO: &[(u8, u8)] = &[
     (0, 1),
     (1, 0),
     (0, 2),
@@ -25,7 +22,7 @@ pub(super) const NEW_ONES_HEAR_ONLY_ZERO: Links = Links::of(&[
     (4, 2),
     (3, 4),
     (4, 3),
-]);
+];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
     "one-member-becomes-three" [A60]
@@ -37,7 +34,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
     "one-member-that-became-three-reads" [A60]
         "Does a linearizable read need a majority of the current members after a cluster grew from one to three?"
         SingleLeader { members: ReplicaSet::first(1), ..SingleLeader::majority(3) },
-        Environment { network: NetworkKind::Fifo, ..GROWING },
+        GROWING.in_order(),
         &[
             client(&[add_replica(1, 0), add_replica(2, 0), read("x", 0)]),
             client(&[write("x", "1", 1)]),
@@ -50,18 +47,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
     "two-join-at-once" [A60]
         "Can two replicas that are added at the same time outvote the old members?"
         SingleLeader { members: MEMBERS_3, ..SingleLeader::majority(5) },
-        Environment {
-            cut: NEW_ONES_HEAR_ONLY_ZERO,
-            ..suspicions(1).suspected_by(&[1]).at_most_once()
-        }, &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
+        ONE_SUSPECTS.cutting(NEW_ONES_HEAR_ONLY_ZERO),
+        &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
         reached AN_UPDATE_IS_APPENDED, AN_UPDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "whoever-joins-does-not-exist" [A60]
         "Can a replica be added that does not exist?"
-        SingleLeader::majority(2), Environment::CALM,
-        &[client(&[add_replica(2, 0), write("x", "1", 0)])];
+        SingleLeader::majority(2), CALM, &[client(&[add_replica(2, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_ACKNOWLEDGED;
         unreachable MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -12,8 +12,6 @@ const READS_ALONE: SingleLeader = SingleLeader { read: ReadRule::LeaderLocal, ..
 /// No replica misses the leader: it leaves.
 const ONE_LEAVES: Environment = suspicions(1).suspected_by(&[0]).at_most_once();
 
-const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
-
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Leadership transfer";
     "leader-hands-over"
         "Does an acknowledged write survive if the leader hands over before it stops?"

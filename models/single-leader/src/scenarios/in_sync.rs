@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::{Eviction, Persistence};
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// Every replica in sync acknowledges; the registry records which ones are, and which one leads.
 pub(super) const fn in_sync(replicas: u8, at_least: u8) -> SingleLeader {
@@ -21,30 +20,23 @@ pub(super) const fn lazy(replicas: u8, at_least: u8) -> SingleLeader {
 }
 
 /// A controller that never fails, beside replicas that do.
-pub(super) const fn controlled(replicas: u8, faults: FaultBudget) -> Environment {
-    Environment { faults, spared: ReplicaSet::EMPTY.with(ReplicaId(replicas)), ..Environment::CALM }
+pub(super) const fn controlled(replicas: u8) -> Environment {
+    CALM.sparing(&[replicas])
 }
 
 /// The leader evicts a follower, and restarts. Links keep their order, which leaves less to explore.
-const REJOINING: Environment = Environment {
-    network: NetworkKind::Fifo,
-    spared: ReplicaSet::of(&[1, 2, 3]),
-    ..failures(1, 1).suspected_by(&[0])
-};
-
-const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+const REJOINING: Environment = failures(1, 1).suspected_by(&[0]).in_order().sparing(&[1, 2, 3]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "leader-is-appointed-from-the-in-sync-set" [A28]
         "Does an acknowledged write survive if followers leave the in-sync set only through the registry?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { crashes: 1, suspicions: 2, ..FaultBudget::NONE }), ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_crashes(1).with_suspicions(2), ONE_WRITE;
         claims IN_SYNC_HOLDS;
 
     "follower-is-dropped-without-the-registry" [A27 A28]
         "Does an acknowledged write survive if the leader removes followers from the in-sync set on its own?"
         SingleLeader { eviction: Eviction::Local, ..in_sync(2, 1) },
-        controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }), ONE_WRITE;
+        controlled(2).with_suspicions(2), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 1, LEADERS_WAIT_FOR_THE_REGISTERED 1,
@@ -52,16 +44,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
 
     "proposals-are-fenced" [A28]
         "Can a deposed leader still change the in-sync set?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }).at_most_once(),
+        in_sync(2, 1), controlled(2).with_suspicions(2).at_most_once(),
         &[client(&[write("x", "1", 1)])];
         claims IN_SYNC_HOLDS;
 
     "proposals-are-not-fenced" [A28]
         "Is a future leader complete if the registry accepts in-sync sets from a deposed leader?"
         without(Safeguard::ProposalsFenced, in_sync(2, 1)),
-        controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }).at_most_once(),
-        &[client(&[write("x", "1", 1)])];
+        controlled(2).with_suspicions(2).at_most_once(), &[client(&[write("x", "1", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 3, LEADERS_WAIT_FOR_THE_REGISTERED 4,
@@ -70,35 +60,29 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "anybody-may-be-appointed" [A29]
         "Does an acknowledged write survive an unclean leader election?"
         SingleLeader { election: Election::Appointed { unclean: true }, ..in_sync(2, 1) },
-        controlled(2, FaultBudget { suspicions: 2, ..FaultBudget::NONE }), ONE_WRITE;
+        controlled(2).with_suspicions(2), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 2, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "registration-arrives-twice" [A31]
         "Does the registry count a restart once if its registration arrives twice?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { crashes: 1, repeats: 1, ..FaultBudget::NONE }).at_most_once(),
-        ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_crashes(1).with_repeats(1).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER;
 
     "last-replica-loses-its-log" [A30]
         "Does an acknowledged write survive if the last in-sync replica loses unsynced data and keeps leading?"
         without(Safeguard::UncleanLeavesInSync, lazy(2, 1)),
-        controlled(2, FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE }),
-        ONE_WRITE;
+        controlled(2).with_unclean_crashes(1).with_suspicions(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 9;
 
     "unclean-restart-leaves-the-in-sync-set" [A31]
         "Can two in-sync replicas replace disk syncs before each acknowledgement?"
-        lazy(2, 2),
-        controlled(
-            2,
-            FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once(), ONE_WRITE;
+        lazy(2, 2), controlled(2).with_unclean_crashes(1).with_suspicions(1).at_most_once(),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -106,19 +90,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "acknowledgement-from-before-a-restart" [A31]
         "Does an acknowledged write survive if an acknowledgement from before a follower's restart still counts?"
         without(Safeguard::StaleAcksRejected, lazy(2, 2)),
-        controlled(
-            2,
-            FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once(), ONE_WRITE;
+        controlled(2).with_unclean_crashes(1).with_suspicions(1).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 13;
 
     "two-unclean-restarts" [A32]
         "Does an acknowledged write survive if both in-sync replicas lose unsynced data?"
-        lazy(2, 2),
-        controlled(2, FaultBudget { unclean_crashes: 2, ..FaultBudget::NONE }).at_most_once(),
-        ONE_WRITE;
+        lazy(2, 2), controlled(2).with_unclean_crashes(2).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE 7;
@@ -127,10 +106,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "eligible-while-nothing-is-acknowledged" [A33]
         "Can a replica become leader that left the in-sync set when it was too small to acknowledge writes?"
         in_sync(3, 2),
-        controlled(
-            3,
-            FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_FOLLOWER_IS_EVICTED,
             A_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
@@ -139,10 +116,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "eligible-for-too-long" [A33]
         "Is a future leader complete if it stays eligible after others could acknowledge without it?"
         without(Safeguard::EligibleCleared, in_sync(3, 2)),
-        controlled(
-            3,
-            FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 12, WHOEVER_MAY_LEAD_IS_COMPLETE 13;
@@ -150,10 +125,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "everybody-is-eligible" [A33]
         "Can any replica become leader if several left the in-sync set while no write could be acknowledged?"
         in_sync(3, 3),
-        controlled(
-            3,
-            FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once().alike(&[1, 2]), &[];
+        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]), &[];
         reached EVERY_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
@@ -174,20 +146,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
 
     "in-sync-set-at-length" [A28] thorough
         "Does a write survive a crash and three appointments or evictions with two replicas?"
-        in_sync(2, 1),
-        controlled(
-            2,
-            FaultBudget { crashes: 1, suspicions: 3, ..FaultBudget::NONE },
-        ).at_most_once(), ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_crashes(1).with_suspicions(3).at_most_once(), ONE_WRITE;
         claims IN_SYNC_HOLDS;
 
     "unclean-restart-at-length" [A31] thorough
         "Can two of three in-sync replicas replace disk syncs before each acknowledgement?"
         lazy(3, 2),
-        controlled(
-            3,
-            FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        controlled(3).with_unclean_crashes(1).with_suspicions(1).at_most_once().alike(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;

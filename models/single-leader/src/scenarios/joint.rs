@@ -23,33 +23,21 @@ const fn once_committed(protocol: SingleLeader) -> SingleLeader {
 const GROWS: SingleLeader =
     jointly(SingleLeader { members: MEMBERS_3, batch: 1, ..SingleLeader::majority(4) });
 
-const ONE_SUSPECTS: Environment = suspicions(1).suspected_by(&[1]).at_most_once();
-
 /// Replicas 0 and 2 reach each other through 1 alone.
-const ONE_BETWEEN: Environment = Environment { cut: Links::of(&[(0, 2), (2, 0)]), ..ONE_SUSPECTS };
+const ONE_BETWEEN: Environment = ONE_SUSPECTS.cutting(&[(0, 2), (2, 0)]);
 
 /// The same, and replica 1 restarts.
-const ONE_BETWEEN_RESTARTS: Environment = Environment {
-    faults: FaultBudget { crashes: 1, ..ONE_BETWEEN.faults },
-    spared: ReplicaSet::of(&[0, 2]),
-    ..ONE_BETWEEN
-};
+const ONE_BETWEEN_RESTARTS: Environment = ONE_BETWEEN.with_crashes(1).sparing(&[0, 2]);
 
 /// The leader does not reach replica 2, and replica 1 may restart: then it misses what is on its way. The client does
 /// not wait for answers.
-const ONE_MISSES_ENTRIES: Environment = Environment {
-    network: NetworkKind::Fifo,
-    cut: Links::of(&[(0, 2), (2, 0)]),
-    faults: FaultBudget { crashes: 1, give_ups: 2, ..FaultBudget::NONE },
-    spared: ReplicaSet::of(&[0, 2, 3]),
-    ..Environment::CALM
-};
+const ONE_MISSES_ENTRIES: Environment =
+    CALM.in_order().with_crashes(1).with_give_ups(2).sparing(&[0, 2, 3]).cutting(&[(0, 2), (2, 0)]);
 
 /// The leader does not reach replica 2.
-const TWO_HEARS_NOTHING: Environment =
-    Environment { cut: Links::of(&[(0, 2), (2, 0)]), ..Environment::CALM };
+const TWO_HEARS_NOTHING: Environment = CALM.cutting(&[(0, 2), (2, 0)]);
 
-const NEW_ONES_ANSWER: Environment = Environment { cut: NEW_ONES_HEAR_ONLY_ZERO, ..ONE_SUSPECTS };
+const NEW_ONES_ANSWER: Environment = ONE_SUSPECTS.cutting(NEW_ONES_HEAR_ONLY_ZERO);
 
 /// Two operators who do not wait for each other, and a writer.
 const TWO_LEAVE: &[Client] =
@@ -118,7 +106,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
     "new-leader-changes-members-jointly"
         "Is the next leader complete if a new leader begins a joint change before it has committed anything?"
         jointly(SingleLeader::majority(4)),
-        Environment { cut: ZERO_REACHES_ONE, ..suspicions(2).suspected_by(&[0, 2]) }.at_most_once(),
+        suspicions(2).suspected_by(&[0, 2]).cutting(ZERO_REACHES_ONE).at_most_once(),
         &[client(&[remove(3, 0)]), client(&[remove(0, 2)])];
         claims CHANGES_HOLD;
 
@@ -174,7 +162,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
 
     "leaving-member-learns-first-that-it-has-left"
         "Can a leader be elected if the last one dies after only a leaving member has heard of the end of a joint change?"
-        jointly(SingleLeader::majority(4)), Environment::CALM.at_most_once(), ONE_LEAVES;
+        jointly(SingleLeader::majority(4)), CALM.at_most_once(), ONE_LEAVES;
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LEADERS_CAN_BE_REPLACED 9;

@@ -9,10 +9,8 @@ const LEARNING: SingleLeader =
     SingleLeader { members: MEMBERS_3, joining: Joining::AsLearner, ..SingleLeader::majority(4) };
 
 /// The leader reaches only the learner, and replica 1 takes over.
-const ONLY_THE_LEARNER_HEARS: Environment = Environment {
-    cut: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0), (1, 3), (3, 1), (2, 3), (3, 2)]),
-    ..suspicions(1).suspected_by(&[1]).at_most_once()
-};
+const ONLY_THE_LEARNER_HEARS: Environment =
+    ONE_SUSPECTS.cutting(&[(0, 1), (1, 0), (0, 2), (2, 0), (1, 3), (3, 1), (2, 3), (3, 2)]);
 
 /// Two members, and a third replica that is added to them.
 const fn growing(joining: Joining) -> SingleLeader {
@@ -28,14 +26,14 @@ const ADD_AND_WRITE: &[Client] = &[client(&[add_replica(3, 0), write("x", "1", 0
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a learner";
     "member-joins-with-an-empty-log"
         "Does a new member hold what is committed if it counts from the moment its addition is appended?"
-        growing(Joining::AtOnce), suspicions(1).suspected_by(&[1]).at_most_once(), WRITE_AND_ADD;
+        growing(Joining::AtOnce), ONE_SUSPECTS, WRITE_AND_ADD;
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NEW_MEMBERS_HOLD_THE_LOG 7;
 
     "member-joins-as-a-learner"
         "Does a new member hold what is committed if it copies the log as a learner first?"
-        growing(Joining::AsLearner), suspicions(1).suspected_by(&[1]).at_most_once(), WRITE_AND_ADD;
+        growing(Joining::AsLearner), ONE_SUSPECTS, WRITE_AND_ADD;
         reached AN_UPDATE_IS_REFUSED, MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
             NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;

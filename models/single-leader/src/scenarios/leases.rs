@@ -1,6 +1,6 @@
 //! Leases where a clock is set, or stands still while its machine is suspended.
 
-use super::reads::{WRITE_AND_READ, lease, reading, skewed};
+use super::reads::{lease, reading, skewed};
 use super::*;
 use crate::Accepting;
 
@@ -10,21 +10,7 @@ const PROMISE: u64 = 3;
 /// Clocks that agree until the one of `replica` is set. Replicas 0 and 1 hear only replica 2.
 const fn set(replica: u8, jump_ticks: i64, ticks: u8) -> Environment {
     let others: &[u8] = if replica == 0 { &[1, 2] } else { &[0, 1] };
-    Environment {
-        faults: FaultBudget {
-            suspicions: 1,
-            repeats: 1,
-            ticks,
-            clock_jumps: 1,
-            ..FaultBudget::NONE
-        },
-        jump_ticks,
-        spared: ReplicaSet::of(others),
-        cut: Links::of(&[(0, 1), (1, 0)]),
-        ..Environment::CALM
-    }
-    .suspected_by(&[1])
-    .at_most_once()
+    Environment { jump_ticks, ..skewed(ticks).with_skew(0).with_clock_jumps(1).sparing(others) }
 }
 
 /// The leader alone acknowledges, as long as it holds the key: a lease.

@@ -10,20 +10,13 @@ const COMPACTING: SingleLeader =
 
 /// A network that loses messages for good. Every message that may be lost is repeated without end.
 const fn losing(losses: u8) -> Environment {
-    Environment { faults: FaultBudget { losses, ..FaultBudget::NONE }, ..Environment::CALM }
-        .repeating()
+    CALM.with_losses(losses).repeating()
 }
 
 /// The first leader has died. Faults end, and the others miss it.
-const LEADER_IS_DEAD: Environment = Environment { down: ReplicaSet::of(&[0]), ..Environment::CALM }
-    .repeating()
-    .retrying()
-    .stabilizing(0, 2);
+const LEADER_IS_DEAD: Environment = CALM.with_down(&[0]).repeating().retrying().stabilizing(0, 2);
 
 const ADD_TWICE: &[Client] = &[client(&[add("n", 1, 0), add("n", 10, 0)])];
-
-/// One update, at any replica that answers.
-const WRITE_ANYWHERE: &[Client] = &[client(&[write_anywhere("x", "1")])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
     "purged-entries-arrive-as-a-snapshot" [A64]
@@ -76,7 +69,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
     "leader-restarts-alone" [A02]
         "Is a client answered eventually by a restarted leader that no follower can reach?"
         SingleLeader { election: Election::Never, ..ASYNCHRONOUS },
-        Environment { down: ReplicaSet::of(&[1]), ..failures(1, 0) }.repeating().retrying(),
+        failures(1, 0).with_down(&[1]).repeating().retrying(),
         &[client(&[write("x", "1", 0), read("x", 0)])];
         reached A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, LINEARIZABLE;
@@ -84,14 +77,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
     "leader-refuses-what-is-new" [D08]
         "Is a retried write answered eventually by a leader that refuses new writes?"
         SingleLeader { election: Election::Never, lag_limit: Some(1), ..ASYNCHRONOUS },
-        Environment { down: ReplicaSet::of(&[1]), ..losing(1) }.retrying(), ONE_WRITE;
+        losing(1).with_down(&[1]).retrying(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, DUPLICATES_HEAR_THE_SAME, EVERY_REQUEST_IS_ANSWERED;
 
     "deaf-leader-is-asked-again" [A68]
         "Is a client answered eventually by a leader whose messages arrive but which receives none?"
-        SingleLeader::majority(3),
-        Environment { cut: Links::of(&[(1, 0), (2, 0)]), ..losing(0).retrying() }, ONE_WRITE;
+        SingleLeader::majority(3), losing(0).retrying().cutting(&[(1, 0), (2, 0)]), ONE_WRITE;
         reached AN_UPDATE_IS_APPENDED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 4;
@@ -155,11 +147,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "appointed-leader-leads" [A28]
         "Can a cluster always recover if a message of an appointment is lost?"
-        in_sync(2, 1),
-        controlled(
-            2,
-            FaultBudget { losses: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).repeating().retrying(), WRITE_ANYWHERE;
+        in_sync(2, 1), controlled(2).with_losses(1).with_suspicions(1).repeating().retrying(),
+        WRITE_ANYWHERE;
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, CONVERGES, CAN_ALWAYS_RECOVER;
 

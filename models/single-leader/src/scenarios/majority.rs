@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::Persistence;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 pub(super) const MAJORITY: SingleLeader = SingleLeader::majority(3);
 
@@ -12,9 +11,7 @@ const fn persisting(persistence: Persistence) -> SingleLeader {
 
 /// A machine crashes, and a replica suspects the leader.
 const A_MACHINE_CRASHES: Environment =
-    faults(FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE })
-        .at_most_once()
-        .alike(&[1, 2]);
+    CALM.with_unclean_crashes(1).with_suspicions(1).at_most_once().alike(&[1, 2]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
     "majority-elects" [A34 A60]
@@ -36,13 +33,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         "Can one epoch have two leaders if a candidate of five starts another election with old votes in flight?"
         SingleLeader::majority(5),
         // Each candidate reaches only the voters that it needs.
-        Environment {
-            cut: Links::of(&[
-                (0, 1), (1, 0), (0, 2), (2, 0), (0, 4), (4, 0), (1, 4), (4, 1), (2, 3), (3, 2),
-                (2, 4), (4, 2),
-            ]),
-            ..suspicions(3).suspected_by(&[1, 3]).at_most_once()
-        }, &[];
+        suspicions(3).suspected_by(&[1, 3]).at_most_once().cutting(&[
+            (0, 1), (1, 0), (0, 2), (2, 0), (0, 4), (4, 0), (1, 4), (4, 1), (2, 3), (3, 2),
+            (2, 4), (4, 2),
+        ]), &[];
         reached ANOTHER_REPLICA_LEADS, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, STEPS_ARE_PROVED;
 
@@ -118,10 +112,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
     "leader-leads-again-after-sending" [A41]
         "May a leader send entries before they are on its own disk, if it leads its epoch again after a power failure?"
         SingleLeader { election: Election::Never, ..persisting(Persistence::WhileSending) },
-        Environment {
-            faults: FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), TWO_WRITES;
+        CALM.with_unclean_crashes(1).at_most_once().alike(&[1, 2]), TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LEADER_FORGETS_WHAT_IT_SENT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LOGS_MATCH 7;
@@ -136,8 +127,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
 
     "own-disk-completes-the-majority"
         "Is a write acknowledged while one follower is down, if the leader waits for its own disk?"
-        persisting(Persistence::InParallel),
-        Environment { down: ReplicaSet::of(&[2]), ..Environment::CALM }.at_most_once(), ONE_WRITE;
+        persisting(Persistence::InParallel), CALM.with_down(&[2]).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK;
 
@@ -158,11 +148,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
 
     "leader-restarts-before-its-disk" [A41]
         "Does an acknowledged write survive a restart and a power failure of a leader whose disk had not synced it?"
-        persisting(Persistence::InParallel),
-        Environment {
-            faults: FaultBudget { crashes: 1, ..A_MACHINE_CRASHES.faults },
-            ..A_MACHINE_CRASHES
-        }, ONE_WRITE;
+        persisting(Persistence::InParallel), A_MACHINE_CRASHES.with_crashes(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LEADER_FORGETS_WHAT_IT_SENT;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, LOGS_MATCH, LEADERS_ARE_COMPLETE,
             ACKNOWLEDGED_UPDATES_ARE_ON_DISK, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -170,11 +156,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
     "disk-is-replaced" [A42]
         "Does an acknowledged write survive if a replica returns with an empty disk under its old id?"
         MAJORITY,
-        Environment {
-            faults: FaultBudget { amnesias: 1, suspicions: 1, ..FaultBudget::NONE },
-            spared: ReplicaSet::of(&[0]),
-            ..Environment::CALM
-        }.at_most_once().alike(&[1, 2]), ONE_WRITE;
+        CALM.with_amnesias(1).with_suspicions(1).sparing(&[0]).at_most_once().alike(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EPOCHS_NEVER_DECREASE 1, ACKNOWLEDGED_UPDATES_ARE_ON_DISK 6,
@@ -196,8 +179,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
 
     "epochs-votes-and-leases-fence"
         "Does each replica ignore earlier epochs, vote once in an epoch, and honour the lease that it has promised?"
-        reads::lease(1),
-        faults(FaultBudget { suspicions: 1, ticks: 1, ..FaultBudget::NONE }).at_most_once(), &[];
+        reads::lease(1), suspicions(1).with_ticks(1).at_most_once(), &[];
         reached A_REPLICA_STANDS, A_LATER_LEADER_ACKNOWLEDGES;
         holds EARLIER_EPOCHS_ARE_IGNORED, REPLICAS_VOTE_ONCE, PROMISED_LEASES_ARE_HONOURED;
 };

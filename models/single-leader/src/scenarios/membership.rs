@@ -23,7 +23,7 @@ const ALL_OF_THREE: SingleLeader = SingleLeader {
 const TWO_REMOVALS: &[Client] = &[client(&[remove(1, 0)]), client(&[remove(2, 0)])];
 
 /// Replica 0 reaches only replica 1.
-pub(super) const ZERO_REACHES_ONE: Links = Links::of(&[(0, 2), (0, 3), (3, 0)]);
+pub(super) const ZERO_REACHES_ONE: &[(u8, u8)] = &[(0, 2), (0, 3), (3, 0)];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "one-change-at-a-time" [A60]
@@ -41,45 +41,42 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "leader-removes-itself" [A60]
         "Does a leader that removes itself count its own acknowledgement?"
         SingleLeader::majority(4),
-        Environment {
-            cut: Links::of(&[(1, 2), (2, 1), (1, 3), (3, 1)]),
-            ..suspicions(1).suspected_by(&[2]).at_most_once()
-        }, &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
+        suspicions(1).suspected_by(&[2]).at_most_once().cutting(&[(1, 2), (2, 1), (1, 3), (3, 1)]),
+        &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
         claims MEMBERSHIP_HOLDS;
 
     "whoever-joins-acknowledges" [A60]
         "Does the leader wait for a new member before it can take over, if all must acknowledge?"
         SingleLeader { members: ReplicaSet::first(2), ..ALL_OF_THREE },
-        Environment { spared: ReplicaSet::of(&[1, 2]), ..failures(1, 1).suspected_by(&[2]) },
+        failures(1, 1).suspected_by(&[2]).sparing(&[1, 2]),
         &[client(&[add_replica(2, 0), write("x", "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "whoever-is-down-is-removed" [A60]
         "Do writes complete after a failed replica is removed, if all members must acknowledge?"
-        ALL_OF_THREE, Environment { down: ReplicaSet::of(&[2]), ..Environment::CALM },
-        &[client(&[remove(2, 0), write("x", "1", 0)])];
+        ALL_OF_THREE, CALM.with_down(&[2]), &[client(&[remove(2, 0), write("x", "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "whoever-is-waited-for-stays" [A60]
         "Can the only follower be removed if a write needs its acknowledgement?"
-        SingleLeader { ack: AckRule::Followers(1), ..SingleLeader::majority(2) }, Environment::CALM,
+        SingleLeader { ack: AckRule::Followers(1), ..SingleLeader::majority(2) }, CALM,
         &[client(&[remove(1, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "whoever-must-be-in-sync-stays" [A60]
         "Can one of two replicas be removed if two must be in sync?"
-        SingleLeader { ack: AckRule::InSync { at_least: 2 }, ..SingleLeader::majority(2) },
-        Environment::CALM, &[client(&[remove(1, 0), write("x", "1", 0)])];
+        SingleLeader { ack: AckRule::InSync { at_least: 2 }, ..SingleLeader::majority(2) }, CALM,
+        &[client(&[remove(1, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "whoever-joins-is-down" [A60]
         "Do writes complete after a failed replica is added, if the leader drops silent followers?"
         SingleLeader { members: ReplicaSet::first(2), eviction: Eviction::Local, ..ALL_OF_THREE },
-        Environment { down: ReplicaSet::of(&[2]), ..suspicions(1) }.suspected_by(&[0]),
+        suspicions(1).with_down(&[2]).suspected_by(&[0]),
         &[client(&[add_replica(2, 0), write("x", "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, MEMBERS_CHANGE, A_FOLLOWER_IS_EVICTED;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -87,10 +84,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "removed-replica-stands" [A60]
         "Can a removed replica become leader if it has not heard of its removal?"
         SingleLeader::majority(3),
-        Environment {
-            cut: Links::of(&[(0, 2), (2, 0)]),
-            ..suspicions(1).suspected_by(&[2]).at_most_once()
-        },
+        suspicions(1).suspected_by(&[2]).at_most_once().cutting(&[(0, 2), (2, 0)]),
         // The removal that comes second has to wait for the first, even if a write came into
         // the log after that.
         &[
@@ -103,20 +97,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "leader-that-waits-for-nobody-leaves" [A60]
         "Do followers learn that an asynchronous leader has removed itself?"
         SingleLeader { ack: AckRule::Asynchronous, ..SingleLeader::majority(3) },
-        Environment::CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
+        CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "leader-that-shows-what-is-appended-leaves" [A60]
         "Does a leader finish its own removal if readers see appended entries at once?"
         SingleLeader { visibility: Visibility::Appended, ..SingleLeader::majority(3) },
-        Environment::CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
+        CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE, A_LEADER_STEPS_DOWN;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "one-change-after-another" [A60]
         "Can all members but one leave, one after another?"
-        SingleLeader::majority(3), Environment::CALM,
+        SingleLeader::majority(3), CALM,
         &[client(&[remove(1, 0), remove(2, 0), remove(0, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_LEADER_IS_ALONE;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, QUIET_MEANS_CONVERGED;
@@ -124,7 +118,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "whoever-joins-gets-everything" [A60]
         "Does a new member receive the whole log if a message carries one entry?"
         SingleLeader { members: ReplicaSet::first(2), batch: 1, ..SingleLeader::majority(3) },
-        Environment::CALM.at_most_once(), &[client(&[write("x", "1", 0), add_replica(2, 0)])];
+        CALM.at_most_once(), &[client(&[write("x", "1", 0), add_replica(2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG;
 
@@ -139,17 +133,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "removed-leader-is-asked-to-read" [A60]
         "Does a leader count itself for read confirmation during its own removal?"
         SingleLeader::majority(4),
-        Environment {
-            cut: Links::of(&[(0, 3), (3, 0), (1, 2), (2, 1), (1, 3), (3, 1)]),
-            ..suspicions(1).suspected_by(&[2]).at_most_once()
-        }, &[client(&[remove(0, 0)]), client(&[write("x", "1", 2), read("x", 0)])];
+        suspicions(1).suspected_by(&[2]).at_most_once()
+            .cutting(&[(0, 3), (3, 0), (1, 2), (2, 1), (1, 3), (3, 1)]),
+        &[client(&[remove(0, 0)]), client(&[write("x", "1", 2), read("x", 0)])];
         reached MEMBERS_CHANGE, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "two-changes-at-once" [A60]
         "Does an acknowledged write survive if two members leave at the same time?"
-        without(Safeguard::OneChangeAtATime, SingleLeader::majority(3)),
-        suspicions(1).suspected_by(&[1]).at_most_once(),
+        without(Safeguard::OneChangeAtATime, SingleLeader::majority(3)), ONE_SUSPECTS,
         &[client(&[remove(1, 0)]), client(&[remove(2, 0)]), client(&[write("x", "1", 0)])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -158,7 +150,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "new-leader-changes-members-at-once" [A60]
         "Is the next leader complete if a new leader changes members before it has committed anything?"
         without(Safeguard::ChangesAfterOwnCommit, SingleLeader::majority(4)),
-        Environment { cut: ZERO_REACHES_ONE, ..suspicions(2).suspected_by(&[0, 2]) }.at_most_once(),
+        suspicions(2).suspected_by(&[0, 2]).cutting(ZERO_REACHES_ONE).at_most_once(),
         &[client(&[remove(3, 0)]), client(&[remove(0, 2)])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -38,10 +38,12 @@ mod dataless;
 use super::{AckRule, Election, ReadRule, Safeguard, SingleLeader};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write, write_anywhere};
+use holdfast_cluster::script::{
+    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, read_anywhere,
+    take, transact, write, write_anywhere,
+};
 use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,
-    Step, Verdict, claims, scenarios,
+    Ask, At, Client, Environment, Property, Section, Step, Verdict, claims, scenarios,
 };
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -110,35 +112,30 @@ const MEMBERS_3: ReplicaSet = ReplicaSet::first(3);
 const LINEARIZABLE: Property<SingleLeader> = Property::guarantee(Guarantee::Linearizable);
 const CONSISTENT_PREFIX: Property<SingleLeader> = Property::guarantee(Guarantee::ConsistentPrefix);
 const READ_YOUR_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::ReadYourWrites);
+const MONOTONIC_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicWrites);
 const MONOTONIC_READS: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicReads);
+
+/// The same with three replicas.
+const fn of_three(protocol: SingleLeader) -> SingleLeader {
+    SingleLeader { replicas: 3, members: MEMBERS_3, ..protocol }
+}
 
 /// The same without a safeguard.
 const fn without(safeguard: Safeguard, protocol: SingleLeader) -> SingleLeader {
     SingleLeader { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
-/// These faults, and no others.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, ..Environment::CALM }
-}
+/// Datagrams, and no fault.
+const CALM: Environment = Environment::CALM;
 
 /// Suspicions, and no other faults. Whether a suspicion is right makes no difference to what follows.
 const fn suspicions(suspicions: u8) -> Environment {
-    faults(FaultBudget { suspicions, ..FaultBudget::NONE })
+    CALM.with_suspicions(suspicions)
 }
 
 /// Crashes of processes, and suspicions.
 const fn failures(crashes: u8, suspicions: u8) -> Environment {
-    faults(FaultBudget { crashes, suspicions, ..FaultBudget::NONE })
-}
-
-/// A client whose requests carry the token of what its session has seen.
-const fn client_with_token(script: &'static [Step]) -> Client {
-    Client { session: Session::WithToken, script }
-}
-
-const fn read_anywhere(key: &'static str) -> Step {
-    Step::Ask(Ask::Read(key), At::Any)
+    CALM.with_crashes(crashes).with_suspicions(suspicions)
 }
 
 /// One client, one update at the first leader.
@@ -146,3 +143,26 @@ const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
 
 /// One update at the first leader, one at any replica.
 const TWO_WRITES: &[Client] = &[client(&[write("x", "1", 0)]), client(&[write_anywhere("x", "2")])];
+
+/// Two updates at the first leader, one after the other.
+const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+
+/// One update at a later leader, one read at the first.
+const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
+
+/// One update, at any replica that answers.
+const WRITE_ANYWHERE: &[Client] = &[client(&[write_anywhere("x", "1")])];
+
+/// One leader that never changes.
+const ALONE: SingleLeader = SingleLeader {
+    election: Election::Never,
+    read: ReadRule::LeaderLocal,
+    ..SingleLeader::majority(1)
+};
+
+/// The leader never changes, and every replica answers reads.
+const FOLLOWER_READS: SingleLeader =
+    SingleLeader { election: Election::Never, read: ReadRule::FollowerLocal, ..ASYNCHRONOUS };
+
+/// Replica 1 suspects the leader.
+const ONE_SUSPECTS: Environment = suspicions(1).suspected_by(&[1]).at_most_once();

@@ -9,19 +9,19 @@ use crate::Monitors;
 const TWO_MONITORS: SingleLeader = SingleLeader { monitors: Monitors::Two, ..in_sync(3, 1) };
 
 /// Both monitors suspect the leader. They do not fail. Replicas reach the controller alone.
-const BOTH_APPOINT: Environment = Environment {
-    cut: Links::of(&[(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)]),
-    spared: ReplicaSet::of(&[3, 4]),
-    ..suspicions(2).suspected_by(&[3, 4]).at_most_once().alike(&[1, 2])
-};
+const BOTH_APPOINT: Environment = suspicions(2)
+    .suspected_by(&[3, 4])
+    .at_most_once()
+    .alike(&[1, 2])
+    .sparing(&[3, 4])
+    .cutting(&[(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)]);
 
 /// The leader drops replica 2, which reaches no other, and the second monitor suspects the leader.
-const ONE_LAGS: Environment = Environment {
-    cut: Links::of(&[(0, 2), (2, 0), (1, 2), (2, 1)]),
-    network: NetworkKind::Fifo,
-    spared: ReplicaSet::of(&[3, 4]),
-    ..suspicions(2).suspected_by(&[0, 4])
-};
+const ONE_LAGS: Environment = suspicions(2)
+    .suspected_by(&[0, 4])
+    .in_order()
+    .sparing(&[3, 4])
+    .cutting(&[(0, 2), (2, 0), (1, 2), (2, 1)]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Monitors";
     "monitors-number-epochs-themselves"
@@ -54,10 +54,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Monitors";
     "second-monitor-appoints"
         "Does the second monitor replace a leader that is down?"
         TWO_MONITORS,
-        Environment {
-            spared: ReplicaSet::of(&[3, 4]),
-            ..down(&[0], 2)
-        }.suspected_by(&[4]).at_most_once().alike(&[1, 2]), &[];
+        down(&[0], 2).sparing(&[3, 4]).suspected_by(&[4]).at_most_once().alike(&[1, 2]), &[];
         reached ANOTHER_REPLICA_LEADS, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
 

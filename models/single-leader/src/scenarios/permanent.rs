@@ -3,13 +3,8 @@
 use super::*;
 
 /// One of the followers crashes for good.
-const FOLLOWER_NEVER_RETURNS: Environment = Environment {
-    faults: FaultBudget { permanent_crashes: 1, ..FaultBudget::NONE },
-    spared: ReplicaSet::of(&[0]),
-    ..Environment::CALM
-}
-.repeating()
-.retrying();
+const FOLLOWER_NEVER_RETURNS: Environment =
+    CALM.with_permanent_crashes(1).sparing(&[0]).repeating().retrying();
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Crashes for good";
     "follower-never-returns"

@@ -9,10 +9,7 @@ const PRE_VOTE: SingleLeader = SingleLeader { election: Election::PreVote, ..MAJ
 const ONE_RETURNS: Environment = suspicions(1).suspected_by(&[2]).at_most_once();
 
 /// Every replica hears the leader, and the leader hears none. So only the leader notices.
-const DEAF: Environment =
-    Environment { cut: Links::of(&[(1, 0), (2, 0)]), ..suspicions(3) }.at_most_once();
-
-const WRITE_ANYWHERE: &[Client] = &[client(&[write_anywhere("x", "1")])];
+const DEAF: Environment = suspicions(3).cutting(&[(1, 0), (2, 0)]).at_most_once();
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Pre-vote and check-quorum";
     "returning-replica-deposes-the-leader"

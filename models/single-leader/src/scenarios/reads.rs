@@ -14,19 +14,14 @@ pub(super) const fn lease(promise: u64) -> SingleLeader {
 
 /// Clocks that differ by one tick at most, and move this often. Replicas 0 and 1 hear only replica 2.
 pub(super) const fn skewed(ticks: u8) -> Environment {
-    Environment {
-        faults: FaultBudget { suspicions: 1, repeats: 1, ticks, ..FaultBudget::NONE },
-        clock_skew: 1,
-        cut: Links::of(&[(0, 1), (1, 0)]),
-        ..Environment::CALM
-    }
-    .suspected_by(&[1])
-    .at_most_once()
+    suspicions(1)
+        .with_repeats(1)
+        .with_ticks(ticks)
+        .with_skew(1)
+        .cutting(&[(0, 1), (1, 0)])
+        .suspected_by(&[1])
+        .at_most_once()
 }
-
-/// One update at a later leader, one read at the first.
-pub(super) const WRITE_AND_READ: &[Client] =
-    &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
     "leader-reads-without-asking" [A50]
@@ -87,21 +82,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 
     "lease-is-not-honoured" [A53]
         "Is a lease read linearizable if followers vote despite a running lease?"
-        without(Safeguard::LeaseHonoured, lease(3)), Environment { clock_skew: 0, ..skewed(0) },
-        WRITE_AND_READ;
+        without(Safeguard::LeaseHonoured, lease(3)), skewed(0).with_skew(0), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LINEARIZABLE 15;
 
     "promise-outlives-a-restart" [A52]
         "Does a follower honour a lease promise after a restart?"
-        lease(1),
-        Environment {
-            faults: FaultBudget { crashes: 1, ..skewed(2).faults },
-            clock_skew: 0,
-            spared: ReplicaSet::of(&[0, 1]),
-            ..skewed(2)
-        }, WRITE_AND_READ;
+        lease(1), skewed(2).with_crashes(1).with_skew(0).sparing(&[0, 1]), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -122,14 +110,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
             ..SingleLeader::majority(5)
         },
         // Two followers make a majority with the leader, and one of them with those that elect.
-        Environment {
-            faults: FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE },
-            cut: Links::of(&[
-                (0, 2), (2, 0), (0, 4), (4, 0), (1, 2), (2, 1), (1, 3), (3, 1), (1, 4), (4, 1),
-                (3, 4), (4, 3),
-            ]),
-            ..Environment::CALM
-        }.suspected_by(&[2]).at_most_once(),
+        suspicions(1).with_repeats(1).cutting(&[
+            (0, 2), (2, 0), (0, 4), (4, 0), (1, 2), (2, 1), (1, 3), (3, 1), (1, 4), (4, 1),
+            (3, 4), (4, 3),
+        ]).suspected_by(&[2]).at_most_once(),
         &[client(&[write("x", "1", 0)]), client(&[read("x", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX, NO_READ_IS_UNDONE;
@@ -150,13 +134,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 
     "promise-outlives-its-lease-at-length" [A52] thorough
         "Is a lease read linearizable if all replicas can reach each other?"
-        lease(3), Environment { cut: Links::NONE, ..skewed(8) }, WRITE_AND_READ;
+        lease(3), skewed(8).cutting(&[]), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "follower-refuses-a-read"
         "Does a follower answer a read that only the leader may serve, by refusing it?"
-        SingleLeader::majority(3), Environment::CALM, &[client(&[read("x", 1)])];
+        SingleLeader::majority(3), CALM, &[client(&[read("x", 1)])];
         reached A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CLIENTS_ARE_SENT_ON;
 };

@@ -6,9 +6,7 @@ use super::*;
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
     "announcement-is-lost" [A28]
         "Does an appointed leader lead if the first announcement is lost?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { losses: 1, suspicions: 1, ..FaultBudget::NONE }).repeating(),
-        ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_losses(1).with_suspicions(1).repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_APPOINTED,
             QUIET_MEANS_DECIDED, QUIET_MEANS_WAITED_FOR, QUIET_MEANS_CONVERGED,
@@ -16,25 +14,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
 
     "registration-is-lost" [A31]
         "Does the registry learn of a restart if the first registration is lost?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { losses: 1, crashes: 1, ..FaultBudget::NONE }).repeating(),
-        ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_losses(1).with_crashes(1).repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, VERSIONS_DIFFER, QUIET_MEANS_REGISTERED,
             QUIET_MEANS_APPOINTED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "controller-restarts" [A28]
         "Does a restarted controller remember which leader it has appointed?"
-        in_sync(2, 1),
-        Environment { spared: ReplicaSet::of(&[0, 1]), ..failures(1, 1).at_most_once() }, ONE_WRITE;
+        in_sync(2, 1), failures(1, 1).at_most_once().sparing(&[0, 1]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID,
             ONE_LEADER_PER_EPOCH, EPOCHS_NEVER_DECREASE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "leader-has-nothing-to-say" [A28]
         "Does an idle leader's heartbeat prevent the controller from replacing it?"
-        in_sync(2, 1),
-        controlled(2, FaultBudget { suspicions: 1, ..FaultBudget::NONE }).at_most_once(), ONE_WRITE;
+        in_sync(2, 1), controlled(2).with_suspicions(1).at_most_once(), ONE_WRITE;
         claims IS_HEARD;
 
     "elected-leader-has-nothing-to-say" [A34]
@@ -44,37 +38,28 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
 
     "client-removes-a-registered-replica" [A28]
         "Can a client remove a replica if a registry keeps the membership?"
-        in_sync(2, 1), Environment::CALM,
-        &[client(&[Step::Ask(Ask::RemoveReplica(1), At::Replica(0))])];
+        in_sync(2, 1), CALM, &[client(&[Step::Ask(Ask::RemoveReplica(1), At::Replica(0))])];
         reached EVERY_CLIENT_IS_DONE;
         unreachable MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "eligible-replica-leads" [A33]
         "Does an eligible replica count as in sync once it leads?"
-        in_sync(2, 2),
-        controlled(
-            2,
-            FaultBudget { suspicions: 2, ..FaultBudget::NONE },
-        ).suspected_by(&[0, 2]).repeating(), &[];
+        in_sync(2, 2), controlled(2).with_suspicions(2).suspected_by(&[0, 2]).repeating(), &[];
         reached A_FOLLOWER_IS_ELIGIBLE, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_WAITED_FOR;
 
     "eligible-replica-forgets" [A31 A33]
         "Can an eligible replica become leader after it lost unsynced data?"
         lazy(2, 2),
-        controlled(
-            2,
-            FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE },
-        ).suspected_by(&[0]).at_most_once(), ONE_WRITE;
+        controlled(2).with_unclean_crashes(1).with_suspicions(1).suspected_by(&[0]).at_most_once(),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_ELIGIBLE;
         holds REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "restarted-follower-acknowledges"
         "Is every write answered if a follower in sync restarts, and registers with a new incarnation?"
-        in_sync(2, 2),
-        Environment { spared: ReplicaSet::of(&[0, 2]), ..failures(1, 0) }.repeating().retrying(),
-        ONE_WRITE;
+        in_sync(2, 2), failures(1, 0).sparing(&[0, 2]).repeating().retrying(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 };

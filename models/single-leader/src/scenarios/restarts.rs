@@ -11,45 +11,26 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
     "candidate-that-asked-in-vain-restarts" [A11]
         "Can a candidate become leader by restarting without a vote?"
         SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
             ack: AckRule::Followers(1),
             election: Election::BestReachable,
-            ..ASYNCHRONOUS
-        },
-        Environment {
-            cut: Links::of(&[(2, 1)]),
-            spared: ReplicaSet::of(&[0, 2]),
-            ..failures(1, 1).suspected_by(&[1])
-        }, ONE_WRITE;
+            ..of_three(ASYNCHRONOUS)
+        }, failures(1, 1).suspected_by(&[1]).sparing(&[0, 2]).cutting(&[(2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_STANDS;
         unreachable ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "candidate-that-followed-restarts" [A11]
         "Can a candidate that follows another leader lead the same epoch after a restart?"
-        SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
-            election: Election::BestReachable,
-            ..ASYNCHRONOUS
-        },
-        Environment {
-            cut: Links::of(&[(1, 2)]),
-            spared: ReplicaSet::of(&[0, 2]),
-            ..failures(1, 3).suspected_by(&[1, 2])
-        }.at_most_once(), &[];
+        SingleLeader { election: Election::BestReachable, ..of_three(ASYNCHRONOUS) },
+        failures(1, 3).suspected_by(&[1, 2]).sparing(&[0, 2]).cutting(&[(1, 2)]).at_most_once(),
+        &[];
         reached A_REPLICA_STANDS, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, ONE_LEADER_PER_EPOCH;
 
     "follower-forgets-what-it-acknowledged" [A42]
         "Does a follower catch up after it lost entries that its leader believes it holds?"
         SingleLeader { persistence: Persistence::Lazy, ..LED },
-        Environment {
-            faults: FaultBudget { unclean_crashes: 1, losses: 1, ..FaultBudget::NONE },
-            spared: ReplicaSet::of(&[0]),
-            ..Environment::CALM
-        }.repeating(), ONE_WRITE;
+        CALM.with_unclean_crashes(1).with_losses(1).sparing(&[0]).repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED;
         violated FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 6;
@@ -58,11 +39,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
     "follower-forgets-what-it-received" [A42]
         "Does a follower catch up after it lost entries that it acknowledged before syncing?"
         SingleLeader { ack_means: AckMeans::Received, ..LED },
-        Environment {
-            faults: FaultBudget { unclean_crashes: 1, losses: 1, ..FaultBudget::NONE },
-            spared: ReplicaSet::of(&[0]),
-            ..Environment::CALM
-        }.repeating(), ONE_WRITE;
+        CALM.with_unclean_crashes(1).with_losses(1).sparing(&[0]).repeating(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
 
@@ -83,7 +60,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
 
     "leader-goes-down-between-two-messages" [A45]
         "Do followers converge if the leader crashes after it sent an entry to one of them?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..LED },
+        of_three(LED),
         Environment { crash_points: CrashPoints::BetweenEffects, ..failures(1, 0) }.repeating(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;

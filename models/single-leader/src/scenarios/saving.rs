@@ -19,8 +19,7 @@ const ADD_AND_READ: &[Client] =
 const fn one_crash(spared: &[u8], suspicions: u8, suspected_by: &[u8]) -> Environment {
     Environment {
         crash_points: CrashPoints::BetweenEffects,
-        spared: ReplicaSet::of(spared),
-        ..failures(1, suspicions).suspected_by(suspected_by)
+        ..failures(1, suspicions).suspected_by(suspected_by).sparing(spared)
     }
 }
 
@@ -32,22 +31,19 @@ const OVERWRITE_AND_READ: &[Client] = &[
     client_with_token(&[read("x", 1), read("x", 1)]),
 ];
 
-const THREE_REPLICAS: SingleLeader =
-    SingleLeader { replicas: 3, members: MEMBERS_3, ..ASYNCHRONOUS };
+const THREE_REPLICAS: SingleLeader = of_three(ASYNCHRONOUS);
 
 /// Snapshots are followed by at least one entry.
 const KEEPING_ONE: SingleLeader =
     SingleLeader { compact_after: Some(1), compact_keeping: 1, ..THREE_REPLICAS };
 
 /// Replica 1 takes over from replica 0, which crashes. Replica 2 hears replica 0 alone.
-const DEPOSED_LEADER_CRASHES: Environment = Environment {
-    cut: Links::of(&[(1, 2), (2, 0), (2, 1)]),
-    ..one_crash(&[1, 2], 1, &[1]).at_most_once()
-};
+const DEPOSED_LEADER_CRASHES: Environment =
+    one_crash(&[1, 2], 1, &[1]).at_most_once().cutting(&[(1, 2), (2, 0), (2, 1)]);
 
 /// The same, and replica 1 does not hear replica 0.
 const DEPOSED_LEADER_IS_NOT_HEARD: Environment =
-    Environment { cut: Links::of(&[(0, 1), (1, 2), (2, 0), (2, 1)]), ..DEPOSED_LEADER_CRASHES };
+    DEPOSED_LEADER_CRASHES.cutting(&[(0, 1), (1, 2), (2, 0), (2, 1)]);
 
 const WRITE_AT_TWO_LEADERS: &[Client] =
     &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("y", "1", 1)])];

@@ -26,8 +26,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
 
     "any-follower-takes-over" [A10]
         "Does an acknowledged write survive if one of two followers acknowledges and either may take over?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..ONE_FOLLOWER },
-        suspicions(1).alike(&[1, 2]), ONE_WRITE;
+        of_three(ONE_FOLLOWER), suspicions(1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
@@ -35,37 +34,24 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
     "best-reachable-follower-takes-over" [A11]
         "Does an acknowledged write survive if the follower with the longest log takes over, without fencing the \
                        others?"
-        SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
-            election: Election::BestReachable,
-            ..ONE_FOLLOWER
-        }, suspicions(1).alike(&[1, 2]), ONE_WRITE;
+        SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) },
+        suspicions(1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_CANDIDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "unreachable-follower-had-it" [A11 A13]
         "Does an acknowledged write survive if the new leader could not reach the follower that acknowledged it?"
-        SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
-            election: Election::BestReachable,
-            ..ONE_FOLLOWER
-        }, Environment { cut: Links::of(&[(1, 2), (2, 1)]), ..suspicions(2) }.alike(&[1, 2]),
-        ONE_WRITE;
+        SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) },
+        suspicions(2).cutting(&[(1, 2), (2, 1)]).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
 
     "all-followers-are-fenced-first" [A12]
         "Does an acknowledged write survive if every follower first promises to ignore the old leader?"
-        SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
-            election: Election::Fenced,
-            ..ONE_FOLLOWER
-        }, failures(1, 1).alike(&[1, 2]), ONE_WRITE;
+        SingleLeader { election: Election::Fenced, ..of_three(ONE_FOLLOWER) },
+        failures(1, 1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES,
             A_CANDIDATE_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED,
@@ -84,13 +70,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
     "majority-of-five-elects" [A15]
         "Is one follower's acknowledgement enough if a majority of five elects the leader?"
         elected(5),
-        Environment {
-            cut: Links::of(&[
-                (0, 2), (0, 3), (0, 4), (1, 2), (1, 3), (1, 4), (2, 0), (2, 1), (3, 0), (3, 1),
-                (4, 0), (4, 1),
-            ]),
-            ..suspicions(1)
-        }.alike(&[2, 3, 4]), ONE_WRITE;
+        suspicions(1).cutting(&[
+            (0, 2), (0, 3), (0, 4), (1, 2), (1, 3), (1, 4), (2, 0), (2, 1), (3, 0), (3, 1),
+            (4, 0), (4, 1),
+        ]).alike(&[2, 3, 4]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
@@ -99,19 +82,16 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         "Are two followers' acknowledgements enough if a majority of five elects the leader?"
         SingleLeader { ack: AckRule::Followers(2), ..elected(5) },
         // Two followers make a majority with the leader, and one of them with those that elect.
-        Environment {
-            cut: Links::of(&[
-                (0, 2), (2, 0), (0, 4), (4, 0), (1, 2), (2, 1), (1, 3), (3, 1), (1, 4), (4, 1),
-                (3, 4), (4, 3),
-            ]),
-            ..suspicions(1).suspected_by(&[2]).at_most_once()
-        }, ONE_WRITE;
+        suspicions(1).suspected_by(&[2]).at_most_once().cutting(&[
+            (0, 2), (2, 0), (0, 4), (4, 0), (1, 2), (2, 1), (1, 3), (3, 1), (1, 4), (4, 1),
+            (3, 4), (4, 3),
+        ]), ONE_WRITE;
         claims ELECTED_HOLDS;
 
     "follower-acknowledges-from-memory" [A41]
         "Does an acknowledged write survive if the follower acknowledges before it syncs?"
         SingleLeader { ack_means: AckMeans::Received, ..ONE_FOLLOWER },
-        faults(FaultBudget { unclean_crashes: 1, suspicions: 1, ..FaultBudget::NONE }), ONE_WRITE;
+        CALM.with_unclean_crashes(1).with_suspicions(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;

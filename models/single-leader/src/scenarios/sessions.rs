@@ -5,16 +5,11 @@ use crate::{AckMeans, AckTimeout, Visibility};
 
 const CAUSAL_ACROSS_NOTIFICATION: Property<SingleLeader> =
     Property::guarantee(Guarantee::CausalAcrossNotification);
-const MONOTONIC_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicWrites);
 const WRITES_FOLLOW_READS: Property<SingleLeader> =
     Property::guarantee(Guarantee::WritesFollowReads);
 const AT_MOST_ONE_BEHIND: Property<SingleLeader> =
     Property::guarantee(Guarantee::BoundedStaleness { versions: 1 });
 const CAUSAL: Property<SingleLeader> = Property::guarantee(Guarantee::Causal);
-
-/// Any replica answers reads, and the leader never changes.
-const FOLLOWER_READS: SingleLeader =
-    SingleLeader { election: Election::Never, read: ReadRule::FollowerLocal, ..ASYNCHRONOUS };
 
 /// One client puts a packet into the store and tells a friend, who looks for it at another replica.
 const RED_PACKET: &[Client] = &[
@@ -49,22 +44,22 @@ const THREE_WRITES: &[Client] = &[
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
     "red-packet" [D01 D02]
         "Does a reader at a follower see a write that the writer told it about?"
-        FOLLOWER_READS, Environment::CALM, RED_PACKET;
+        FOLLOWER_READS, CALM, RED_PACKET;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, READ_YOUR_WRITES, MONOTONIC_READS, CAUSAL;
         violated LINEARIZABLE 7, CAUSAL_ACROSS_NOTIFICATION 7;
 
     "red-packet-with-token" [D03]
         "Does a reader at a follower see a write if the writer passes its session token on?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, Environment::CALM,
+        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
         RED_PACKET_WITH_TOKEN;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;
 
     "red-packet-applied-everywhere" [D03]
         "Does a reader at a follower see a write if it is acknowledged only once every replica shows it?"
-        SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..FOLLOWER_READS },
-        Environment::CALM, RED_PACKET;
+        SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..FOLLOWER_READS }, CALM,
+        RED_PACKET;
         claims RED_PACKET_HOLDS;
 
     "applied-write-is-shown-after-a-restart"
@@ -91,7 +86,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
 
     "red-packet-at-the-leader" [D03]
         "Does a reader at the leader see a write that the writer told it about?"
-        SingleLeader::majority(3), Environment::CALM.alike(&[1, 2]), RED_PACKET_AT_THE_LEADER;
+        SingleLeader::majority(3), CALM.alike(&[1, 2]), RED_PACKET_AT_THE_LEADER;
         claims RED_PACKET_HOLDS;
 
     "red-packet-before-a-majority-has-it" [D03]
@@ -100,7 +95,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
             read: ReadRule::FollowerWithToken,
             visibility: Visibility::Committed,
             ..FOLLOWER_READS
-        }, Environment::CALM, RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
+        }, CALM, RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;
 
@@ -128,21 +123,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
 
     "follower-lags" [D08]
         "How many writes can a read at a follower miss?"
-        FOLLOWER_READS, Environment::CALM, THREE_WRITES;
+        FOLLOWER_READS, CALM, THREE_WRITES;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated AT_MOST_ONE_BEHIND 9;
 
     "lag-is-limited" [D08]
         "Can a read at a follower miss two writes if the leader refuses writes while the follower lacks one?"
-        SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS }, Environment::CALM, THREE_WRITES;
+        SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS }, CALM, THREE_WRITES;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, AT_MOST_ONE_BEHIND;
 
     "one-of-two-followers-lags" [D08]
         "Can a read at a follower miss two writes if the leader limits the lag of both followers?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, lag_limit: Some(1), ..FOLLOWER_READS },
-        Environment::CALM.at_most_once(),
+        SingleLeader { lag_limit: Some(1), ..of_three(FOLLOWER_READS) }, CALM.at_most_once(),
         &[
             client(&[write("x", "1", 0), write("x", "2", 0), write("x", "3", 0)]),
             client(&[read("x", 2)]),
@@ -152,9 +146,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
 
     "lag-is-limited-and-the-follower-down" [D08]
         "Do writes complete while the follower is down, if the leader limits its lag?"
-        SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS },
-        Environment { down: ReplicaSet::of(&[1]), ..Environment::CALM },
-        &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+        SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS }, CALM.with_down(&[1]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
         unreachable EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -12,21 +12,20 @@ const ALL_BUT_DEPOSED: SingleLeader = SingleLeader { eviction: Eviction::Deposed
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
     "every-follower-acknowledges" [A22]
         "Does an acknowledged write survive any failover if every follower has it?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..ALL },
-        failures(1, 1).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        of_three(ALL), failures(1, 1).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "deposed-leader-is-waited-for" [A23]
         "Are reads at a deposed leader current if the new leader still waits for its acknowledgement?"
-        ALL, suspicions(1), &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
+        ALL, suspicions(1), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, LINEARIZABLE;
 
     "deposed-leader-is-evicted" [A24 A25]
         "Are reads at a deposed leader linearizable if the new leader no longer waits for it?"
-        ALL_BUT_DEPOSED, suspicions(1), &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
+        ALL_BUT_DEPOSED, suspicions(1), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE,
             A_FOLLOWER_IS_EVICTED;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -34,8 +33,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
 
     "deposed-leader-of-three-is-evicted" [A24 A25]
         "Are reads at a deposed leader of three replicas linearizable if the new leader no longer waits for it?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..ALL_BUT_DEPOSED },
-        suspicions(1).at_most_once(),
+        of_three(ALL_BUT_DEPOSED), suspicions(1).at_most_once(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)]), client(&[read("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -52,11 +50,9 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
     "followers-show-what-not-all-have" [A56]
         "What do readers see at a follower that shows a write before the other followers have it?"
         SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
             ack_means: AckMeans::Applied,
             read: ReadRule::FollowerLocal,
-            ..ALL
+            ..of_three(ALL)
         }, suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -64,8 +60,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
 
     "every-follower-acknowledges-at-length" [A22] thorough
         "Do two writes survive two failovers and a crash if every follower acknowledges them?"
-        SingleLeader { replicas: 3, members: MEMBERS_3, ..ALL },
-        failures(1, 2).at_most_once().alike(&[1, 2]), TWO_WRITES;
+        of_three(ALL), failures(1, 2).at_most_once().alike(&[1, 2]), TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;

@@ -2,66 +2,47 @@
 
 use super::*;
 
-/// One leader that never changes.
-const ALONE: SingleLeader = SingleLeader {
-    election: Election::Never,
-    read: ReadRule::LeaderLocal,
-    ..SingleLeader::majority(1)
-};
-
 const CLEAR: Step = Step::Ask(Ask::Clear, At::Replica(0));
 
 /// Puts a value at `x`, if there is none.
-const CREATE: Step = Step::Ask(Ask::CompareAndSet("x", None, "1"), At::Replica(0));
+const CREATE: Step = compare_and_set("x", None, "1", 0);
 
 /// Writes `y`, unless `x` was ever written.
 const UNLESS_WRITTEN: Step =
     Step::Ask(Ask::TransactUnlessWritten(&["x"], &[("y", "1")]), At::Replica(0));
 
-const fn take(replica: u8) -> Step {
-    Step::Ask(Ask::Take("x"), At::Replica(replica))
-}
-
 /// Replaces what is at `x`, if that is `expected`.
 const fn change(expected: &'static str, value: &'static str) -> Step {
-    Step::Ask(Ask::CompareAndSet("x", Some(expected), value), At::Replica(0))
+    compare_and_set("x", Some(expected), value, 0)
 }
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clearing";
     "take-arrives-twice"
         "Is a value taken twice if the request arrives twice and the leader keeps no client table?"
-        without(Safeguard::DuplicatesRecognised, ALONE),
-        Environment {
-            network: NetworkKind::AtMostOnce,
-            faults: FaultBudget { retries: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }, &[client(&[write("x", "1", 0), take(0)])];
+        without(Safeguard::DuplicatesRecognised, ALONE), CALM.arriving_once().with_retries(1),
+        &[client(&[write("x", "1", 0), take("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated REQUESTS_ARE_APPENDED_ONCE 4, LINEARIZABLE 8;
 
     "two-clients-take"
         "Does only one of two clients take a value if the leader changes?"
-        SingleLeader::majority(3),
-        Environment {
-            faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().suspected_by(&[1]),
-        &[client(&[write("x", "1", 0), take(0)]), client(&[take(1)])];
+        SingleLeader::majority(3), ONE_SUSPECTS,
+        &[client(&[write("x", "1", 0), take("x", 0)]), client(&[take("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, LINEARIZABLE,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "values-are-compared-and-deleted"
         "Does a refused write leave the store unchanged?"
-        ALONE, Environment::CALM,
+        ALONE, CALM,
         &[client(&[
             write("x", "one", 0),
             change("one", "two"),
             change("one", "three"),
             read("x", 0),
             add("x", 1, 0),
-            Step::Ask(Ask::Delete("x"), At::Replica(0)),
+            delete("x", 0),
             read("x", 0),
         ])];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_COMES_TOO_LATE, AN_UPDATE_IS_REFUSED;
@@ -69,12 +50,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "value-is-created-once"
         "Do a failed create and an overflowing addition leave the store unchanged?"
-        ALONE, Environment::CALM,
+        ALONE, CALM,
         &[client(&[
             CREATE,
             CREATE,
             read("x", 0),
-            Step::Ask(Ask::Transact(&["x"], &[("x", "2")]), At::Replica(0)),
+            transact(&["x"], &[("x", "2")], 0),
             read("x", 0),
             add("n", i64::MAX, 0),
             add("n", 1, 0),
@@ -85,35 +66,29 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "transaction-comes-too-late"
         "Does a transaction commit after another client changed a key that it requires unchanged?"
-        ALONE, Environment::CALM, &[client(&[write("x", "1", 0), UNLESS_WRITTEN, read("y", 0)])];
+        ALONE, CALM, &[client(&[write("x", "1", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-clearing"
         "Does a transaction commit after another client cleared the store that it requires unchanged?"
-        ALONE, Environment::CALM, &[client(&[CLEAR, UNLESS_WRITTEN, read("y", 0)])];
+        ALONE, CALM, &[client(&[CLEAR, UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-deleting"
         "Does a transaction commit after another client deleted a key that it requires unchanged?"
-        ALONE, Environment::CALM,
-        &[client(&[Step::Ask(Ask::Delete("x"), At::Replica(0)), UNLESS_WRITTEN, read("y", 0)])];
+        ALONE, CALM, &[client(&[delete("x", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "store-is-cleared"
         "Does a cleared store stay empty under the next leader?"
-        SingleLeader::majority(3),
-        Environment {
-            faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.at_most_once().suspected_by(&[1]),
+        SingleLeader::majority(3), ONE_SUSPECTS,
         &[client(&[write("x", "1", 0), CLEAR]), client(&[read("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "clearing-is-lost"
         "Does a cleared store stay empty after a failover under asynchronous replication?"
-        ASYNCHRONOUS, faults(FaultBudget { suspicions: 1, ..FaultBudget::NONE }).at_most_once(),
-        &[client(&[write("x", "1", 0), CLEAR])];
+        ASYNCHRONOUS, suspicions(1).at_most_once(), &[client(&[write("x", "1", 0), CLEAR])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 4;

@@ -27,7 +27,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
     "client-asks-again-for-an-indeterminate-update" [A16]
         "Does a client that retries an indeterminate write get an answer after others have written?"
         SingleLeader { ack_timeout: AckTimeout::Indeterminate, ..ONE_FOLLOWER },
-        Environment { down: ReplicaSet::of(&[1]), ..suspicions(1) }.with_clients_alike(),
+        suspicions(1).with_down(&[1]).with_clients_alike(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
         reached AN_UPDATE_IS_INDETERMINATE;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -57,7 +57,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
 
     "followers-hear-with-the-next-update" [A19]
         "Does an acknowledged write become visible at the follower before the next write arrives?"
-        SingleLeader { read: ReadRule::FollowerLocal, ..ONE_FOLLOWER }, Environment::CALM,
+        SingleLeader { read: ReadRule::FollowerLocal, ..ONE_FOLLOWER }, CALM,
         WRITE_AND_READ_AT_THE_FOLLOWER;
         reached EVERY_CLIENT_IS_DONE;
         unreachable A_READ_FINDS_A_VALUE;
@@ -66,18 +66,16 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
     "followers-hear-at-once" [A19]
         "Does an acknowledged write become visible at the follower if the leader sends the commit index at once?"
         SingleLeader { read: ReadRule::FollowerLocal, notice: Notice::AtOnce, ..ONE_FOLLOWER },
-        Environment::CALM, WRITE_AND_READ_AT_THE_FOLLOWER;
+        CALM, WRITE_AND_READ_AT_THE_FOLLOWER;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, NO_READ_IS_UNDONE;
 
     "asynchronous-standby-runs-ahead" [A56]
         "What do readers see at a follower whose acknowledgement the leader does not need?"
         SingleLeader {
-            replicas: 3,
-            members: MEMBERS_3,
             visibility: Visibility::Appended,
             read: ReadRule::FollowerLocal,
-            ..ONE_FOLLOWER
+            ..of_three(ONE_FOLLOWER)
         }, suspicions(1).at_most_once(), &[client(&[write("x", "1", 0)]), client(&[read("x", 2)])];
         reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -22,7 +22,7 @@ const TWO_ACCOUNTS: &[Client] = &[
 ];
 
 /// Every request may be retried once, at any replica.
-const ASKED_AGAIN: Environment = faults(FaultBudget { retries: 1, ..FaultBudget::NONE });
+const ASKED_AGAIN: Environment = QUIET.with_retries(1);
 
 /// A client writes a key that was never written, and reads it.
 const CREATE_ANYWHERE: &[Client] = &[client(&[
@@ -30,12 +30,12 @@ const CREATE_ANYWHERE: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
-const ONE_ADDITION: &[Client] = &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
 
 /// A client that finds no name on a packet writes its own there.
 const TWO_OPEN: &[Client] = &[
-    client(&[Step::Ask(Ask::CompareAndSet("packet", None, "0"), At::Replica(0))]),
-    client(&[Step::Ask(Ask::CompareAndSet("packet", None, "1"), At::Replica(1))]),
+    client(&[compare_and_set("packet", None, "0", 0)]),
+    client(&[compare_and_set("packet", None, "1", 1)]),
 ];
 
 /// One addition at each of three replicas.
@@ -177,10 +177,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         "Can a retried compare-and-set change a value after its client was told that it failed?"
         write_sets(2), ASKED_AGAIN,
         &[
-            client(&[
-                Step::Ask(Ask::CompareAndSet("packet", Some("1"), "2"), At::Replica(1)),
-                read("packet", 1),
-            ]),
+            client(&[compare_and_set("packet", Some("1"), "2", 1), read("packet", 1)]),
             client(&[write("packet", "1", 1)]),
         ];
         reached EVERY_CLIENT_IS_DONE;

@@ -2,7 +2,6 @@
 
 use super::*;
 use holdfast_cluster::CrashPoints;
-use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Persistence, Rejoin};
 
 const ONE_WRITER: &[Client] = &[client(&[add("n", 1, 1)])];
@@ -30,7 +29,7 @@ const fn beginning_together() -> Certification {
 
 /// Crashes of machines, and repeated messages.
 const fn unclean(unclean_crashes: u8, repeats: u8) -> Environment {
-    faults(FaultBudget { unclean_crashes, repeats, ..FaultBudget::NONE })
+    QUIET.with_unclean_crashes(unclean_crashes).with_repeats(repeats)
 }
 
 /// Three replicas, and how far a restarted one trusts its disk.
@@ -40,14 +39,13 @@ const fn rejoining(rejoin: Rejoin) -> Certification {
 }
 
 /// The disk of replica 2 returns to an older copy, and replica 1 does not hear the leader.
-const A_VOTER_FORGETS: Environment = Environment {
-    faults: FaultBudget { forgets: 1, suspicions: 1, ..FaultBudget::NONE },
-    spared: ReplicaSet::of(&[0, 1]),
-    cut: Links::of(&[(0, 1)]),
-    ..Environment::CALM
-}
-.at_most_once()
-.suspected_by(&[1]);
+const A_VOTER_FORGETS: Environment = Environment::CALM
+    .with_forgets(1)
+    .with_suspicions(1)
+    .sparing(&[0, 1])
+    .cutting(&[(0, 1)])
+    .at_most_once()
+    .suspected_by(&[1]);
 
 /// Two replicas that replace two entries at a time by a snapshot.
 const fn saving(safeguards: single_leader::Safeguards) -> Certification {
@@ -57,7 +55,7 @@ const fn saving(safeguards: single_leader::Safeguards) -> Certification {
 
 const A_CRASH_INTERRUPTS_SAVING: Environment = Environment {
     crash_points: CrashPoints::BetweenEffects,
-    ..faults(FaultBudget { crashes: 1, repeats: 1, ..FaultBudget::NONE })
+    ..QUIET.with_crashes(1).with_repeats(1)
 };
 
 const TWO_AT_THE_LEADER: &[Client] = &[client(&[add("n", 1, 0), add("n", 2, 0)])];
@@ -65,14 +63,13 @@ const TWO_AT_THE_LEADER: &[Client] = &[client(&[add("n", 1, 0), add("n", 2, 0)])
 pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
     "leader-crashes-and-comes-back"
         "Is a transaction lost if the leader's process crashes and restarts?"
-        write_sets(2), faults(FaultBudget { crashes: 1, repeats: 2, ..FaultBudget::NONE }),
-        ONE_WRITER;
+        write_sets(2), QUIET.with_crashes(1).with_repeats(2), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, DECISIONS_AGREE;
 
     "leader-crashes-after-two-began-together"
         "Is a transaction lost if the leader crashes after two were appended together?"
-        beginning_together(), faults(FaultBudget { crashes: 1, ..FaultBudget::NONE }),
+        beginning_together(), QUIET.with_crashes(1),
         &[client(&[read("x", 0)]), client(&[add("n", 1, 0)]), client(&[add("m", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DISKS_HOLD_THE_LOG, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
@@ -91,30 +88,22 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
 
     "anybody-crashes-and-comes-back"
         "Are all clients answered and do replicas converge if any process restarts and a message is lost?"
-        write_sets(2),
-        Environment {
-            network: NetworkKind::Datagram,
-            ..faults(FaultBudget {
-                crashes: 1,
-                losses: 1,
-                retries: FaultBudget::UNLIMITED,
-                ..FaultBudget::NONE
-            }).repeating()
-        }, ONE_WRITER;
+        write_sets(2), Environment::CALM.with_crashes(1).with_losses(1).retrying().repeating(),
+        ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END,
             EVERY_REQUEST_IS_ANSWERED;
 
     "disk-of-the-leader-is-replaced"
         "Do replicas decide alike if the leader's disk is replaced and it keeps leading?"
-        write_sets(2), faults(FaultBudget { amnesias: 1, repeats: 1, ..FaultBudget::NONE }),
+        write_sets(2), QUIET.with_amnesias(1).with_repeats(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 6;
 
     "disk-of-the-leader-returns-to-an-older-copy"
         "Do replicas decide alike if the leader's disk returns to an older copy and it keeps leading?"
-        write_sets(2), faults(FaultBudget { forgets: 1, repeats: 1, ..FaultBudget::NONE }),
+        write_sets(2), QUIET.with_forgets(1).with_repeats(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 7;
@@ -146,15 +135,8 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
 
     "leader-never-returns"
         "Is every transaction answered eventually if the leader of the log crashes for good?"
-        write_sets(2),
-        Environment {
-            network: NetworkKind::Datagram,
-            ..faults(FaultBudget {
-                permanent_crashes: 1,
-                retries: FaultBudget::UNLIMITED,
-                ..FaultBudget::NONE
-            }).repeating()
-        }, ONE_WRITER;
+        write_sets(2), Environment::CALM.with_permanent_crashes(1).retrying().repeating(),
+        ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 };

@@ -13,8 +13,7 @@ const EXTEND: Step = call(&Limited { key: "x", value: None, ticks: 1_000 }, 0);
 const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), client(&[read("x", 1)])];
 
 /// One of the clocks runs ahead.
-const ONE_IS_AHEAD: Environment =
-    Environment { clock_skew: 1, ..faults(FaultBudget { ticks: 1, ..FaultBudget::NONE }) };
+const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadlines";
     "late-deletion-is-certified"

@@ -1,15 +1,13 @@
 //! Failover: another leader continues the log.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Eviction, Persistence};
 
 /// The second of three replicas may suspect the first, and lost messages are repeated.
 const fn suspected(suspicions: u8, repeats: u8) -> Environment {
     Environment {
-        suspecting: ReplicaSet::of(&[1]),
         forgets: true,
-        ..faults(FaultBudget { suspicions, repeats, ..FaultBudget::NONE })
+        ..QUIET.with_suspicions(suspicions).with_repeats(repeats).suspected_by(&[1])
     }
 }
 
@@ -43,7 +41,7 @@ const WRITE_AND_ASK_THE_FIRST: &[Client] = &[client(&[write("x", "1", 1), read("
 pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
     "another-makes-the-order"
         "Do transactions commit after another replica replaces a failed leader?"
-        Certification::write_sets(3), Environment { down: ReplicaSet::of(&[0]), ..suspected(1, 2) },
+        Certification::write_sets(3), suspected(1, 2).with_down(&[0]),
         &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS, A_TRANSACTION_IS_ABORTED;
         holds FIRST_COMMITTER_WINS, DECISIONS_AGREE, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
@@ -59,39 +57,22 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
 
     "leader-crashes-and-another-one-goes-on"
         "Is a transaction lost if the leader crashes and another replica takes over?"
-        Certification::write_sets(3),
-        Environment {
-            faults: FaultBudget { crashes: 1, suspicions: 1, repeats: 1, ..FaultBudget::NONE },
-            ..suspected(1, 1)
-        }, &[client(&[add("n", 1, 1)])];
+        Certification::write_sets(3), suspected(1, 1).with_crashes(1), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "leader-orders-while-it-syncs"
         "Is a transaction lost if the leader sends entries before they are on its own disk, and its machine crashes?"
-        sending_first(),
-        Environment {
-            faults: FaultBudget {
-                unclean_crashes: 1,
-                suspicions: 1,
-                repeats: 1,
-                ..FaultBudget::NONE
-            },
-            ..suspected(1, 1)
-        }, &[client(&[add("n", 1, 1)])];
+        sending_first(), suspected(1, 1).with_unclean_crashes(1), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "another-is-appointed-to-make-the-order"
         "Do transactions commit after a controller has replaced a failed leader?"
-        appointed(),
-        Environment {
-            suspecting: ReplicaSet::of(&[2]),
-            down: ReplicaSet::of(&[0]),
-            ..suspected(1, 1)
-        }, &[client(&[add("n", 1, 1)])];
+        appointed(), suspected(1, 1).suspected_by(&[2]).with_down(&[0]),
+        &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 

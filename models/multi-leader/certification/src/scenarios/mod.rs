@@ -14,11 +14,11 @@ mod reads;
 use super::{Certificate, Certification, Safeguard, SnapshotRule};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write};
-use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,
-    Step, scenarios,
+use holdfast_cluster::script::{
+    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, take, transact,
+    write,
 };
+use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_single_leader::{
     self as single_leader, AckMeans, AckRule, Election, ReadRule, SingleLeader,
@@ -82,22 +82,8 @@ const fn without(safeguard: Safeguard, protocol: Certification) -> Certification
     Certification { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
-/// No faults but these, where messages arrive once and in order.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, network: NetworkKind::Fifo, ..Environment::CALM }
-}
-
 /// Messages arrive once and in order, and nothing else goes wrong.
-const QUIET: Environment = faults(FaultBudget::NONE);
+const QUIET: Environment = Environment::CALM.in_order();
 
 /// One addition at each of two replicas.
 const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
-
-/// A transaction that reads and writes, at `replica`.
-const fn transact(
-    reads: &'static [&'static str],
-    writes: &'static [(&'static str, &'static str)],
-    replica: u8,
-) -> Step {
-    Step::Ask(Ask::Transact(reads, writes), At::Replica(replica))
-}

@@ -1,7 +1,6 @@
 //! Total order: every replica applies the same log, and readers see no transaction before its place in it.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Two clients write different keys, and one client reads at each replica.
 const TWO_WRITE_TWO_LOOK: &[Client] = &[
@@ -14,11 +13,7 @@ const TWO_WRITE_TWO_LOOK: &[Client] = &[
 const ONE_ADDITION: &[Client] = &[client(&[add("n", 1, 1)])];
 
 /// Any one message is lost for good, and every replica repeats its messages.
-const ONE_IS_LOST: Environment = Environment {
-    network: NetworkKind::Datagram,
-    ..faults(FaultBudget { losses: 1, retries: FaultBudget::UNLIMITED, ..FaultBudget::NONE })
-        .repeating()
-};
+const ONE_IS_LOST: Environment = Environment::CALM.with_losses(1).retrying().repeating();
 
 /// Two clients write the same key, and another one reads at the replica of the second.
 const TWO_MEET_ONE_LOOKS: &[Client] = &[
@@ -70,18 +65,14 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
 
     "conflicts-after-the-order-is-compacted"
         "Is a conflict detected after the log was compacted?"
-        compacting(), faults(FaultBudget { repeats: 3, ..FaultBudget::NONE }), TWO_COUNT;
+        compacting(), QUIET.with_repeats(3), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, THE_LOG_IS_COMPACTED, A_TRANSACTION_IS_ABORTED;
         holds STEPS_ARE_PROVED, COUNTERS_SHOW_NO_MORE_THAN_ASKED, SNAPSHOT_ISOLATION,
             QUIET_MEANS_COUNTED, PARTS_FIT_TOGETHER;
 
     "lost-message-is-not-repeated"
         "Are all clients answered if a message is lost and never sent again?"
-        write_sets(2),
-        Environment {
-            network: NetworkKind::Datagram,
-            ..faults(FaultBudget { losses: 1, ..FaultBudget::NONE })
-        }, ONE_ADDITION;
+        write_sets(2), Environment::CALM.with_losses(1), ONE_ADDITION;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DECISIONS_AGREE;
         violated QUIET_MEANS_AGREED 4, REPLICAS_AGREE_IN_THE_END 4, QUIET_MEANS_REMEMBERED 2,
@@ -102,30 +93,23 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
 
     "order-behind-a-partition"
         "Do all replicas decide alike if a partition comes and clients give up?"
-        write_sets(2),
-        Environment {
-            partition: Links::of(&[(0, 1), (1, 0)]),
-            ..faults(FaultBudget { partitions: 1, give_ups: 1, ..FaultBudget::NONE })
-        }, TWO_COUNT;
+        write_sets(2), QUIET.with_partitions(1).with_give_ups(1).splitting(&[(0, 1), (1, 0)]),
+        TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
         holds DECISIONS_AGREE, FIRST_COMMITTER_WINS, SNAPSHOT_ISOLATION,
             ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
     "client-goes-on-elsewhere"
         "Does a replica stop submitting a transaction that its client gave up and continued elsewhere?"
-        write_sets(2), faults(FaultBudget { give_ups: 1, retries: 1, ..FaultBudget::NONE }),
+        write_sets(2), QUIET.with_give_ups(1).with_retries(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds PARTS_FIT_TOGETHER, COUNTERS_SHOW_NO_MORE_THAN_ASKED, DECISIONS_AGREE;
 
     "nobody-takes-over"
         "Which operations complete while the leader is down and no replica takes over?"
-        write_sets(2),
-        Environment {
-            network: NetworkKind::Datagram,
-            down: ReplicaSet::of(&[0]),
-            ..QUIET.repeating()
-        }, &[client(&[read("n", 1), add("n", 1, 1)])];
+        write_sets(2), Environment::CALM.repeating().with_down(&[0]),
+        &[client(&[read("n", 1), add("n", 1, 1)])];
         reached A_READ_IS_ANSWERED;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 5;

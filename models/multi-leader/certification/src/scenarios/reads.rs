@@ -15,7 +15,7 @@ const MOVING_WRITER: &[Client] = &[client(&[write("x", "1", 0), read("x", 1)])];
 const RETURNING_WRITER: &[Client] = &[client(&[write("x", "1", 1), read("x", 0)])];
 
 /// Messages arrive once, and in any order.
-const UNORDERED: Environment = Environment { network: NetworkKind::AtMostOnce, ..QUIET };
+const UNORDERED: Environment = QUIET.arriving_once();
 
 /// One client writes, another reads at both replicas.
 const MOVING_READER: &[Client] =
@@ -33,25 +33,25 @@ const PACKET: &[Client] = &[
 
 /// The same, and the message to the friend carries the token of what was seen.
 const PACKET_WITH_TOKEN: &[Client] = &[
-    Client { session: Session::WithToken, script: &[write("packet", "1", 0), Step::Tell(1)] },
-    Client { session: Session::WithToken, script: &[Step::HearFrom(0), read("packet", 1)] },
+    client_with_token(&[write("packet", "1", 0), Step::Tell(1)]),
+    client_with_token(&[Step::HearFrom(0), read("packet", 1)]),
 ];
 
 /// Every operation on one key, one after the other; then another client requires that the key was never
 /// written.
 const ALL_SORTS: &[Client] = &[client(&[
     write("x", "1", 1),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "2"), At::Replica(1)),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "3"), At::Replica(1)),
+    compare_and_set("x", Some("1"), "2", 1),
+    compare_and_set("x", Some("1"), "3", 1),
     read("x", 1),
-    Step::Ask(Ask::Take("x"), At::Replica(1)),
+    take("x", 1),
     read("x", 1),
     add("x", 1, 1),
     add("x", 2, 1),
     Step::Ask(Ask::TransactDeleting(&["x"], &[("y", "1")]), At::Replica(1)),
     read("x", 1),
     write("x", "4", 1),
-    Step::Ask(Ask::Delete("x"), At::Replica(1)),
+    delete("x", 1),
     read("x", 1),
     Step::Ask(Ask::TransactUnlessWritten(&["x"], &[]), At::Replica(1)),
 ])];
@@ -97,8 +97,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
 
     "writer-asks-again-and-waits-for-everybody" [B08]
         "Does a client see its own retried write at another replica if writes wait until all have applied them?"
-        applied_everywhere(), faults(FaultBudget { retries: 1, ..FaultBudget::NONE }),
-        MOVING_WRITER;
+        applied_everywhere(), QUIET.with_retries(1), MOVING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, LINEARIZABLE;
 
@@ -135,20 +134,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
     "reader-moves-with-its-place" [B08]
         "Can a reader with a token see a write and then miss it at another replica?"
         write_sets(2), QUIET,
-        &[
-            client(&[write("x", "1", 0)]),
-            Client { session: Session::WithToken, script: &[read("x", 0), read("x", 1)] },
-        ];
+        &[client(&[write("x", "1", 0)]), client_with_token(&[read("x", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE;
         holds MONOTONIC_READS, EVERY_REQUEST_IS_ANSWERED;
 
     "comparison-behind-a-barrier" [B08]
         "Does a compare-and-set behind a barrier see every acknowledged write?"
-        barrier(), QUIET,
-        &[client(&[
-            write("x", "1", 0),
-            Step::Ask(Ask::CompareAndSet("x", Some("1"), "2"), At::Replica(1)),
-        ])];
+        barrier(), QUIET, &[client(&[write("x", "1", 0), compare_and_set("x", Some("1"), "2", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds LINEARIZABLE;
 };

@@ -1,21 +1,11 @@
 //! Compare-and-set: what it compares, and whether a failed one may still take effect.
 
-use super::contexts::knowing;
 use super::*;
-
-const fn compare_and_set(
-    key: &'static str,
-    expected: Option<&'static str>,
-    value: &'static str,
-    replica: u8,
-) -> Step {
-    Step::Ask(Ask::CompareAndSet(key, expected, value), At::Replica(replica))
-}
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Compare and set";
     "compared-once"
         "Can a retried compare-and-set change a value after its client was told that it failed?"
-        Convergent::keeping_all(2), Environment::CALM,
+        Convergent::keeping_all(2), CALM,
         &[
             client(&[compare_and_set("x", Some("1"), "2", 0)]),
             client(&[write("x", "1", 0), read("x", 0)]),
@@ -25,21 +15,18 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Compare and set";
 
     "compared-with-all-that-is-there"
         "Does a compare-and-set replace only versions that its client saw?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
-            knowing(&[write("x", "1", 0)]),
-            knowing(&[write("x", "2", 0)]),
-            knowing(&[
-                compare_and_set("x", Some("2"), "3", 0),
-                Step::Ask(Ask::Delete("x"), At::Replica(0)),
-            ]),
+            client_with_context(&[write("x", "1", 0)]),
+            client_with_context(&[write("x", "2", 0)]),
+            client_with_context(&[compare_and_set("x", Some("2"), "3", 0), delete("x", 0)]),
         ];
         reached A_VALUE_IS_SWAPPED, TWO_VERSIONS_ARE_KEPT, EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSHOWN;
 
     "two-take-one-name" [B57]
         "Is a name registered once if two clients create it at two replicas?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
             client(&[compare_and_set("name", None, "a", 0)]),
             client(&[compare_and_set("name", None, "b", 1)]),
@@ -50,7 +37,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Compare and set";
 
     "two-ask-one-replica-for-one-name" [B57]
         "Is a name registered once if two clients create it at the same replica?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
             client(&[compare_and_set("name", None, "a", 0)]),
             client(&[compare_and_set("name", None, "b", 0)]),

@@ -2,22 +2,15 @@
 
 use super::*;
 use crate::Propagation;
-use holdfast_cluster::Session;
 use holdfast_cluster::script::{erase, insert};
-
-/// A client that tracks its causal context.
-pub(super) const fn knowing(script: &'static [Step]) -> Client {
-    Client { session: Session::WithContext, script }
-}
 
 /// One client reads, replaces everything that it saw, and reads again; the other writes twice without
 /// reading.
-const LOOKS: &[Step] =
-    &[Step::Ask(Ask::Read("x"), At::Any), write("x", "3", 1), Step::Ask(Ask::Read("x"), At::Any)];
+const LOOKS: &[Step] = &[read_anywhere("x"), write("x", "3", 1), read_anywhere("x")];
 const WRITES: &[Step] = &[write("x", "1", 0), write_anywhere("x", "2")];
 
 /// One client takes the value and reads again, the other writes one.
-const TAKES: &[Step] = &[Step::Ask(Ask::Take("x"), At::Replica(0)), read("x", 0)];
+const TAKES: &[Step] = &[take("x", 0), read("x", 0)];
 const PUTS: &[Step] = &[write("x", "1", 0)];
 
 /// One client inserts and erases its own character, while the other inserts one before it.
@@ -31,14 +24,15 @@ const MERGES_ELSEWHERE: &[Step] = &[write("x", "2", 1), read("x", 1), write("x",
 pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know of";
     "replicas-stand-for-their-clients"
         "Does a write replace versions that its client never saw, if the replica's knowledge counts as the client's?"
-        Convergent::keeping_all(2), Environment::CALM, &[client(LOOKS), client(WRITES)];
+        Convergent::keeping_all(2), CALM, &[client(LOOKS), client(WRITES)];
         reached EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSEEN;
         violated NO_WRITE_GIVES_WAY_UNSHOWN 8, SIBLINGS_ARE_CONCURRENT 6;
 
     "clients-say-what-they-know" [B41]
         "Does a write replace only versions that its client saw, if clients send their causal context?"
-        Convergent::keeping_all(2), Environment::CALM, &[knowing(LOOKS), knowing(WRITES)];
+        Convergent::keeping_all(2), CALM,
+        &[client_with_context(LOOKS), client_with_context(WRITES)];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_VERSIONS_ARE_KEPT,
             A_READ_FINDS_SIBLINGS;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
@@ -47,95 +41,92 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
 
     "versions-are-replaced-all-or-none" [B40]
         "Does a write replace only versions that its client saw, if the context covers all versions or none?"
-        without(Safeguard::VersionsToldApart, Convergent::keeping_all(2)), Environment::CALM,
-        &[knowing(LOOKS), knowing(WRITES)];
+        without(Safeguard::VersionsToldApart, Convergent::keeping_all(2)), CALM,
+        &[client_with_context(LOOKS), client_with_context(WRITES)];
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_WRITE_GIVES_WAY_UNSHOWN;
         violated SIBLINGS_ARE_CONCURRENT 11;
 
     "client-ahead-is-refused"
         "Does a replica refuse a client that has seen writes the replica lacks?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
-        &[knowing(LOOKS), knowing(WRITES)];
+        Convergent::keeping_all(2), ONCE,
+        &[client_with_context(LOOKS), client_with_context(WRITES)];
         reached A_CLIENT_IS_AHEAD, EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSHOWN, SIBLINGS_ARE_CONCURRENT;
 
     "client-ahead-is-taken"
         "Are siblings concurrent if a replica accepts writes from clients that have seen more than it has?"
-        without(Safeguard::ClientsAheadRefused, Convergent::keeping_all(2)),
-        Environment::CALM.arriving_once(), &[knowing(LOOKS), knowing(WRITES)];
+        without(Safeguard::ClientsAheadRefused, Convergent::keeping_all(2)), ONCE,
+        &[client_with_context(LOOKS), client_with_context(WRITES)];
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated NO_WRITE_GIVES_WAY_UNSHOWN 11, SIBLINGS_ARE_CONCURRENT 6;
 
     "versions-told-apart-travel-as-states" [B41]
         "Do replicas keep the siblings of a write if they exchange states?"
-        Convergent { propagation: Propagation::States, ..Convergent::keeping_all(3) },
-        Environment::CALM.arriving_once(),
-        &[knowing(&[write("x", "1", 0)]), knowing(&[write("x", "2", 1)])];
+        Convergent { propagation: Propagation::States, ..Convergent::keeping_all(3) }, ONCE,
+        &[client_with_context(&[write("x", "1", 0)]), client_with_context(&[write("x", "2", 1)])];
         reached EVERYBODY_HAS_EVERYTHING, TWO_VERSIONS_ARE_KEPT;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_WRITE_GIVES_WAY_UNSEEN, SIBLINGS_ARE_CONCURRENT;
 
     "nothing-is-taken-later"
         "Can a retried \"take\" remove a value after its client was told that there was none?"
-        Convergent::keeping_all(2), Environment::CALM, &[knowing(TAKES), knowing(PUTS)];
+        Convergent::keeping_all(2), CALM, &[client_with_context(TAKES), client_with_context(PUTS)];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSHOWN, DISKS_HOLD_WHAT_IS_APPLIED, LINEARIZABLE;
 
     "merged-on-both-sides" [B43]
         "Does one value remain if two clients merge the same siblings at the same time?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
-        &[knowing(MERGES), knowing(MERGES_ELSEWHERE)];
+        Convergent::keeping_all(2), ONCE,
+        &[client_with_context(MERGES), client_with_context(MERGES_ELSEWHERE)];
         reached A_READ_FINDS_SIBLINGS, EVERYBODY_HAS_EVERYTHING;
         holds QUIET_MEANS_AGREED;
         violated QUIET_MEANS_MERGED 22;
 
     "erased-by-place"
         "Does a client erase the character that it saw if it sends only a position?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
-        &[client(ERASES), client(TYPES)];
+        Convergent::keeping_all(2), ONCE, &[client(ERASES), client(TYPES)];
         reached EVERY_CLIENT_IS_DONE;
         violated NOTHING_IS_ERASED_UNSEEN 8;
 
     "erased-as-its-client-saw-it"
         "Does a client erase the character that it saw if it sends a position and its causal context?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
-        &[knowing(ERASES), client(TYPES)];
+        Convergent::keeping_all(2), ONCE, &[client_with_context(ERASES), client(TYPES)];
         reached EVERYBODY_HAS_EVERYTHING;
         holds NOTHING_IS_ERASED_UNSEEN;
 
     "typed-on-after-an-unseen-erasure"
         "Does text land where its author typed it if another client erased a neighbour meanwhile?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
-            knowing(&[
+            client_with_context(&[
                 insert("t", 0, "a", 0), insert("t", 1, "b", 0), insert("t", 2, "c", 0),
                 erase("t", 0, 0),
             ]),
-            knowing(&[read("t", 0), erase("t", 0, 0)]),
+            client_with_context(&[read("t", 0), erase("t", 0, 0)]),
         ];
         reached AN_ELEMENT_IS_ERASED;
         holds NOTHING_IS_ERASED_UNSEEN;
 
     "erased-on-after-an-unseen-erasure"
         "Does a client erase the right characters if another client erased some of them meanwhile?"
-        Convergent::keeping_all(1), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(1), ONCE,
         &[
-            knowing(&[
+            client_with_context(&[
                 insert("t", 0, "a", 0), insert("t", 1, "b", 0), insert("t", 2, "c", 0),
                 erase("t", 0, 0), erase("t", 1, 0),
             ]),
-            knowing(&[read("t", 0), erase("t", 0, 0)]),
+            client_with_context(&[read("t", 0), erase("t", 0, 0)]),
         ];
         reached AN_ELEMENT_IS_ERASED;
         holds NOTHING_IS_ERASED_UNSEEN;
 
     "erased-as-its-client-read-it"
         "Can a client erase what it has read?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
             client(&[insert("t", 0, "a", 0), insert("t", 1, "b", 0)]),
-            knowing(&[read("t", 0), erase("t", 0, 0)]),
+            client_with_context(&[read("t", 0), erase("t", 0, 0)]),
         ];
         reached AN_ELEMENT_IS_ERASED;
         holds NOTHING_IS_ERASED_UNSEEN;

@@ -12,17 +12,14 @@ pub(super) const fn by_states(counter: CounterRule) -> Convergent {
 }
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = Environment {
-    network: NetworkKind::Fifo,
-    ..faults(FaultBudget { forgets: 1, ..FaultBudget::NONE })
-};
+const FORGETFUL: Environment = CALM.with_forgets(1).in_order();
 
 const TWICE_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), add("n", 1, 0)])];
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
     "sums-per-replica" [B27]
         "Does a counter include every addition if each replica keeps its own sum?"
-        counting(CounterRule::PerReplica), Environment::CALM,
+        counting(CounterRule::PerReplica), CALM,
         &[client(&[add("n", 1, 0), add("n", -2, 1)]), client(&[add("n", 4, 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
@@ -30,13 +27,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "sums-travel-as-states" [B27]
         "Does a counter include every addition if replicas exchange states with a sum for each replica?"
-        by_states(CounterRule::PerReplica), Environment::CALM, TWO_ADDITIONS;
+        by_states(CounterRule::PerReplica), CALM, TWO_ADDITIONS;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_COUNTED;
 
     "additions-are-recognised" [B26]
         "Does a counter include every addition once if replicas send single additions and recognise duplicates?"
-        counting(CounterRule::Additions), Environment::CALM,
+        counting(CounterRule::Additions), CALM,
         &[client(&[add("n", 1, 0), add("n", 2, 1)]), client(&[add("n", 4, 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
@@ -44,96 +41,81 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "additions-are-told-again" [B26]
         "Do counters converge if an addition is sent again before its first copy has arrived?"
-        counting(CounterRule::Additions),
-        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[add("n", 1, 0)])];
+        counting(CounterRule::Additions), ONCE.with_repeats(1), &[client(&[add("n", 1, 0)])];
         reached EVERYBODY_HAS_EVERYTHING;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "additions-arrive-twice" [B25]
         "Do counters converge if replicas send single additions and do not recognise duplicates?"
         without(Safeguard::EventsAppliedOnce, counting(CounterRule::Additions)),
-        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[add("n", 1, 0)])];
+        ONCE.with_repeats(1), &[client(&[add("n", 1, 0)])];
         reached EVERYBODY_HAS_EVERYTHING;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 6, EQUAL_UPDATES_MEAN_EQUAL_STORES 6;
 
     "request-asked-again" [B25]
         "Is an addition counted once if its client retries at the same replica?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { retries: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[add("n", 1, 0)])];
+        counting(CounterRule::PerReplica), ONCE.with_retries(1), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_COUNTED, NOTHING_KNOWN_IS_DONE_AGAIN;
 
     "request-repeated" [B25]
         "Is an addition counted once if its client retries and replicas do not recognise requests?"
         without(Safeguard::RequestsRecognised, counting(CounterRule::PerReplica)),
-        faults(FaultBudget { retries: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[add("n", 1, 0)])];
+        ONCE.with_retries(1), &[client(&[add("n", 1, 0)])];
         reached EVERY_CLIENT_IS_DONE;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 4, NOTHING_KNOWN_IS_DONE_AGAIN 4;
 
     "request-asked-again-elsewhere" [B25]
         "Is an addition counted once if its client retries at another replica?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { retries: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+        counting(CounterRule::PerReplica), ONCE.with_retries(1), &[client(&[add_anywhere("n", 1)])];
         reached EVERY_CLIENT_IS_DONE;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 5;
         holds NOTHING_KNOWN_IS_DONE_AGAIN;
 
     "counting-client-stops-waiting"
         "Do counters converge if a client gives up on one addition and sends another?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { give_ups: 1, ..FaultBudget::NONE }).arriving_once(),
+        counting(CounterRule::PerReplica), ONCE.with_give_ups(1),
         &[client(&[add("n", 1, 0), add("n", 2, 1)])];
         reached EVERY_CLIENT_IS_DONE;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "larger-total-wins" [B28]
         "Does a counter include every addition if the larger of two totals wins?"
-        by_states(CounterRule::LargerTotal), Environment::CALM, TWO_ADDITIONS;
+        by_states(CounterRule::LargerTotal), CALM, TWO_ADDITIONS;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 6, QUIET_MEANS_COUNTED 8;
 
     "totals-are-added" [B29]
         "Does a counter include every addition once if merging adds two totals?"
-        by_states(CounterRule::SumOfTotals),
-        faults(FaultBudget { repeats: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[add("n", 1, 0)])];
+        by_states(CounterRule::SumOfTotals), ONCE.with_repeats(1), &[client(&[add("n", 1, 0)])];
         reached EVERYBODY_HAS_EVERYTHING;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 5;
 
     "counter-forgets-itself" [B30]
         "Does a counter include every addition if a replica returns with an empty disk under its old id?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { amnesias: 1, ..FaultBudget::NONE }).arriving_once(),
+        counting(CounterRule::PerReplica), ONCE.with_amnesias(1),
         &[client(&[add("n", 1, 0), add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 8, QUIET_MEANS_COUNTED 10, NOTHING_APPLIED_IS_FORGOTTEN 3;
 
     "counter-returns-to-an-older-copy"
         "Does a counter include every addition if a disk returns to an older copy?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { forgets: 1, ..FaultBudget::NONE }).arriving_once(),
+        counting(CounterRule::PerReplica), ONCE.with_forgets(1),
         &[client(&[add("n", 1, 0), add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
 
     "state-tells-whose-requests" [B25]
         "Does a replica recognise a retried request that it knows from another replica's state?"
-        by_states(CounterRule::PerReplica),
-        faults(FaultBudget { retries: 1, ..FaultBudget::NONE }).arriving_once(),
-        &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+        by_states(CounterRule::PerReplica), ONCE.with_retries(1),
+        &[client(&[add_anywhere("n", 1)])];
         reached EVERYBODY_HAS_EVERYTHING;
         holds REQUESTS_ARE_KNOWN_WITH_THEIR_UPDATES;
 
     "counted-by-a-lost-replica"
         "Does a counter include an acknowledged addition if the replica that took it crashes for good before that arrives elsewhere?"
         counting(CounterRule::PerReplica),
-        faults(FaultBudget { permanent_crashes: 1, losses: 1, ..FaultBudget::NONE }).repeating(),
-        &[client(&[add("n", 1, 0)])];
+        CALM.with_permanent_crashes(1).with_losses(1).repeating(), &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NAMES_ARE_UNIQUE;
         violated QUIET_MEANS_COUNTED 5;
@@ -154,16 +136,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "addition-is-answered-again"
         "Is a client answered that retries its addition because the first answer was lost?"
-        counting(CounterRule::PerReplica),
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).retrying(),
+        counting(CounterRule::PerReplica), CALM.with_losses(1).retrying(),
         &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, Property::EVERY_REQUEST_IS_ANSWERED;
 
     "counter-recovers-although-a-message-is-lost"
         "Does a convergent replica in doubt ask again if its question or the answer is lost?"
-        Convergent::keeping_all(2),
-        faults(FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE }).repeating(), &[];
+        Convergent::keeping_all(2), CALM.with_forgets(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
 };

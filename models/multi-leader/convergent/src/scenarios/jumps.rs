@@ -3,7 +3,7 @@
 use super::*;
 
 /// Clocks that agree and tick once, until one of them is set back.
-const SET_BACK: FaultBudget = FaultBudget { ticks: 1, clock_jumps: 1, ..FaultBudget::NONE };
+const SET_BACK: Environment = CALM.with_ticks(1).with_clock_jumps(1);
 
 /// One client writes twice at the same replica.
 const TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
@@ -11,15 +11,14 @@ const TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Clocks that are set back";
     "clock-set-back-loses"
         "Does a write that replaces another survive if its replica's clock was set back between them?"
-        last_writer(Clock::Wall, Ties::HigherReplica), faults(SET_BACK), TWICE;
+        last_writer(Clock::Wall, Ties::HigherReplica), SET_BACK, TWICE;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated LATER_WRITES_WIN 7;
 
     "hybrid-clock-set-back"
         "Does a write that replaces another survive a clock that was set back, and a restart, with hybrid clocks?"
-        last_writer(Clock::Hybrid, Ties::HigherReplica),
-        faults(FaultBudget { crashes: 1, ..SET_BACK }), TWICE;
+        last_writer(Clock::Hybrid, Ties::HigherReplica), SET_BACK.with_crashes(1), TWICE;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NOTHING_APPLIED_IS_FORGOTTEN, LATER_WRITES_WIN;
 };

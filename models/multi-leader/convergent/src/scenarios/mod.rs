@@ -20,10 +20,11 @@ mod typing;
 use super::{Clock, Convergent, CounterRule, Delivery, RegisterRule, Safeguard, Ties};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write, write_anywhere};
-use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Section, Step, scenarios,
+use holdfast_cluster::script::{
+    add, add_anywhere, client, client_with_context, compare_and_set, delete, read, read_anywhere,
+    take, write, write_anywhere,
 };
+use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
@@ -70,14 +71,15 @@ const fn without(safeguard: Safeguard, protocol: Convergent) -> Convergent {
     Convergent { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
-/// No faults but these.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, ..Environment::CALM }
-}
+/// Datagrams, and no fault.
+const CALM: Environment = Environment::CALM;
+
+/// The same, where a message arrives at most once.
+const ONCE: Environment = CALM.arriving_once();
 
 /// Clocks that run, and may differ by `skew` ticks.
 const fn ticks(ticks: u8, skew: u64) -> Environment {
-    Environment { clock_skew: skew, ..faults(FaultBudget { ticks, ..FaultBudget::NONE }) }
+    CALM.with_ticks(ticks).with_skew(skew)
 }
 
 /// One write at each of two replicas.

@@ -2,8 +2,6 @@
 
 use super::*;
 use crate::{Propagation, Topology};
-use holdfast_cluster::Links;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Three replicas with this order of delivery.
 const fn delivering(delivery: Delivery) -> Convergent {
@@ -20,33 +18,33 @@ const CAUSE_AND_EFFECT: &[Client] =
 
 /// One of three is down from the beginning.
 const fn without_replica(replica: u8) -> Environment {
-    Environment { down: ReplicaSet::of(&[replica]), ..Environment::CALM }
+    CALM.with_down(&[replica])
 }
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology";
     "applied-as-they-arrive" [B52]
         "Can a replica show an effect without its cause if it applies updates as they arrive?"
-        delivering(Delivery::Any), Environment::CALM, CAUSE_AND_EFFECT;
+        delivering(Delivery::Any), CALM, CAUSE_AND_EFFECT;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated CAUSES_COME_FIRST 9;
 
     "applied-in-the-order-of-each-replica" [B52]
         "Can a replica show an effect without its cause if only each replica's order is kept?"
-        delivering(Delivery::Fifo), Environment::CALM, CAUSE_AND_EFFECT;
+        delivering(Delivery::Fifo), CALM, CAUSE_AND_EFFECT;
         reached EVERYBODY_HAS_EVERYTHING;
         violated CAUSES_COME_FIRST 9;
 
     "causes-before-effects" [B53]
         "Can a replica show an effect without its cause with causal delivery?"
-        delivering(Delivery::Causal), Environment::CALM, CAUSE_AND_EFFECT;
+        delivering(Delivery::Causal), CALM, CAUSE_AND_EFFECT;
         reached EVERYBODY_HAS_EVERYTHING, AN_UPDATE_WAITS, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, CAUSES_COME_FIRST, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_AGREED;
 
     "ring" [B54]
         "Does every update reach every replica on a ring?"
-        around(Topology::Ring), Environment::CALM, TWO_WRITES;
+        around(Topology::Ring), CALM, TWO_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END,
             EVERY_REQUEST_IS_ANSWERED;
@@ -66,7 +64,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "star" [B56]
         "Does every update reach every replica of a star?"
-        around(Topology::Star), Environment::CALM,
+        around(Topology::Star), CALM,
         &[client(&[write("x", "1", 1)]), client(&[write("x", "2", 2)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
@@ -79,15 +77,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "states-around-a-ring" [B54]
         "Do replicas on a ring converge if each sends its state to the next?"
-        Convergent { propagation: Propagation::States, ..around(Topology::Ring) },
-        Environment::CALM.arriving_once(), TWO_WRITES;
+        Convergent { propagation: Propagation::States, ..around(Topology::Ring) }, ONCE, TWO_WRITES;
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED;
 
     "nothing-goes-round-for-ever"
         "Does an update on a ring come to rest if replicas do not recognise duplicates?"
-        without(Safeguard::EventsAppliedOnce, around(Topology::Ring)),
-        Environment::CALM.arriving_once(), &[client(&[write("x", "1", 0)])];
+        without(Safeguard::EventsAppliedOnce, around(Topology::Ring)), ONCE,
+        &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
 
@@ -101,69 +98,60 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "both-sides-of-a-partition"
         "Do both sides of a partition accept writes, and agree once it has healed?"
-        Convergent::keeping_all(2),
-        Environment {
-            partition: Links::of(&[(0, 1), (1, 0)]),
-            ..faults(FaultBudget { partitions: 1, ..FaultBudget::NONE })
-        }, &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 1)])];
+        Convergent::keeping_all(2), CALM.with_partitions(1).splitting(&[(0, 1), (1, 0)]),
+        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_UPDATES_ARE_CONCURRENT, ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 
     "lost-updates-are-told-again" [B53]
         "Do replicas converge if messages are lost?"
-        Convergent::keeping_all(2),
-        faults(FaultBudget { losses: 2, ..FaultBudget::NONE }).repeating(), TWO_WRITES;
+        Convergent::keeping_all(2), CALM.with_losses(2).repeating(), TWO_WRITES;
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "two-others-lack-an-update"
         "Do replicas of a star converge if a message to one of two others is lost?"
         Convergent { topology: Topology::Star, ..Convergent::keeping_all(3) },
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating(),
-        &[client(&[write("x", "1", 0)])];
+        CALM.with_losses(1).repeating(), &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "ring-that-loses-a-message"
         "Do replicas on a ring converge if a message is lost?"
-        around(Topology::Ring), faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating(),
-        &[client(&[write("x", "1", 0)])];
+        around(Topology::Ring), CALM.with_losses(1).repeating(), &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "earlier-update-is-lost"
         "Do replicas converge if the earlier of two updates is lost and the later is applied at once?"
-        ruled(RegisterRule::KeepAll, 2),
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating(),
+        ruled(RegisterRule::KeepAll, 2), CALM.with_losses(1).repeating(),
         &[client(&[write("x", "1", 0), write("y", "2", 0)])];
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "early-updates-wait"
         "Do replicas converge if updates arrive out of order and are never sent again?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[client(&[write("x", "1", 0), write("x", "2", 0), write("x", "3", 0)])];
         reached AN_UPDATE_WAITS, ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "lost-updates-stay-lost" [B53]
         "Do replicas converge if a message is lost and never sent again?"
-        Convergent::keeping_all(2),
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).arriving_once(), TWO_WRITES;
+        Convergent::keeping_all(2), ONCE.with_losses(1), TWO_WRITES;
         reached ALL_AGREE_AT_REST;
         violated REPLICAS_AGREE_IN_THE_END 8;
 
     "ring-of-four" [B54]
         "Does an update travel all the way round a ring of four?"
-        Convergent { replicas: 4, ..around(Topology::Ring) }, Environment::CALM.arriving_once(),
+        Convergent { replicas: 4, ..around(Topology::Ring) }, ONCE,
         &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "maker-cannot-be-heard" [B53]
         "Does a replica receive an update through others if it cannot reach the one that made it?"
-        Convergent::keeping_all(3),
-        Environment { cut: Links::of(&[(0, 2)]), ..Environment::CALM }.repeating(),
+        Convergent::keeping_all(3), CALM.cutting(&[(0, 2)]).repeating(),
         &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;

@@ -11,16 +11,16 @@ const MONOTONIC_WRITES: Property<Convergent> = Property::guarantee(Guarantee::Mo
 const WRITES_FOLLOW_READS: Property<Convergent> = Property::guarantee(Guarantee::WritesFollowReads);
 
 /// Messages arrive once and in order.
-const ORDERED: Environment = Environment { network: NetworkKind::Fifo, ..Environment::CALM };
+const ORDERED: Environment = CALM.in_order();
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
     "one-client-one-replica"
         "Does a replica answer its only client like a single store?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[client(&[
             write("x", "a", 0),
             add("x", 1, 0),
-            Step::Ask(Ask::Delete("x"), At::Replica(0)),
+            delete("x", 0),
             add("x", 2, 0),
             add("x", -2, 0),
             read("x", 0),
@@ -58,7 +58,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
 
     "two-kinds-at-one-key"
         "Can two clients store data of two types at one key through two replicas?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[client(&[write("x", "a", 0)]), client(&[add("x", 1, 1)])];
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
@@ -67,17 +67,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
     "taken-once"
         "Is a value gone after its client has taken it?"
         Convergent::keeping_all(2), ORDERED,
-        &[client(&[
-            write("x", "1", 0),
-            Step::Ask(Ask::Take("x"), At::Replica(0)),
-            Step::Ask(Ask::Take("x"), At::Replica(0)),
-        ])];
+        &[client(&[write("x", "1", 0), take("x", 0), take("x", 0)])];
         reached EVERY_CLIENT_IS_DONE;
         holds LINEARIZABLE;
 
     "pinned-clients" [B53]
         "Which guarantees do clients have that stay at one replica, with causal delivery?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[client(&[write("x", "1", 0), read("y", 0)]), client(&[write("y", "1", 1), read("x", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, CAUSAL;
@@ -85,22 +81,20 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
 
     "moving-client" [D06]
         "Does a client see its own write at another replica?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
-        &[client(&[write("x", "1", 0), read("x", 1)])];
+        Convergent::keeping_all(2), ONCE, &[client(&[write("x", "1", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE;
         violated READ_YOUR_WRITES 6;
 
     "two-writes-through-two-replicas" [D06]
         "Does a third replica show a client's second write only after the first?"
-        Convergent::keeping_all(3), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(3), ONCE,
         &[client(&[write("x", "1", 0), write("y", "2", 1)]), client(&[read("y", 2), read("x", 2)])];
         reached A_READ_FINDS_A_VALUE;
         violated MONOTONIC_WRITES 12;
 
     "answer-before-the-question" [D07]
         "Can a third replica show a reply without what its author had read?"
-        Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(3) },
-        Environment::CALM.arriving_once(),
+        Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(3) }, ONCE,
         &[
             client(&[write("x", "1", 0)]),
             client(&[read("x", 1), write("y", "2", 1)]),
@@ -111,7 +105,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
 
     "question-before-the-answer" [D07]
         "Can a third replica show a reply without what its author had read, with causal delivery?"
-        Convergent::keeping_all(3), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(3), ONCE,
         &[
             client(&[write("x", "1", 0)]),
             client(&[read("x", 1), write("y", "2", 1)]),
@@ -122,7 +116,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
 
     "red-packet-at-another-leader" [D01]
         "Does a reader at another leader see a write that the writer told it about?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
             client(&[write("packet", "1", 0), Step::Tell(1)]),
             client(&[Step::HearFrom(0), read("packet", 1)]),
@@ -133,7 +127,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
 
     "red-packet-at-its-leader" [D03]
         "Does a reader at the same leader see a write that the writer told it about?"
-        Convergent::keeping_all(2), Environment::CALM.arriving_once(),
+        Convergent::keeping_all(2), ONCE,
         &[
             client(&[write("packet", "1", 0), Step::Tell(1)]),
             client(&[Step::HearFrom(0), read("packet", 0)]),

@@ -6,15 +6,15 @@ use crate::Propagation;
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
     "last-arrival-wins" [B18]
         "Do replicas converge if each keeps the write that arrived last?"
-        ruled(RegisterRule::LastArrived, 2), Environment::CALM, TWO_WRITES;
+        ruled(RegisterRule::LastArrived, 2), CALM, TWO_WRITES;
         reached EVERYBODY_HAS_EVERYTHING;
         holds PARTS_FIT_TOGETHER, NAMES_ARE_UNIQUE;
         violated STEPS_ARE_PROVED 5, EQUAL_UPDATES_MEAN_EQUAL_STORES 6, QUIET_MEANS_AGREED 8;
 
     "deletion-against-a-write" [B59]
         "Do replicas converge if each keeps what arrived last, and one deletes while the other writes?"
-        ruled(RegisterRule::LastArrived, 2), Environment::CALM,
-        &[client(&[write("x", "1", 0)]), client(&[Step::Ask(Ask::Delete("x"), At::Replica(1))])];
+        ruled(RegisterRule::LastArrived, 2), CALM,
+        &[client(&[write("x", "1", 0)]), client(&[delete("x", 1)])];
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 6;
 
@@ -43,7 +43,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "lamport-clock" [B21 B22]
         "Is a concurrent write lost if the highest Lamport timestamp wins?"
-        last_writer(Clock::Lamport, Ties::HigherReplica), Environment::CALM, THREE_WRITES;
+        last_writer(Clock::Lamport, Ties::HigherReplica), CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_UPDATES_ARE_CONCURRENT;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_AGREED, LATER_WRITES_WIN;
@@ -58,14 +58,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "highest-replica-wins" [B23]
         "Does a write that replaces another survive if the higher replica id always wins?"
-        ruled(RegisterRule::HighestReplica, 2), Environment::CALM, THREE_WRITES;
+        ruled(RegisterRule::HighestReplica, 2), CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
         violated LATER_WRITES_WIN 5;
 
     "only-the-winner-is-kept" [B24]
         "Do replicas converge if they keep only the winner by version vector, and on a tie by replica id?"
-        ruled(RegisterRule::KeepWinner, 3), Environment::CALM.arriving_once(),
+        ruled(RegisterRule::KeepWinner, 3), ONCE,
         &[
             client(&[write("x", "1", 0)]),
             client(&[write("x", "2", 1)]),
@@ -77,7 +77,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "all-versions-are-kept" [B24c B39 B42]
         "Is a concurrent write lost if all concurrent versions are kept?"
-        ruled(RegisterRule::KeepAll, 2), Environment::CALM, THREE_WRITES;
+        ruled(RegisterRule::KeepAll, 2), CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_VERSIONS_ARE_KEPT;
         holds PARTS_FIT_TOGETHER, NAMES_ARE_UNIQUE, DISKS_HOLD_WHAT_IS_APPLIED,
             EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
@@ -85,7 +85,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "all-versions-are-kept-by-three" [B24c]
         "Is a concurrent write lost if three replicas keep all concurrent versions?"
-        ruled(RegisterRule::KeepAll, 3), Environment::CALM.arriving_once(),
+        ruled(RegisterRule::KeepAll, 3), ONCE,
         &[
             client(&[write("x", "1", 0)]),
             client(&[write("x", "2", 1)]),
@@ -97,8 +97,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "all-versions-travel-as-states" [B39]
         "Is a concurrent write lost if replicas exchange states and keep all concurrent versions?"
-        Convergent { propagation: Propagation::States, ..ruled(RegisterRule::KeepAll, 2) },
-        Environment::CALM, THREE_WRITES;
+        Convergent { propagation: Propagation::States, ..ruled(RegisterRule::KeepAll, 2) }, CALM,
+        THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_VERSIONS_ARE_KEPT;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_AGREED, NAMES_ARE_UNIQUE, NO_WRITE_GIVES_WAY_UNSEEN;
@@ -108,23 +108,21 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
         Convergent {
             propagation: Propagation::States,
             ..last_writer(Clock::Lamport, Ties::HigherReplica)
-        }, Environment::CALM, THREE_WRITES;
+        }, CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
         violated NO_WRITE_GIVES_WAY_UNSEEN 5;
 
     "versions-survive-crashes"
         "Do replicas that keep all versions converge if a process and a machine crash?"
-        ruled(RegisterRule::KeepAll, 2),
-        faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE }), TWO_WRITES;
+        ruled(RegisterRule::KeepAll, 2), CALM.with_crashes(1).with_unclean_crashes(1), TWO_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, TWO_VERSIONS_ARE_KEPT;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, NOTHING_APPLIED_IS_FORGOTTEN,
             NAMES_ARE_UNIQUE, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "crashed-replica-catches-up"
         "Does a replica catch up after it was down?"
-        ruled(RegisterRule::KeepAll, 2),
-        faults(FaultBudget { crashes: 1, losses: 1, ..FaultBudget::NONE }).repeating(),
+        ruled(RegisterRule::KeepAll, 2), CALM.with_crashes(1).with_losses(1).repeating(),
         &[client(&[write("x", "1", 0)])];
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, NOTHING_APPLIED_IS_FORGOTTEN,
@@ -132,7 +130,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "one-condition-over-two-registers" [B58]
         "Does one of two keys stay empty if each client checks the other key before it writes?"
-        last_writer(Clock::Lamport, Ties::HigherReplica), Environment::CALM.arriving_once(),
+        last_writer(Clock::Lamport, Ties::HigherReplica), ONCE,
         &[client(&[read("y", 0), write("x", "1", 0)]), client(&[read("x", 1), write("y", "1", 1)])];
         reached ALL_AGREE_AT_REST;
         holds LATER_WRITES_WIN;
@@ -140,21 +138,15 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "written-while-deleted"
         "Does a reader find a value that was written while another client deleted the key, if all versions are kept?"
-        Convergent::keeping_all(2), Environment::CALM,
-        &[
-            client(&[write("x", "1", 0), write("x", "2", 0)]),
-            client(&[Step::Ask(Ask::Delete("x"), At::Replica(1))]),
-        ];
+        Convergent::keeping_all(2), CALM,
+        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[delete("x", 1)])];
         reached TWO_VERSIONS_ARE_KEPT, EVERYBODY_HAS_EVERYTHING;
         holds STEPS_ARE_PROVED, READERS_FIND_WHAT_IS_KEPT, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "deleted-by-timestamp"
         "Does a deleted value stay deleted if the last writer wins?"
-        last_writer(Clock::Lamport, Ties::HigherReplica), Environment::CALM,
-        &[
-            client(&[write("x", "1", 0), Step::Ask(Ask::Delete("x"), At::Replica(0))]),
-            client(&[write("x", "2", 1)]),
-        ];
+        last_writer(Clock::Lamport, Ties::HigherReplica), CALM,
+        &[client(&[write("x", "1", 0), delete("x", 0)]), client(&[write("x", "2", 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
             NO_RESURRECTION;

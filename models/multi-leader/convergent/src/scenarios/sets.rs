@@ -38,15 +38,14 @@ const OUT_ELSEWHERE: &[Client] =
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
     "additions-removed-in-any-order" [B34]
         "Do sets converge if a removal deletes the additions it has seen, and updates arrive in any order?"
-        sets(SetRule::Additions), Environment::CALM, IN_AND_OUT;
+        sets(SetRule::Additions), CALM, IN_AND_OUT;
         reached EVERYBODY_HAS_EVERYTHING;
         holds NO_ADDITION_IS_REMOVED_UNSEEN;
         violated STEPS_ARE_PROVED 6, EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 
     "removed-in-the-order-of-one-replica"
         "Do sets converge if one replica adds and removes, and each link keeps its order?"
-        Convergent { delivery: Delivery::Fifo, ..sets(SetRule::Additions) }, Environment::CALM,
-        IN_AND_OUT;
+        Convergent { delivery: Delivery::Fifo, ..sets(SetRule::Additions) }, CALM, IN_AND_OUT;
         reached EVERYBODY_HAS_EVERYTHING, AN_UPDATE_WAITS;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
@@ -56,21 +55,20 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
             set: SetRule::Additions,
             delivery: Delivery::Fifo,
             ..Convergent::keeping_all(3)
-        }, Environment::CALM, OUT_ELSEWHERE;
+        }, CALM, OUT_ELSEWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 
     "additions-removed-after-them" [B33]
         "Do sets converge if one replica removes what another added, with causal delivery?"
-        Convergent { set: SetRule::Additions, ..Convergent::keeping_all(3) }, Environment::CALM,
-        OUT_ELSEWHERE;
+        Convergent { set: SetRule::Additions, ..Convergent::keeping_all(3) }, CALM, OUT_ELSEWHERE;
         reached EVERYBODY_HAS_EVERYTHING, AN_UPDATE_WAITS, ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_AGREED, NO_RESURRECTION;
 
     "addition-against-a-removal" [B33]
         "Does an element stay that one client adds again while another removes it?"
-        Convergent { set: SetRule::Additions, ..Convergent::keeping_all(2) }, Environment::CALM,
+        Convergent { set: SetRule::Additions, ..Convergent::keeping_all(2) }, CALM,
         IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING, AN_ADDITION_OUTLIVES_A_REMOVAL, ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
@@ -78,7 +76,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "elements-removed" [B38]
         "Does an element stay that one client adds again, if a removal deletes the element however it was added?"
-        Convergent { set: SetRule::Elements, ..Convergent::keeping_all(2) }, Environment::CALM,
+        Convergent { set: SetRule::Elements, ..Convergent::keeping_all(2) }, CALM,
         IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING;
         violated STEPS_ARE_PROVED 9, EQUAL_UPDATES_MEAN_EQUAL_STORES 10,
@@ -86,7 +84,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "tombstones-in-any-order" [B37]
         "Do sets converge without causal delivery if removals leave tombstones?"
-        sets(SetRule::Tombstones), Environment::CALM, IN_AND_OUT_AND_IN;
+        sets(SetRule::Tombstones), CALM, IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING, A_REMOVAL_COMES_FIRST, AN_ADDITION_OUTLIVES_A_REMOVAL,
             ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
@@ -95,7 +93,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "seen-and-not-there-is-removed" [B37]
         "Do sets converge without causal delivery if replicas keep a causal context instead of tombstones?"
-        sets(SetRule::Context), Environment::CALM, IN_AND_OUT_AND_IN;
+        sets(SetRule::Context), CALM, IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING, A_REMOVAL_COMES_FIRST, AN_ADDITION_OUTLIVES_A_REMOVAL,
             ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
@@ -104,7 +102,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "removed-on-both-sides" [B37]
         "Do sets converge if two replicas both add and remove an element?"
-        sets(SetRule::Context), Environment::CALM, IN_AND_OUT_TWICE;
+        sets(SetRule::Context), CALM, IN_AND_OUT_TWICE;
         reached EVERYBODY_HAS_EVERYTHING, A_REMOVAL_COMES_FIRST, AN_ADDITION_OUTLIVES_A_REMOVAL,
             ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
@@ -113,7 +111,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
     "seen-and-not-there-is-removed-by-three" [B37]
         "Do sets with a causal context converge if one of three replicas removes what another added?"
         Convergent { set: SetRule::Context, delivery: Delivery::Any, ..Convergent::keeping_all(3) },
-        Environment::CALM,
+        CALM,
         &[
             client(&[include("s", "a", 0)]),
             client(&[exclude("s", "a", 1)]),
@@ -125,34 +123,34 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "union-of-two-sets" [B44]
         "Does a removed element stay removed if replicas merge sets by union?"
-        by_states(SetRule::Elements), Environment::CALM, TWO_ELEMENTS;
+        by_states(SetRule::Elements), CALM, TWO_ELEMENTS;
         reached EVERYBODY_HAS_EVERYTHING;
         violated NO_RESURRECTION 7, EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 
     "tombstones-travel-as-states" [B37 B44]
         "Does a removed element stay removed if replicas exchange states with tombstones?"
-        by_states(SetRule::Tombstones), Environment::CALM, TWO_ELEMENTS;
+        by_states(SetRule::Tombstones), CALM, TWO_ELEMENTS;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
             NO_RESURRECTION;
 
     "context-travels-as-states" [B37 B44]
         "Does a removed element stay removed if replicas exchange states with a causal context?"
-        by_states(SetRule::Context), Environment::CALM, TWO_ELEMENTS;
+        by_states(SetRule::Context), CALM, TWO_ELEMENTS;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
             NO_RESURRECTION;
 
     "included-again-travels-as-state" [B37]
         "Does an element that is added again after its removal stay, if replicas exchange states?"
-        by_states(SetRule::Context), Environment::CALM,
+        by_states(SetRule::Context), CALM,
         &[client(&[include("s", "a", 0), exclude("s", "a", 0), include("s", "a", 0)])];
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_RESURRECTION;
 
     "included-on-both-sides-travels-as-state"
         "Does an element stay that two replicas added, if they exchange states?"
-        by_states(SetRule::Context), Environment::CALM,
+        by_states(SetRule::Context), CALM,
         &[client(&[include("s", "a", 0)]), client(&[include("s", "a", 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_INCLUDED;

@@ -3,7 +3,6 @@
 use super::counters::by_states;
 use super::*;
 use crate::Limit;
-use holdfast_cluster::Links;
 
 /// A stock of one, and two clients that want it, each at another replica, once all replicas know of it.
 const TWO_CLAIMS: &[Client] =
@@ -37,7 +36,7 @@ const WANTED_AT_TWO: &[Client] =
 
 /// Some replicas cannot ask each other for rights.
 const fn without_asking(links: &'static [(u8, u8)]) -> Environment {
-    Environment { cut: Links::of(links), ..Environment::CALM.arriving_once() }
+    ONCE.cutting(links)
 }
 
 const fn limited(limit: Limit) -> Convergent {
@@ -52,53 +51,51 @@ const fn escrow_of_three() -> Convergent {
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
     "stock-without-a-floor" [B31 D04]
         "Is the last item sold once if each replica checks the stock it knows of?"
-        limited(Limit::Checked), Environment::CALM.arriving_once(), TWO_CLAIMS;
+        limited(Limit::Checked), ONCE, TWO_CLAIMS;
         reached A_REPLICA_REFUSES;
         violated STOCK_IS_NEVER_OVERDRAWN 10;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "stock-in-escrow" [B32 D04]
         "Is the last item sold once if each replica spends only its own escrow rights?"
-        limited(Limit::Escrow), Environment::CALM.arriving_once(), TWO_CLAIMS;
+        limited(Limit::Escrow), ONCE, TWO_CLAIMS;
         reached EVERY_CLIENT_IS_DONE, AN_ITEM_IS_GIVEN_OUT, A_REPLICA_REFUSES, ALL_AGREE_AT_REST;
         holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-move-one-by-one" [B32]
         "Does a replica without escrow rights receive one, and another once that is spent?"
-        limited(Limit::Escrow), Environment::CALM.arriving_once(), ONE_BY_ONE;
+        limited(Limit::Escrow), ONCE, ONE_BY_ONE;
         reached A_STOCK_IS_USED_UP;
         holds STOCK_IS_NEVER_OVERDRAWN;
 
     "rights-move-to-who-lacks-them" [B32]
         "Is a stock never overdrawn if escrow rights move while another client takes items?"
-        limited(Limit::Escrow), Environment::CALM, CLAIMED_AGAIN;
+        limited(Limit::Escrow), CALM, CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
         holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED, NOTHING_KNOWN_IS_DONE_AGAIN;
 
     "rights-travel-as-states" [B32]
         "Is a stock counted correctly if escrow rights move through exchanged states?"
-        Convergent { limit: Limit::Escrow, ..by_states(CounterRule::PerReplica) },
-        Environment::CALM.arriving_once(), CLAIMED_AGAIN;
+        Convergent { limit: Limit::Escrow, ..by_states(CounterRule::PerReplica) }, ONCE,
+        CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-move-through-crashes" [B32]
         "Is a stock counted correctly if escrow rights move while a process and a machine crash?"
-        limited(Limit::Escrow),
-        faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE }), CLAIMED_AGAIN;
+        limited(Limit::Escrow), CALM.with_crashes(1).with_unclean_crashes(1), CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
         holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-nobody-has" [B31]
         "Is a stock overdrawn if replicas give away escrow rights that they do not have?"
-        without(Safeguard::OnlyOwnRightsGiven, limited(Limit::Escrow)), Environment::CALM,
-        CLAIMED_AGAIN;
+        without(Safeguard::OnlyOwnRightsGiven, limited(Limit::Escrow)), CALM, CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED;
         violated STOCK_IS_NEVER_OVERDRAWN 15;
 
     "rights-move-among-three" [B32]
         "Does a third replica learn that an escrow right has moved between two others?"
-        escrow_of_three(), Environment::CALM.arriving_once(), CLAIMED_AT_TWO;
+        escrow_of_three(), ONCE, CLAIMED_AT_TWO;
         reached A_GIVEN_RIGHT_IS_USED, EVERYBODY_HAS_EVERYTHING;
         holds STOCK_IS_NEVER_OVERDRAWN, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
@@ -119,7 +116,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
 
     "put-back-into-an-overdrawn-stock" [B31]
         "Is a returned item accepted by a stock that is overdrawn?"
-        limited(Limit::Checked), Environment::CALM.arriving_once(),
+        limited(Limit::Checked), ONCE,
         &[client(&[add("n", 2, 0), add("n", -2, 0), add("n", 1, 0)]), client(&[add("n", -2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated STOCK_IS_NEVER_OVERDRAWN 10;

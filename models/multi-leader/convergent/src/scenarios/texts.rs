@@ -41,55 +41,55 @@ pub(super) const THREE_PEOPLE: &[Client] = &[
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
     "insertions-that-meet" [B45]
         "Do texts converge if of two insertions at one place the later stands first?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM, TWO_AT_THE_BEGINNING;
+        texts(TextRule::LaterFirst, 2), CALM, TWO_AT_THE_BEGINNING;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED;
 
     "insertions-at-their-neighbour" [B46]
         "Do texts converge if each insertion stands right after its left neighbour?"
-        without(Safeguard::LaterInsertionsSkipped, texts(TextRule::LaterFirst, 2)),
-        Environment::CALM, TWO_AT_THE_BEGINNING;
+        without(Safeguard::LaterInsertionsSkipped, texts(TextRule::LaterFirst, 2)), CALM,
+        TWO_AT_THE_BEGINNING;
         reached EVERYBODY_HAS_EVERYTHING;
         violated ELEMENTS_STAND_IN_ONE_ORDER 6, EQUAL_UPDATES_MEAN_EQUAL_STORES 6;
 
     "typed-after-what-is-erased" [B45]
         "Do texts converge if one client types after a character that another erases?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM, ERASED_AND_TYPED_AFTER;
+        texts(TextRule::LaterFirst, 2), CALM, ERASED_AND_TYPED_AFTER;
         reached EVERYBODY_HAS_EVERYTHING, AN_ELEMENT_IS_ERASED, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED;
 
     "erased-without-a-trace" [B47]
         "Do texts converge if erased characters leave nothing behind?"
-        without(Safeguard::ErasedElementsKept, texts(TextRule::LaterFirst, 2)), Environment::CALM,
+        without(Safeguard::ErasedElementsKept, texts(TextRule::LaterFirst, 2)), CALM,
         ERASED_AND_TYPED_AFTER;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 10;
 
     "typed-on-as-it-arrives" [B48]
         "Do texts converge without causal delivery?"
-        Convergent { delivery: Delivery::Any, ..texts(TextRule::LaterFirst, 2) }, Environment::CALM,
+        Convergent { delivery: Delivery::Any, ..texts(TextRule::LaterFirst, 2) }, CALM,
         TWO_IN_A_ROW;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 
     "typed-on-after-its-cause" [B48]
         "Do texts converge with causal delivery?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM, TWO_IN_A_ROW;
+        texts(TextRule::LaterFirst, 2), CALM, TWO_IN_A_ROW;
         reached EVERYBODY_HAS_EVERYTHING, AN_UPDATE_WAITS, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
 
     "typed-between-two" [B45]
         "Does a character stand between the two neighbours it was inserted between?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM, ONE_BETWEEN_TWO;
+        texts(TextRule::LaterFirst, 2), CALM, ONE_BETWEEN_TWO;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, INSERTIONS_STAND_WHERE_ASKED,
             NO_INTERLEAVING_FORWARDS;
 
     "names-that-are-not-ahead" [B45]
         "Does a character stand where it was inserted if its name is not later than its neighbours' names?"
-        without(Safeguard::NamesAheadOfAllSeen, texts(TextRule::LaterFirst, 2)), Environment::CALM,
+        without(Safeguard::NamesAheadOfAllSeen, texts(TextRule::LaterFirst, 2)), CALM,
         ONE_BETWEEN_TWO;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
@@ -97,14 +97,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
 
     "typed-and-erased" [B45]
         "Do characters stand where they were inserted if two clients type and one erases?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM.arriving_once(), TYPED_AND_ERASED;
+        texts(TextRule::LaterFirst, 2), ONCE, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET, AN_ELEMENT_IS_ERASED;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS;
 
     "three-people-type" [B45]
         "Do characters stand where they were inserted if three clients type at three replicas?"
-        texts(TextRule::LaterFirst, 3), Environment::CALM.arriving_once(), THREE_PEOPLE;
+        texts(TextRule::LaterFirst, 3), ONCE, THREE_PEOPLE;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS;
@@ -115,15 +115,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
             propagation: Propagation::States,
             delivery: Delivery::Any,
             ..texts(TextRule::RunsTogether, 2)
-        }, Environment::CALM, TYPED_AND_ERASED;
+        }, CALM, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, AN_ELEMENT_IS_ERASED, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, QUIET_MEANS_AGREED;
 
     "erased-on-both-sides-travels-as-state"
         "Do texts converge if two clients erase the same character and replicas exchange states?"
-        Convergent { propagation: Propagation::States, ..texts(TextRule::RunsTogether, 2) },
-        Environment::CALM,
+        Convergent { propagation: Propagation::States, ..texts(TextRule::RunsTogether, 2) }, CALM,
         &[client(&[insert("t", 0, "a", 0), erase("t", 0, 0)]), client(&[erase("t", 0, 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;

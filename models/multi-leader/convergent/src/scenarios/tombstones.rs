@@ -12,10 +12,7 @@ const fn collected(collection: Collection) -> Convergent {
 
 /// Replicas repeat their state over connections.
 const fn connected(repeats: u8) -> Environment {
-    Environment {
-        network: NetworkKind::Fifo,
-        ..faults(FaultBudget { repeats, ..FaultBudget::NONE })
-    }
+    CALM.with_repeats(repeats).in_order()
 }
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Tombstones";
@@ -33,15 +30,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Tombstones";
 
     "tombstones-dropped-before-late-messages" [B60]
         "Does a removed element stay removed if an old state arrives after its tombstone was dropped?"
-        collected(Collection::WhenAllHaveThem),
-        Environment { network: NetworkKind::Datagram, ..connected(3) }, IN_AND_OUT;
+        collected(Collection::WhenAllHaveThem), CALM.with_repeats(3), IN_AND_OUT;
         reached A_TOMBSTONE_IS_DROPPED;
         violated NO_RESURRECTION 8;
 
     "no-tombstones-and-late-messages" [B60]
         "Does a removed element stay removed if old states arrive late and sets keep a causal context?"
-        by_states(SetRule::Context), Environment { network: NetworkKind::Datagram, ..connected(3) },
-        IN_AND_OUT;
+        by_states(SetRule::Context), CALM.with_repeats(3), IN_AND_OUT;
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
             NO_RESURRECTION;
@@ -49,7 +44,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Tombstones";
     "tombstone-that-waits-for-its-addition" [B60]
         "Does a replica keep a tombstone until the addition that it removes has arrived?"
         Convergent { propagation: Propagation::Events, ..collected(Collection::WhenAllHaveThem) },
-        Environment { network: NetworkKind::Datagram, ..connected(2) }, IN_AND_OUT;
+        CALM.with_repeats(2), IN_AND_OUT;
         reached A_REMOVAL_COMES_FIRST, A_TOMBSTONE_IS_DROPPED;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_RESURRECTION;
 
@@ -64,7 +59,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Tombstones";
 
     "tombstones-of-two-additions" [B37]
         "Does an element that two replicas added stay removed if an old message arrives again?"
-        by_states(SetRule::Tombstones), Environment::CALM, IN_AND_OUT_AND_IN;
+        by_states(SetRule::Tombstones), CALM, IN_AND_OUT_AND_IN;
         reached ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_RESURRECTION;
 };

@@ -20,13 +20,13 @@ const TWO_WORDS_BACKWARDS: &[Client] = &[
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Typing";
     "two-words-typed-forwards" [B50]
         "Do two words typed forwards at one place stay whole under RGA?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM.arriving_once(), TWO_WORDS;
+        texts(TextRule::LaterFirst, 2), ONCE, TWO_WORDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds NO_INTERLEAVING_FORWARDS, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "two-words-typed-backwards" [B50]
         "Do two words typed backwards at one place stay whole under RGA?"
-        texts(TextRule::LaterFirst, 2), Environment::CALM.arriving_once(), TWO_WORDS_BACKWARDS;
+        texts(TextRule::LaterFirst, 2), ONCE, TWO_WORDS_BACKWARDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds NO_INTERLEAVING_FORWARDS;
         violated NO_INTERLEAVING_BACKWARDS 8;
@@ -34,35 +34,35 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Typing";
 
     "two-words-kept-together" [B50]
         "Do two words typed backwards at one place stay whole if insertions name both neighbours?"
-        texts(TextRule::RunsTogether, 2), Environment::CALM.arriving_once(), TWO_WORDS_BACKWARDS;
+        texts(TextRule::RunsTogether, 2), ONCE, TWO_WORDS_BACKWARDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-forwards" [B50]
         "Do two words typed forwards at one place stay whole if insertions name both neighbours?"
-        texts(TextRule::RunsTogether, 2), Environment::CALM.arriving_once(), TWO_WORDS;
+        texts(TextRule::RunsTogether, 2), ONCE, TWO_WORDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-typed-and-erased" [B50]
         "Do two words stay whole if one author erases and insertions name both neighbours?"
-        texts(TextRule::RunsTogether, 2), Environment::CALM.arriving_once(), TYPED_AND_ERASED;
+        texts(TextRule::RunsTogether, 2), ONCE, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, AN_ELEMENT_IS_ERASED;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-by-three" [B50]
         "Do three words typed at three replicas stay whole if insertions name both neighbours?"
-        texts(TextRule::RunsTogether, 3), Environment::CALM.arriving_once(), THREE_PEOPLE;
+        texts(TextRule::RunsTogether, 3), ONCE, THREE_PEOPLE;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "typed-before-what-two-erase" [B50]
         "Does a word stay whole that is typed before a character that two clients erase?"
-        texts(TextRule::RunsTogether, 2), Environment::CALM.arriving_once(),
+        texts(TextRule::RunsTogether, 2), ONCE,
         &[
             client(&[
                 insert("t", 0, "a", 0), insert("t", 1, "b", 0), erase("t", 0, 0),

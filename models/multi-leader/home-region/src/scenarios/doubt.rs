@@ -3,16 +3,6 @@
 use super::reads::MONOTONIC_READS;
 use super::*;
 
-/// The disk of one region returns to an older copy.
-const FORGETFUL: Environment = in_order(FORGETS);
-
-const FORGETS: FaultBudget = FaultBudget { forgets: 1, ..FaultBudget::NONE };
-
-/// These faults. Messages from before a restart do not arrive after those that follow it.
-const fn in_order(budget: FaultBudget) -> Environment {
-    Environment { network: NetworkKind::Fifo, ..faults(budget) }
-}
-
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that forget";
     "home-writes-on-after-its-disk-forgot"
         "Does a home that has recovered forgotten writes date new ones later?"
@@ -24,21 +14,20 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that forget"
 
     "addition-asked-again-after-its-home-forgot-it"
         "Is an addition counted once if its client repeats it to a home that has forgotten and recovered it?"
-        HomeRegion::fixed(2), in_order(FaultBudget { retries: 1, ..FORGETS }),
-        &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), FORGETFUL.with_retries(1), &[client(&[add("n", 1, 1)])];
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, DISKS_HOLD_WHAT_IS_APPLIED;
 
     "home-forgets-twice"
         "Does a home take an answer about an earlier doubt for one about the latest?"
-        HomeRegion::fixed(2), in_order(FaultBudget { forgets: 2, ..FORGETS }),
+        HomeRegion::fixed(2), FORGETFUL.with_forgets(2),
         &[client(&[write("x", "1", 1), write("x", "2", 1)])];
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds HOMES_HAVE_THE_LATEST, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "doubt-ends-although-a-message-is-lost"
         "Does a region in doubt ask again if its question or the answer is lost?"
-        HomeRegion::fixed(2), faults(FaultBudget { losses: 1, ..FORGETS }).repeating(),
+        HomeRegion::fixed(2), CALM.with_forgets(1).with_losses(1).repeating(),
         &[client(&[add("n", 1, 1)])];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
@@ -51,22 +40,22 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that forget"
 
     "recovered-entries-are-shared"
         "Do three regions converge if a home forgets an entry that only one of the others has?"
-        HomeRegion::fixed(3),
-        in_order(FaultBudget { losses: 1, repeats: 1, ..FORGETS }), &[client(&[add("n", 1, 2)])];
+        HomeRegion::fixed(3), FORGETFUL.with_losses(1).with_repeats(1),
+        &[client(&[add("n", 1, 2)])];
         reached A_DOUBT_ENDS, ALL_AGREE_AT_REST;
         holds WHAT_SOMEBODY_LACKS_IS_KEPT, EQUAL_UPDATES_MEAN_EQUAL_STORES, HOMES_HAVE_THE_LATEST,
             DISKS_HOLD_WHAT_IS_APPLIED;
 
     "snapshot-goes-on-after-a-doubt"
         "Does a region's snapshot only move forward if its disk forgets and it recovers?"
-        reading(ReadRule::Snapshot, 2), in_order(FaultBudget { repeats: 1, ..FORGETS }),
+        reading(ReadRule::Snapshot, 2), FORGETFUL.with_repeats(1),
         &[client(&[write("y", "1", 0)]), client(&[read("y", 1), read("y", 1)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds MONOTONIC_READS, SNAPSHOTS_ARE_COMPLETE;
 
     "snapshot-of-three-goes-on-after-a-doubt"
         "Does a snapshot of three regions only move forward if a disk forgets and recovers?"
-        reading(ReadRule::Snapshot, 3), in_order(FaultBudget { repeats: 1, ..FORGETS }),
+        reading(ReadRule::Snapshot, 3), FORGETFUL.with_repeats(1),
         &[client(&[write("y", "1", 1)]), client(&[read("y", 0), read("y", 0)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds MONOTONIC_READS, SNAPSHOTS_ARE_COMPLETE;

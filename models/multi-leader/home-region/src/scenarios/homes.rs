@@ -1,18 +1,11 @@
 //! Homes that stay where they are.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// A request that may be retried once, at any region.
-const ASKED_AGAIN: Environment = once(faults(FaultBudget { retries: 1, ..FaultBudget::NONE }));
+const ASKED_AGAIN: Environment = ONCE.with_retries(1);
 
-const ONE_ADDITION: &[Client] = &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
-
-/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = Environment {
-    network: NetworkKind::Fifo,
-    ..faults(FaultBudget { forgets: 1, ..FaultBudget::NONE })
-};
+const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
 
 const WRITE_TWICE_AND_READ: &[Client] =
     &[client(&[write("x", "1", 1), write("x", "2", 1)]), client(&[read("x", 1)])];
@@ -20,7 +13,7 @@ const WRITE_TWICE_AND_READ: &[Client] =
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
     "updates-go-home" [B14]
         "Is every write to a key decided by its home region, wherever the client asks?"
-        HomeRegion::fixed(2), Environment::CALM,
+        HomeRegion::fixed(2), CALM,
         &[client(&[add("n", 1, 0), add("m", 2, 0)]), client(&[add("n", 4, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_AGREE_AT_REST;
         holds HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
@@ -29,22 +22,19 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "two-open-one-packet" [D04]
         "Does only one of two clients take a value if they ask in different regions?"
-        HomeRegion::fixed(2), Environment::CALM,
+        HomeRegion::fixed(2), CALM,
         &[
-            client(&[Step::Ask(Ask::CompareAndSet("packet", None, "1"), At::Replica(0))]),
-            client(&[Step::Ask(Ask::CompareAndSet("packet", None, "2"), At::Replica(1))]),
+            client(&[compare_and_set("packet", None, "1", 0)]),
+            client(&[compare_and_set("packet", None, "2", 1)]),
         ];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_COMES_TOO_LATE;
         holds ONE_HOME_AT_A_TIME, LINEARIZABLE;
 
     "comparison-arrives-twice"
         "Can a retried compare-and-set succeed after its client was told that it failed?"
-        HomeRegion::fixed(2), Environment::CALM,
+        HomeRegion::fixed(2), CALM,
         &[
-            client(&[
-                Step::Ask(Ask::CompareAndSet("packet", Some("1"), "2"), At::Replica(1)),
-                read("packet", 1),
-            ]),
+            client(&[compare_and_set("packet", Some("1"), "2", 1), read("packet", 1)]),
             client(&[write("packet", "1", 1)]),
         ];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_COMES_TOO_LATE;
@@ -64,8 +54,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "homes-crash"
         "Does a home remember its decisions after a crash of its process and of its machine?"
-        HomeRegion::fixed(2),
-        faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE }),
+        HomeRegion::fixed(2), CALM.with_crashes(1).with_unclean_crashes(1),
         &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NOTHING_APPLIED_IS_FORGOTTEN, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
@@ -73,24 +62,21 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "home-loses-its-disk"
         "Does a home have the latest value after its disk was replaced?"
-        HomeRegion::fixed(2), faults(FaultBudget { amnesias: 1, ..FaultBudget::NONE }),
-        &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), CALM.with_amnesias(1), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NOTHING_APPLIED_IS_FORGOTTEN 3, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 5,
             HOMES_HAVE_THE_LATEST 5, THE_LATEST_HOME_HAS_THE_LATEST 5;
 
     "home-returns-to-an-older-copy"
         "Does a home have the latest value if its disk returns to an older copy?"
-        HomeRegion::fixed(2), faults(FaultBudget { forgets: 1, ..FaultBudget::NONE }).unnoticed(),
-        &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), CALM.with_forgets(1).unnoticed(), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NOTHING_APPLIED_IS_FORGOTTEN 4, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 6,
             HOMES_HAVE_THE_LATEST 6;
 
     "one-home-is-down" [B14]
         "Which writes complete while one region is down?"
-        HomeRegion::fixed(2),
-        Environment { down: ReplicaSet::of(&[0]), ..Environment::CALM }.repeating(),
+        HomeRegion::fixed(2), CALM.with_down(&[0]).repeating(),
         &[client(&[write("x", "1", 1)]), client(&[write("y", "1", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         unreachable EVERY_UPDATE_IS_ACKNOWLEDGED;
@@ -98,50 +84,34 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "lost-entries-of-a-home-are-told-again"
         "Do regions converge if a message is lost and a region crashes?"
-        HomeRegion::fixed(2),
-        faults(FaultBudget {
-            losses: 1,
-            crashes: 1,
-            retries: FaultBudget::UNLIMITED,
-            ..FaultBudget::NONE
-        }).repeating(), &[client(&[add("n", 1, 0)])];
+        HomeRegion::fixed(2), CALM.with_losses(1).with_crashes(1).retrying().repeating(),
+        &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, QUIET_MEANS_AGREED,
             REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 
     "lost-entries-of-a-home-stay-lost"
         "Do regions converge if a message is lost and never sent again?"
-        HomeRegion::fixed(2), faults(FaultBudget { losses: 1, ..FaultBudget::NONE }),
-        &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), CALM.with_losses(1), &[client(&[add("n", 1, 1)])];
         reached ALL_AGREE_AT_REST;
         violated REPLICAS_AGREE_IN_THE_END 4;
 
     "entries-travel-one-at-a-time"
         "Does a region that was away catch up if a message carries one entry?"
-        HomeRegion { batch: 1, ..HomeRegion::fixed(2) },
-        faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating(),
+        HomeRegion { batch: 1, ..HomeRegion::fixed(2) }, CALM.with_losses(1).repeating(),
         &[client(&[add("n", 1, 1), add("n", 2, 1)])];
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
 
     "third-region-loses-a-message"
         "Do three regions converge if a message to one of them is lost?"
-        HomeRegion::fixed(3), faults(FaultBudget { losses: 1, ..FaultBudget::NONE }).repeating(),
-        &[client(&[add("n", 1, 2)])];
+        HomeRegion::fixed(3), CALM.with_losses(1).repeating(), &[client(&[add("n", 1, 2)])];
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
 
     "home-never-returns"
         "Is every request answered eventually if the home of its key crashes for good?"
-        HomeRegion::fixed(2),
-        Environment {
-            network: NetworkKind::Datagram,
-            ..faults(FaultBudget {
-                permanent_crashes: 1,
-                retries: FaultBudget::UNLIMITED,
-                ..FaultBudget::NONE
-            }).repeating()
-        }, ONE_ADDITION;
+        HomeRegion::fixed(2), CALM.with_permanent_crashes(1).retrying().repeating(), ONE_ADDITION;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 
@@ -160,7 +130,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "duplicates-arrive-at-the-home"
         "Does a home count each addition once if the network duplicates requests?"
-        HomeRegion::fixed(1), Environment::CALM, &[client(&[add("n", 1, 0), add("n", 2, 0)])];
+        HomeRegion::fixed(1), CALM, &[client(&[add("n", 1, 0), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 };

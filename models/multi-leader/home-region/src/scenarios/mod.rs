@@ -16,11 +16,10 @@ mod silence;
 use super::{Disaster, HomeRegion, Homing, ReadRule, Safeguard};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write};
-use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Session,
-    Step, scenarios,
+use holdfast_cluster::script::{
+    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, take, write,
 };
+use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
@@ -58,12 +57,11 @@ const fn without(safeguard: Safeguard, protocol: HomeRegion) -> HomeRegion {
     HomeRegion { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
-/// No faults but these.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, ..Environment::CALM }
-}
+/// Datagrams, and no fault.
+const CALM: Environment = Environment::CALM;
 
 /// The same, where a message arrives at most once.
-const fn once(environment: Environment) -> Environment {
-    Environment { network: NetworkKind::AtMostOnce, ..environment }
-}
+const ONCE: Environment = CALM.arriving_once();
+
+/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
+const FORGETFUL: Environment = CALM.in_order().with_forgets(1);

@@ -1,14 +1,13 @@
 //! Snapshots of the past, while homes accept updates, move or do not answer.
 
-use super::reads::{CAUSAL, MONOTONIC_READS, READ_YOUR_WRITES, repeats, session};
+use super::reads::{CAUSAL, MONOTONIC_READS, READ_YOUR_WRITES, repeats};
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// One key is written in each region, and a client reads one of them in both.
 const MOVING_READER: &[Step] = &[read("y", 0), read("y", 1)];
 const WRITERS: [&[Step]; 2] = [&[write("y", "1", 0)], &[write("x", "1", 1)]];
 
-const DELETE_Y: Step = Step::Ask(Ask::Delete("y"), At::Replica(0));
+const DELETE_Y: Step = delete("y", 0);
 
 /// Two regions, each of which takes over from one that it suspects, and whose reads follow `read`.
 const fn surviving(read: ReadRule) -> HomeRegion {
@@ -16,27 +15,26 @@ const fn surviving(read: ReadRule) -> HomeRegion {
 }
 
 /// Region 0 suspects region 1, which is down for good, or only slow.
-const fn silent(down: ReplicaSet, repeats: u8) -> Environment {
-    let faults = FaultBudget { suspicions: 1, repeats, ..FaultBudget::NONE };
-    once(Environment { down, suspecting: ReplicaSet::of(&[0]), faults, ..Environment::CALM })
+const fn silent(down: &[u8], repeats: u8) -> Environment {
+    ONCE.with_suspicions(1).with_repeats(repeats).with_down(down).suspected_by(&[0])
 }
 
-const GONE: Environment = silent(ReplicaSet::of(&[1]), 0);
+const GONE: Environment = silent(&[1], 0);
 
 const WRITE_AND_READ: &[Step] = &[write("x", "1", 0), read("x", 0)];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
     "reader-moves-to-an-earlier-moment"
         "Can a reader see a write in one region's snapshot and miss it in another's?"
-        reading(ReadRule::Snapshot, 2), once(Environment::CALM),
+        reading(ReadRule::Snapshot, 2), ONCE,
         &[client(WRITERS[0]), client(WRITERS[1]), client(MOVING_READER)];
         reached A_READ_FINDS_A_VALUE;
         violated MONOTONIC_READS 11;
 
     "reader-moves-with-a-token"
         "Can a reader with a token see a write in one region's snapshot and miss it in another's?"
-        reading(ReadRule::Snapshot, 2), once(Environment::CALM),
-        &[client(WRITERS[0]), client(WRITERS[1]), session(MOVING_READER)];
+        reading(ReadRule::Snapshot, 2), ONCE,
+        &[client(WRITERS[0]), client(WRITERS[1]), client_with_token(MOVING_READER)];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds MONOTONIC_READS;
 
@@ -59,9 +57,9 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
 
     "passed-on-with-what-was-seen"
         "Can a snapshot show a forwarded write without what its author had seen?"
-        reading(ReadRule::Snapshot, 2), once(Environment::CALM),
+        reading(ReadRule::Snapshot, 2), ONCE,
         &[
-            session(&[write("y", "1", 0), write("y", "2", 0), write("x", "3", 0)]),
+            client_with_token(&[write("y", "1", 0), write("y", "2", 0), write("x", "3", 0)]),
             client(&[read("x", 1), read("y", 1)]),
         ];
         reached A_READ_FINDS_A_VALUE;
@@ -69,10 +67,10 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
 
     "written-after-the-moment"
         "Does a reader eventually see writes made after its snapshot?"
-        reading(ReadRule::Snapshot, 2), once(Environment::CALM),
+        reading(ReadRule::Snapshot, 2), ONCE,
         &[
-            session(&[write("x", "1", 1), Step::Tell(1), read("y", 1)]),
-            session(&[Step::HearFrom(0), write("y", "2", 0)]),
+            client_with_token(&[write("x", "1", 1), Step::Tell(1), read("y", 1)]),
+            client_with_token(&[Step::HearFrom(0), write("y", "2", 0)]),
         ];
         reached A_READ_FINDS_A_VALUE;
         holds CAUSAL;
@@ -80,25 +78,25 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
     "deleted-before-the-moment"
         "Does a reader's snapshot show a value that the reader has deleted?"
         reading(ReadRule::Snapshot, 2), repeats(1),
-        &[session(&[write("y", "1", 0), DELETE_Y, read("y", 0)])];
+        &[client_with_token(&[write("y", "1", 0), DELETE_Y, read("y", 0)])];
         reached A_READ_IS_ANSWERED, A_REGION_IS_BEHIND;
         holds READ_YOUR_WRITES;
 
     "deleted-and-read-elsewhere"
         "Can a copy show a deleted value to a reader who saw the deletion at the home?"
-        HomeRegion::fixed(2), once(Environment::CALM),
+        HomeRegion::fixed(2), ONCE,
         &[
             client(&[write("y", "1", 0), DELETE_Y]),
-            session(&[read("y", 0), read("y", 0), read("y", 1)]),
+            client_with_token(&[read("y", 0), read("y", 0), read("y", 1)]),
         ];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds MONOTONIC_READS;
 
     "moment-waits-for-a-slow-region"
         "Is a snapshot complete if a region is suspected but only slow?"
-        surviving(ReadRule::Snapshot), silent(ReplicaSet::EMPTY, 1),
+        surviving(ReadRule::Snapshot), silent(&[], 1),
         &[
-            session(&[write("x", "1", 1), write("y", "2", 0)]),
+            client_with_token(&[write("x", "1", 1), write("y", "2", 0)]),
             client(&[read("y", 0), read("x", 0)]),
         ];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_SUSPECTED;
@@ -113,20 +111,20 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
 
     "session-waits-for-a-region-that-is-gone"
         "Is a snapshot read with a token answered after another region is gone for good?"
-        surviving(ReadRule::Snapshot), GONE, &[session(WRITE_AND_READ)];
+        surviving(ReadRule::Snapshot), GONE, &[client_with_token(WRITE_AND_READ)];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REGION_IS_BEHIND;
         unreachable A_READ_IS_ANSWERED;
         holds READ_YOUR_WRITES;
 
     "copy-where-a-region-is-gone"
         "Are reads of the latest copy linearizable after another region is gone for good?"
-        surviving(ReadRule::Copy), GONE, &[session(WRITE_AND_READ)];
+        surviving(ReadRule::Copy), GONE, &[client_with_token(WRITE_AND_READ)];
         reached A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, LINEARIZABLE;
 
     "silent-home-is-asked"
         "Does a reader get the latest value from a home that its region suspects?"
-        surviving(ReadRule::Home), silent(ReplicaSet::EMPTY, 0),
+        surviving(ReadRule::Home), silent(&[], 0),
         &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_SUSPECTED;
         holds LINEARIZABLE;

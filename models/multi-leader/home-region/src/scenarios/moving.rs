@@ -9,8 +9,8 @@ const TWO_COUNT: &[Client] =
 /// One client writes at the first home, and others try a compare-and-set in two other regions, in vain.
 const TWO_COMPARE: &[Client] = &[
     client(&[write("x", "1", 2)]),
-    client(&[Step::Ask(Ask::CompareAndSet("x", Some("0"), "2"), At::Replica(1))]),
-    client(&[Step::Ask(Ask::CompareAndSet("x", Some("0"), "3"), At::Replica(0)), read("x", 0)]),
+    client(&[compare_and_set("x", Some("0"), "2", 1)]),
+    client(&[compare_and_set("x", Some("0"), "3", 0), read("x", 0)]),
 ];
 
 /// Three regions whose homes move to their writers, and whose reads go to the home.
@@ -21,7 +21,7 @@ const fn passing_on() -> HomeRegion {
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
     "home-follows-its-writers" [B17]
         "Is a write lost or decided twice while a home moves to its writers?"
-        following(2), Environment::CALM, TWO_COUNT;
+        following(2), CALM, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_AGREE_AT_REST, A_KEY_HAS_MOVED,
             A_KEY_IS_ON_THE_MOVE;
         holds ONE_HOME_AT_A_TIME, HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
@@ -30,7 +30,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
 
     "requests-are-answered-while-a-home-moves"
         "Is every request answered while a home moves among three regions?"
-        passing_on(), once(Environment::CALM),
+        passing_on(), ONCE,
         &[
             client(&[add("n", 1, 0), read("n", 2)]),
             client(&[add("n", 2, 1), read("n", 0)]),
@@ -40,34 +40,33 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
 
     "old-home-goes-on"
         "Do regions converge if the old home still accepts writes after the move?"
-        without(Safeguard::OldHomeFenced, following(2)), Environment::CALM, TWO_COUNT;
+        without(Safeguard::OldHomeFenced, following(2)), CALM, TWO_COUNT;
         reached A_KEY_HAS_MOVED;
         violated ONE_HOME_AT_A_TIME 4, EQUAL_UPDATES_MEAN_EQUAL_STORES 4,
             HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 14;
 
     "new-home-starts-too-soon" [B15]
         "Is an acknowledged write lost if the new home starts before it has all decisions of the old one?"
-        without(Safeguard::NewHomeDrained, following(2)), Environment::CALM, TWO_COUNT;
+        without(Safeguard::NewHomeDrained, following(2)), CALM, TWO_COUNT;
         reached A_KEY_HAS_MOVED;
         holds ONE_HOME_AT_A_TIME;
         violated HOMES_HAVE_THE_LATEST 6, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 7;
 
     "home-moves-on-without-a-change" [B17]
         "Does a home have the latest value if the previous home accepted no write?"
-        passing_on(), once(Environment::CALM), TWO_COMPARE;
+        passing_on(), ONCE, TWO_COMPARE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds HOMES_HAVE_THE_LATEST, LINEARIZABLE;
 
     "moves-tell-no-value"
         "Does a home have the latest value if moves do not carry it?"
-        without(Safeguard::ValueMovesAlong, passing_on()), once(Environment::CALM), TWO_COMPARE;
+        without(Safeguard::ValueMovesAlong, passing_on()), ONCE, TWO_COMPARE;
         reached A_KEY_HAS_MOVED;
         violated HOMES_HAVE_THE_LATEST 12, LINEARIZABLE 18;
 
     "moving-home-crashes" [B17]
         "Is a write lost if a region crashes while a home moves?"
-        following(2),
-        once(faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE })),
+        following(2), ONCE.with_crashes(1).with_unclean_crashes(1),
         &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0), add("n", 4, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds ONE_HOME_AT_A_TIME, HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
@@ -75,45 +74,39 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
 
     "old-home-forgets-the-move"
         "Does a key have one home if the disk of the old home returns to a copy from before the move?"
-        following(2), once(faults(FaultBudget { forgets: 1, ..FaultBudget::NONE })).unnoticed(),
+        following(2), ONCE.with_forgets(1).unnoticed(),
         &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         violated ONE_HOME_AT_A_TIME 7;
 
     "moving-home-loses-a-message" [B17]
         "Does a home arrive if the message that moves it is lost?"
-        following(2),
-        faults(FaultBudget {
-            losses: 1,
-            retries: FaultBudget::UNLIMITED,
-            ..FaultBudget::NONE
-        }).repeating(), &[client(&[add("n", 1, 0)])];
+        following(2), CALM.with_losses(1).retrying().repeating(), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST, A_KEY_HAS_MOVED, A_KEY_IS_ON_THE_MOVE;
         holds REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 
     "home-moves-among-three" [B17]
         "Is an addition counted once if a third region asks for a home that is moving?"
-        following(3), once(Environment::CALM),
-        &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
+        following(3), ONCE, &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_IS_ON_THE_MOVE;
         holds ONE_HOME_AT_A_TIME, HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "asked-again-where-a-home-has-moved-twice"
         "Is an addition counted once if its client retries elsewhere after the home has moved twice?"
-        following(3), once(faults(FaultBudget { retries: 1, ..FaultBudget::NONE })),
-        &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)]), client(&[add("n", 2, 1)])];
+        following(3), ONCE.with_retries(1),
+        &[client(&[add_anywhere("n", 1)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "deleted-home-moves-on"
         "Does a home have the latest value if the key was deleted at its first home?"
-        passing_on(), once(Environment::CALM),
+        passing_on(), ONCE,
         &[client(&[
             write("x", "1", 2),
-            Step::Ask(Ask::Delete("x"), At::Replica(2)),
-            Step::Ask(Ask::CompareAndSet("x", Some("0"), "2"), At::Replica(1)),
-            Step::Ask(Ask::CompareAndSet("x", Some("0"), "3"), At::Replica(0)),
+            delete("x", 2),
+            compare_and_set("x", Some("0"), "2", 1),
+            compare_and_set("x", Some("0"), "3", 0),
         ])];
         reached A_KEY_HAS_MOVED, EVERY_CLIENT_IS_DONE;
         holds HOMES_HAVE_THE_LATEST;

@@ -12,11 +12,6 @@ pub(super) const READ_YOUR_WRITES: Property<HomeRegion> =
 pub(super) const MONOTONIC_READS: Property<HomeRegion> =
     Property::guarantee(Guarantee::MonotonicReads);
 
-/// A client that passes on the token of what it has seen.
-pub(super) const fn session(script: &'static [Step]) -> Client {
-    Client { session: Session::WithToken, script }
-}
-
 /// One client sends a packet at its home and tells a friend, who looks for it in another region.
 const PACKET: [&[Step]; 2] =
     [&[write("packet", "1", 1), Step::Tell(1)], &[Step::HearFrom(0), read("packet", 0)]];
@@ -35,27 +30,27 @@ const TWO_KEYS: &[Client] =
 
 /// Regions send their progress this often.
 pub(super) const fn repeats(repeats: u8) -> Environment {
-    once(faults(FaultBudget { repeats, ..FaultBudget::NONE }))
+    ONCE.with_repeats(repeats)
 }
 
 /// One client writes one key twice and then another, at the homes of both; another client reads the two
 /// copies.
 const WRITER_OF_TWO_KEYS: &[Client] = &[
-    session(&[write("y", "1", 1), write("y", "2", 1), write("x", "3", 2)]),
+    client_with_token(&[write("y", "1", 1), write("y", "2", 1), write("x", "3", 2)]),
     client(&[read("x", 0), read("y", 0)]),
 ];
 
 /// Every operation on one key, one after the other.
 const ALL_SORTS: &[Client] = &[client(&[
     write("x", "1", 0),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "2"), At::Replica(0)),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "3"), At::Replica(0)),
+    compare_and_set("x", Some("1"), "2", 0),
+    compare_and_set("x", Some("1"), "3", 0),
     read("x", 0),
-    Step::Ask(Ask::Take("x"), At::Replica(0)),
+    take("x", 0),
     read("x", 0),
     add("x", 1, 0),
     add("x", 2, 0),
-    Step::Ask(Ask::Delete("x"), At::Replica(0)),
+    delete("x", 0),
     read("x", 0),
     write("x", "a", 0),
     add("x", 1, 0),
@@ -65,42 +60,39 @@ const ALL_SORTS: &[Client] = &[client(&[
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
     "red-packet-in-another-region" [D01]
         "Does a reader in another region see a write that the writer told it about?"
-        HomeRegion::fixed(2), once(Environment::CALM), &[client(PACKET[0]), client(PACKET[1])];
+        HomeRegion::fixed(2), ONCE, &[client(PACKET[0]), client(PACKET[1])];
         reached A_READ_FINDS_A_VALUE;
         holds CAUSAL;
         violated NOTIFIED 7;
 
     "red-packet-with-a-token" [D03]
         "Does a reader in another region see a write if the writer passes its token on?"
-        HomeRegion::fixed(2), once(Environment::CALM), &[session(PACKET[0]), session(PACKET[1])];
+        HomeRegion::fixed(2), ONCE, &[client_with_token(PACKET[0]), client_with_token(PACKET[1])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds NOTIFIED, LINEARIZABLE;
 
     "red-packet-at-its-home" [D03]
         "Does a reader see a write that the writer told it about if all reads go to the key's home?"
-        reading(ReadRule::Home, 2), once(Environment::CALM),
-        &[client(PACKET[0]), client(PACKET[1])];
+        reading(ReadRule::Home, 2), ONCE, &[client(PACKET[0]), client(PACKET[1])];
         reached A_READ_FINDS_A_VALUE;
         holds NOTIFIED, LINEARIZABLE;
 
     "all-operations-at-a-home"
         "Does a reader see the result of each type of operation if the key's home is elsewhere?"
-        reading(ReadRule::Home, 2), Environment { network: NetworkKind::Fifo, ..Environment::CALM },
-        ALL_SORTS;
+        reading(ReadRule::Home, 2), CALM.in_order(), ALL_SORTS;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "reads-at-a-home-that-moves" [B17]
         "Are reads at the home linearizable while the home moves?"
-        HomeRegion { homing: Homing::FollowsWriters, ..reading(ReadRule::Home, 2) },
-        once(Environment::CALM),
+        HomeRegion { homing: Homing::FollowsWriters, ..reading(ReadRule::Home, 2) }, ONCE,
         &[client(&[write("x", "1", 0), write("x", "2", 1)]), client(&[read("x", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE, A_KEY_HAS_MOVED;
         holds LINEARIZABLE;
 
     "copies-follow-one-key" [B14]
         "Do all copies of a key go through the same values in the same order?"
-        HomeRegion::fixed(2), once(Environment::CALM),
+        HomeRegion::fixed(2), ONCE,
         &[
             client(&[write("y", "1", 0)]),
             client(&[write("y", "2", 0)]),
@@ -112,28 +104,30 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
 
     "own-update-in-a-copy"
         "Does a client see its own write in the copy where it asked for it?"
-        HomeRegion::fixed(2), once(Environment::CALM),
-        &[client(&[write("y", "1", 1), read("y", 1)])];
+        HomeRegion::fixed(2), ONCE, &[client(&[write("y", "1", 1), read("y", 1)])];
         reached A_READ_FINDS_A_VALUE;
         violated READ_YOUR_WRITES 8;
 
     "own-update-in-a-copy-with-a-token"
         "Does a client with a token see its own write in any copy?"
-        HomeRegion::fixed(2), once(Environment::CALM),
-        &[session(&[write("y", "1", 1), read("y", 1), read("y", 0)])];
+        HomeRegion::fixed(2), ONCE,
+        &[client_with_token(&[write("y", "1", 1), read("y", 1), read("y", 0)])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds READ_YOUR_WRITES, MONOTONIC_READS;
 
     "tokens-and-requests-asked-again"
         "Are reads monotonic if a client with a token moves between regions and retries?"
-        HomeRegion::fixed(2), once(faults(FaultBudget { retries: 1, ..FaultBudget::NONE })),
-        &[session(&[write("y", "1", 1), read("y", 1)]), session(&[read("y", 0), read("y", 1)])];
+        HomeRegion::fixed(2), ONCE.with_retries(1),
+        &[
+            client_with_token(&[write("y", "1", 1), read("y", 1)]),
+            client_with_token(&[read("y", 0), read("y", 1)]),
+        ];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds READ_YOUR_WRITES, MONOTONIC_READS;
 
     "two-keys-at-two-homes" [B14]
         "Can a copy show a write without what its author had read, if the two keys have different homes?"
-        HomeRegion::fixed(3), once(Environment::CALM), ANSWERED;
+        HomeRegion::fixed(3), ONCE, ANSWERED;
         reached A_READ_FINDS_A_VALUE;
         holds PREFIX;
         violated CAUSAL 15;
@@ -147,7 +141,10 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
     "snapshots-go-on"
         "Does a region's snapshot only move forward, and include a session's own writes?"
         reading(ReadRule::Snapshot, 2), repeats(1),
-        &[session(&[write("y", "1", 0), read("y", 0)]), client(&[read("y", 1), read("y", 1)])];
+        &[
+            client_with_token(&[write("y", "1", 0), read("y", 0)]),
+            client(&[read("y", 1), read("y", 1)]),
+        ];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds READ_YOUR_WRITES, MONOTONIC_READS;
 

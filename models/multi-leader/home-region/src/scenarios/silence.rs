@@ -1,11 +1,10 @@
 //! Takeover from homes that do not answer.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// So many suspicions, right or wrong.
 const fn suspicions(suspicions: u8) -> Environment {
-    faults(FaultBudget { suspicions, ..FaultBudget::NONE })
+    CALM.with_suspicions(suspicions)
 }
 
 /// One client counts at the home, one in the other region.
@@ -14,34 +13,26 @@ const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
     "silent-home-is-waited-for"
         "Does a write complete while the key's home is down?"
-        HomeRegion::fixed(2), Environment { down: ReplicaSet::of(&[1]), ..suspicions(1) },
-        &[client(&[add("n", 2, 0)])];
+        HomeRegion::fixed(2), suspicions(1).with_down(&[1]), &[client(&[add("n", 2, 0)])];
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
 
     "home-behind-a-partition"
         "Is every acknowledged write counted on both sides after a partition has healed?"
-        HomeRegion::fixed(2),
-        Environment {
-            partition: Links::of(&[(0, 1), (1, 0)]),
-            ..faults(FaultBudget { partitions: 1, give_ups: 1, ..FaultBudget::NONE })
-        }, &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0), add("n", 4, 0)])];
+        HomeRegion::fixed(2), CALM.with_partitions(1).with_give_ups(1).splitting(&[(0, 1), (1, 0)]),
+        &[client(&[add("n", 1, 1)]), client(&[add("n", 2, 0), add("n", 4, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds ONE_HOME_AT_A_TIME, QUIET_MEANS_AGREED, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
 
     "silent-home-is-replaced"
         "Does a write complete if another region takes over from a home that is down?"
-        taking_over(2), Environment { down: ReplicaSet::of(&[1]), ..suspicions(1) },
-        &[client(&[add("n", 2, 0)])];
+        taking_over(2), suspicions(1).with_down(&[1]), &[client(&[add("n", 2, 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds PARTS_FIT_TOGETHER;
 
     "silent-home-is-replaced-after-a-restart"
         "Does a write complete if the region that takes over has restarted?"
-        taking_over(2),
-        Environment {
-            down: ReplicaSet::of(&[1]),
-            ..faults(FaultBudget { crashes: 1, suspicions: 1, ..FaultBudget::NONE })
-        }, &[client(&[add("n", 2, 0)])];
+        taking_over(2), CALM.with_crashes(1).with_suspicions(1).with_down(&[1]),
+        &[client(&[add("n", 2, 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds PARTS_FIT_TOGETHER;
 
@@ -55,14 +46,14 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
 
     "old-home-has-the-later-clock"
         "Do writes of the new home win if the old home continues with a later clock?"
-        taking_over(2), once(suspicions(1)),
+        taking_over(2), suspicions(1).arriving_once(),
         &[client(&[add("n", 1, 1), add("n", 2, 1), add("n", 4, 1)]), client(&[add("n", 8, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         holds THE_LATEST_HOME_HAS_THE_LATEST;
 
     "two-regions-take-over"
         "Does an acknowledged write survive if two regions take over from the same home?"
-        taking_over(3), once(Environment { down: ReplicaSet::of(&[2]), ..suspicions(2) }),
+        taking_over(3), suspicions(2).with_down(&[2]).arriving_once(),
         &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, ONLY_SILENT_HOMES_ARE_REPLACED;
@@ -70,12 +61,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
 
     "silence-is-noticed-again"
         "Does a region suspect another one again after it has heard from it?"
-        taking_over(2),
-        once(Environment {
-            cut: Links::of(&[(0, 1)]),
-            suspecting: ReplicaSet::of(&[0]),
-            ..suspicions(2)
-        }),
+        taking_over(2), suspicions(2).suspected_by(&[0]).cutting(&[(0, 1)]).arriving_once(),
         &[
             client(&[add("n", 1, 0), Step::Tell(1)]),
             client(&[Step::HearFrom(0), write("x", "1", 1)]),
@@ -85,39 +71,24 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
 
     "slow-region-gets-what-it-lacks"
         "Does a slow region that was suspected receive everything that others decided?"
-        taking_over(3),
-        once(Environment {
-            suspecting: ReplicaSet::of(&[0]),
-            ..faults(FaultBudget { suspicions: 1, repeats: 1, ..FaultBudget::NONE })
-        }), &[client(&[write("packet", "1", 0)])];
+        taking_over(3), ONCE.with_suspicions(1).with_repeats(1).suspected_by(&[0]),
+        &[client(&[write("packet", "1", 0)])];
         reached A_REGION_IS_SUSPECTED;
         holds WHAT_SOMEBODY_LACKS_IS_KEPT;
 
     "new-home-tells-what-is-there"
         "Do all regions learn a lost home's write if only its successor had received it?"
-        taking_over(3),
-        once(Environment {
-            cut: Links::of(&[(2, 1), (1, 2)]),
-            suspecting: ReplicaSet::of(&[0]),
-            ..suspicions(1)
-        }),
-        &[client(&[
-            write("x", "1", 2),
-            Step::Ask(Ask::CompareAndSet("x", Some("0"), "2"), At::Replica(0)),
-            read("x", 1),
-        ])];
+        taking_over(3), suspicions(1).suspected_by(&[0]).cutting(&[(2, 1), (1, 2)]).arriving_once(),
+        &[client(&[write("x", "1", 2), compare_and_set("x", Some("0"), "2", 0), read("x", 1)])];
         reached A_KEY_HAS_MOVED, A_READ_FINDS_A_VALUE;
         holds PARTS_FIT_TOGETHER;
 
     "new-homes-know-what-was-answered"
         "Is an addition counted once if its client retries after two homes were replaced?"
         taking_over(3),
-        Environment {
-            network: NetworkKind::Fifo,
-            cut: Links::of(&[(2, 1), (1, 2)]),
-            suspecting: ReplicaSet::of(&[0, 1]),
-            ..faults(FaultBudget { suspicions: 2, retries: 1, ..FaultBudget::NONE })
-        }, &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)]), client(&[add("n", 2, 0)])];
+        CALM.with_suspicions(2).with_retries(1).in_order().suspected_by(&[0, 1])
+            .cutting(&[(2, 1), (1, 2)]),
+        &[client(&[add_anywhere("n", 1)]), client(&[add("n", 2, 0)])];
         reached A_KEY_HAS_MOVED, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 };

@@ -2,28 +2,17 @@
 
 use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = Environment {
-    network: NetworkKind::Fifo,
-    ..faults(FaultBudget { forgets: 1, repeats: 1, ..FaultBudget::NONE })
-};
+const FORGETFUL: Environment = QUIET.with_forgets(1).with_repeats(1).in_order();
 
-/// The disk of the first replica does, with these further faults.
-const fn coordinator_forgets(more: FaultBudget) -> Environment {
-    Environment {
-        faults: FaultBudget { forgets: 1, ..more },
-        spared: ReplicaSet::of(&[1, 2]),
-        ..FORGETFUL
-    }
-}
+/// The disk of the first replica does, and no message is repeated.
+const COORDINATOR_FORGETS: Environment = QUIET.in_order().with_forgets(1).sparing(&[1, 2]);
 
 const EXPIRING: Locking = Locking { life: LockLife::Ticks(1), ..Locking::wait_die(2) };
 
 /// A lock expires, and the message about the abort is lost.
-const FORGETS_AN_ABORT: Environment =
-    coordinator_forgets(FaultBudget { ticks: 1, losses: 1, ..FaultBudget::NONE });
+const FORGETS_AN_ABORT: Environment = COORDINATOR_FORGETS.with_ticks(1).with_losses(1);
 
 /// Two additions at the first replica, and a read at the second.
 const TWO_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), read("n", 1)]), client(&[add("n", 2, 0)])];
@@ -51,30 +40,26 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
 
     "coordinator-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator forgets the decision, and the commit message is lost?"
-        Locking::wait_die(2),
-        coordinator_forgets(FaultBudget { losses: 1, repeats: 2, ..FaultBudget::NONE }),
+        Locking::wait_die(2), COORDINATOR_FORGETS.with_losses(1).with_repeats(2),
         &[client(&[add("n", 1, 0), read("n", 1)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "coordinator-recovers-its-answers"
         "Is a retried addition counted once if its coordinator has forgotten that it answered?"
-        Locking::wait_die(2), coordinator_forgets(FaultBudget { retries: 1, ..FaultBudget::NONE }),
-        ONE_WRITER;
+        Locking::wait_die(2), COORDINATOR_FORGETS.with_retries(1), ONE_WRITER;
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED;
 
     "participant-forgets-a-decision"
         "Does a write reach a replica that has applied it, forgotten it, and copied one that is only prepared?"
-        Locking::wait_die(3), Environment { spared: ReplicaSet::of(&[0]), ..FORGETFUL },
-        &[client(&[add("n", 1, 2), read("n", 1)])];
+        Locking::wait_die(3), FORGETFUL.sparing(&[0]), &[client(&[add("n", 1, 2), read("n", 1)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "coordinator-of-three-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator forgets a decision that only one of two others has heard?"
-        Locking::wait_die(3),
-        coordinator_forgets(FaultBudget { losses: 2, repeats: 1, ..FaultBudget::NONE }),
+        Locking::wait_die(3), COORDINATOR_FORGETS.with_losses(2).with_repeats(1),
         &[client(&[add("n", 1, 0), read("n", 2)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
@@ -93,11 +78,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
 
     "locks-recover-although-a-message-is-lost"
         "Does a locking replica in doubt ask again if its question or the answer is lost?"
-        Locking::wait_die(2),
-        Environment {
-            faults: FaultBudget { forgets: 1, losses: 1, ..FaultBudget::NONE },
-            ..Environment::CALM
-        }.repeating(), &[];
+        Locking::wait_die(2), Environment::CALM.with_forgets(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
 };

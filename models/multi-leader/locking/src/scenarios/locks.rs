@@ -3,34 +3,30 @@
 use super::*;
 
 /// Lost messages are repeated twice.
-const REPEATED: Environment = faults(FaultBudget { repeats: 2, ..FaultBudget::NONE });
+const REPEATED: Environment = QUIET.with_repeats(2);
 
 /// One addition after the other, by the same coordinator.
 const TWO_ADDITIONS: &[Client] = &[client(&[add("n", 1, 0), add("n", 2, 0)])];
 
 /// Clocks that run, by `ticks` in all.
 const fn ticks(ticks: u8) -> Environment {
-    Environment { clock_skew: 2, ..faults(FaultBudget { ticks, ..FaultBudget::NONE }) }
+    QUIET.with_ticks(ticks).with_skew(2)
 }
 
 /// Locks that expire, while transactions wait for them and ask again.
-const EXPIRING: Environment = Environment {
-    clock_skew: 2,
-    ..faults(FaultBudget { ticks: 1, repeats: 1, ..FaultBudget::NONE })
-};
+const EXPIRING: Environment = QUIET.with_ticks(1).with_repeats(1).with_skew(2);
 
 /// Additions to two counters, one after the other, at any replica.
-const TWO_COUNTERS: &[Client] =
-    &[client(&[Step::Ask(Ask::Add("n", 1), At::Any), Step::Ask(Ask::Add("m", 2), At::Any)])];
+const TWO_COUNTERS: &[Client] = &[client(&[add_anywhere("n", 1), add_anywhere("m", 2)])];
 
 /// Every request may be retried once, at any replica.
-const ASKED_AGAIN: Environment = faults(FaultBudget { retries: 1, ..FaultBudget::NONE });
+const ASKED_AGAIN: Environment = QUIET.with_retries(1);
 
 /// One replica is asked three times and the other one once, each for a counter of its own.
 const DIFFERENT_KEYS: &[Client] =
     &[client(&[add("n", 1, 0), add("n", 2, 0), add("n", 4, 0)]), client(&[add("m", 1, 1)])];
 
-const ONE_ADDITION: &[Client] = &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
     "locked-everywhere" [B01]
@@ -44,7 +40,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
 
     "locked-by-three" [B01]
         "Do conflicting writes complete if three replicas lock keys everywhere?"
-        Locking::wait_die(3), Environment { network: NetworkKind::Fifo, ..QUIET }, TWO_COUNT;
+        Locking::wait_die(3), QUIET.in_order(), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable EVERY_UPDATE_IS_REFUSED;
         holds STEPS_ARE_PROVED, ONE_PROMISE_A_KEY, ONLY_THE_OLDER_WAIT,
@@ -87,7 +83,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
 
     "nobody-wants-the-same-key"
         "Do transactions on different keys all succeed?"
-        Locking::wait_die(2), Environment { network: NetworkKind::Fifo, ..QUIET }, DIFFERENT_KEYS;
+        Locking::wait_die(2), QUIET.in_order(), DIFFERENT_KEYS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_REFUSED;
         holds EVERY_REQUEST_IS_ANSWERED, PARTS_FIT_TOGETHER;
@@ -148,8 +144,8 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         "Does only one of two clients take a value if they ask different replicas?"
         Locking::wait_die(2), QUIET,
         &[
-            client(&[Step::Ask(Ask::CompareAndSet("packet", None, "1"), At::Replica(0))]),
-            client(&[Step::Ask(Ask::CompareAndSet("packet", None, "2"), At::Replica(1))]),
+            client(&[compare_and_set("packet", None, "1", 0)]),
+            client(&[compare_and_set("packet", None, "2", 1)]),
         ];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_COMES_TOO_LATE;
         holds LINEARIZABLE;
@@ -158,10 +154,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         "Does a client that retries a compare-and-set get the original result?"
         Locking::wait_die(2), ASKED_AGAIN,
         &[
-            client(&[
-                Step::Ask(Ask::CompareAndSet("packet", Some("1"), "2"), At::Replica(0)),
-                read("packet", 0),
-            ]),
+            client(&[compare_and_set("packet", Some("1"), "2", 0), read("packet", 0)]),
             client(&[write("packet", "1", 0)]),
         ];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_COMES_TOO_LATE;

@@ -14,11 +14,10 @@ mod reads;
 use super::{Conflict, LockLife, Locking, ReadRule, Safeguard};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{add, client, read, write};
-use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Property, Section, Step,
-    scenarios,
+use holdfast_cluster::script::{
+    add, add_anywhere, client, compare_and_set, delete, read, take, write,
 };
+use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
@@ -46,13 +45,8 @@ const fn without(safeguard: Safeguard, protocol: Locking) -> Locking {
     Locking { safeguards: protocol.safeguards.without(safeguard), ..protocol }
 }
 
-/// No faults but these, where a message arrives at most once.
-const fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, network: NetworkKind::AtMostOnce, ..Environment::CALM }
-}
-
 /// Messages arrive at most once, and nothing else goes wrong.
-const QUIET: Environment = faults(FaultBudget::NONE);
+const QUIET: Environment = Environment::CALM.arriving_once();
 
 /// One addition at each of two replicas.
 const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];

@@ -17,23 +17,14 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Queues";
     "lock-expires-before-three"
         "Do only older transactions wait if three want one key and locks expire?"
         Locking { life: LockLife::Ticks(1), ..Locking::wait_die(3) },
-        Environment {
-            network: NetworkKind::Fifo,
-            clock_skew: 1,
-            cut: Links::of(&[(0, 1), (1, 0)]),
-            ..faults(FaultBudget { ticks: 1, ..FaultBudget::NONE })
-        }, THREE_COUNT;
+        QUIET.with_ticks(1).in_order().with_skew(1).cutting(&[(0, 1), (1, 0)]), THREE_COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, TWO_WAIT_FOR_ONE_KEY;
         holds ONLY_THE_OLDER_WAIT, PARTS_FIT_TOGETHER, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 
     "one-of-three-stops-waiting"
         "Are the other transactions answered if one of three gives up waiting?"
         deciding(Conflict::Wait),
-        Environment {
-            network: NetworkKind::Fifo,
-            forgets: true,
-            ..faults(FaultBudget { give_ups: 1, ..FaultBudget::NONE })
-        }, THREE_AT_ONE;
+        Environment { forgets: true, ..QUIET.with_give_ups(1).in_order() }, THREE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_WAIT_FOR_ONE_KEY;
         holds EVERY_REQUEST_IS_ANSWERED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 

@@ -23,14 +23,14 @@ const PACKET: &[Client] = &[
 /// Every operation on one key, one after the other.
 const ALL_SORTS: &[Client] = &[client(&[
     write("x", "1", 0),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "2"), At::Replica(0)),
-    Step::Ask(Ask::CompareAndSet("x", Some("1"), "3"), At::Replica(0)),
+    compare_and_set("x", Some("1"), "2", 0),
+    compare_and_set("x", Some("1"), "3", 0),
     read("x", 0),
-    Step::Ask(Ask::Take("x"), At::Replica(0)),
+    take("x", 0),
     read("x", 0),
     add("x", 1, 0),
     add("x", 2, 0),
-    Step::Ask(Ask::Delete("x"), At::Replica(0)),
+    delete("x", 0),
     read("x", 0),
     write("x", "a", 0),
     add("x", 1, 0),
@@ -40,7 +40,7 @@ const ALL_SORTS: &[Client] = &[client(&[
 pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
     "all-operations-under-locks"
         "Does a reader see the result of each type of operation under locks?"
-        Locking::wait_die(2), Environment { network: NetworkKind::Fifo, ..QUIET }, ALL_SORTS;
+        Locking::wait_die(2), QUIET.in_order(), ALL_SORTS;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
@@ -71,10 +71,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
     "reads-keep-away-from-deletions"
         "Is a deleted value gone at both replicas once the deletion is acknowledged?"
         Locking::wait_die(2), QUIET,
-        &[
-            client(&[write("x", "1", 0), Step::Ask(Ask::Delete("x"), At::Replica(0))]),
-            client(&[read("x", 0), read("x", 1)]),
-        ];
+        &[client(&[write("x", "1", 0), delete("x", 0)]), client(&[read("x", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds LINEARIZABLE;
 };
