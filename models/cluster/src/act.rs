@@ -1,6 +1,7 @@
 //! The steps of a path without the protocol's types: directions for a run of real processes.
 
-use super::{Action, Address, Body, Crash, State, Stimulus};
+use super::trace::sent_after;
+use super::{Action, Address, Body, Crash, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ClientId, Operation, Outcome, ReplicaId, RequestId};
 
@@ -78,27 +79,17 @@ fn act<P: Protocol>(path: &[(State<P>, Option<Action<P>>)], action: &Action<P>) 
                 Act::Reply { client, outcome: reply.outcome.clone() }
             }
             (Address::Replica(from), Address::Replica(to), Body::Message(_)) => {
-                let is_on_its_way =
-                    |(state, _): &(State<P>, _)| state.network.iter().any(|e| e == envelope);
-                let sent_after = path.iter().position(is_on_its_way).unwrap_or_default();
-                Act::Message { from, to, sent_after }
+                Act::Message { from, to, sent_after: sent_after(path, envelope) }
             }
             (_, _, Body::Request(_) | Body::Reply(_) | Body::Message(_)) => Act::Aside,
         },
         Action::Fire { replica, timer } => {
             Act::Timer { replica: *replica, timer: format!("{timer:?}") }
         }
-        Action::CrashDuring { stimulus, crash, .. } => {
-            let replica = match stimulus {
-                Stimulus::Fire { replica, .. } => Some(*replica),
-                Stimulus::Deliver(envelope) => match envelope.to {
-                    Address::Replica(to) => Some(to),
-                    Address::Client(_) => None,
-                },
-            };
-            let crashed = |replica| Act::Crash { replica, crash: *crash, during: true };
-            replica.map_or(Act::Aside, crashed)
-        }
+        Action::CrashDuring { crash, .. } => match action.place() {
+            Some(Address::Replica(replica)) => Act::Crash { replica, crash: *crash, during: true },
+            Some(Address::Client(_)) | None => Act::Aside,
+        },
         Action::Crash { replica, crash } => {
             Act::Crash { replica: *replica, crash: *crash, during: false }
         }

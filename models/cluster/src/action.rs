@@ -151,31 +151,32 @@ impl Crash {
 }
 
 impl<P: Protocol> Action<P> {
-    /// The replica that takes a step and why, if one does.
-    pub(super) fn stimulus(&self) -> Option<(ReplicaId, Stimulus<P>)> {
+    /// The participant that takes the step, if one does.
+    pub(super) fn place(&self) -> Option<Address> {
         match self {
-            Self::Deliver(envelope) => match envelope.to {
-                Address::Replica(to) => Some((to, Stimulus::Deliver(envelope.clone()))),
-                Address::Client(_) => None,
-            },
-            Self::Fire { replica, timer } => {
-                Some((*replica, Stimulus::Fire { replica: *replica, timer: *timer }))
-            }
-            Self::Ask { .. }
-            | Self::Tell { .. }
-            | Self::Retry { .. }
-            | Self::GiveUp { .. }
-            | Self::Lose(_)
-            | Self::CrashDuring { .. }
-            | Self::Crash { .. }
-            | Self::Restart { .. }
-            | Self::Flush { .. }
-            | Self::Copy { .. }
-            | Self::Tick { .. }
-            | Self::SetClock { .. }
-            | Self::Cut
-            | Self::Heal
-            | Self::Stabilize => None,
+            Self::Ask { client, .. }
+            | Self::Tell { client }
+            | Self::Retry { client, .. }
+            | Self::GiveUp { client } => Some(Address::Client(*client)),
+            Self::Deliver(envelope)
+            | Self::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope.to),
+            Self::Fire { replica, .. }
+            | Self::CrashDuring { stimulus: Stimulus::Fire { replica, .. }, .. }
+            | Self::Crash { replica, .. }
+            | Self::Restart { replica }
+            | Self::Flush { replica }
+            | Self::Copy { replica }
+            | Self::SetClock { replica } => Some(Address::Replica(*replica)),
+            Self::Lose(_) | Self::Tick { .. } | Self::Cut | Self::Heal | Self::Stabilize => None,
+        }
+    }
+
+    /// The message that arrives in the step, if one does.
+    pub(super) const fn arriving(&self) -> Option<&Shared<Envelope<P::Message>>> {
+        match self {
+            Self::Deliver(envelope)
+            | Self::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope),
+            _ => None,
         }
     }
 

@@ -71,8 +71,7 @@ impl<P: Protocol> Cluster<P> {
 
     pub(super) fn tell(&self, state: &mut State<P>, client: ClientId) -> bool {
         let index = client.0 as usize;
-        let Some(Step::Tell(told)) = self.clients[index].script.get(state.clients[index].next)
-        else {
+        let Some(Step::Tell(told)) = self.next_step(state, index) else {
             return false;
         };
         let listener = usize::from(*told);
@@ -90,20 +89,22 @@ impl<P: Protocol> Cluster<P> {
 
     pub(super) fn go_on(&self, state: &mut State<P>, client: ClientId) {
         let index = client.0 as usize;
-        match self.clients[index].script.get(state.clients[index].next) {
-            // It ends when nothing follows from the answers.
-            Some(Step::Next(..)) => {}
-            Some(Step::Ask(..) | Step::Tell(_) | Step::HearFrom(_)) | None => {
-                state.clients[index].next += 1;
-            }
+        // It ends when nothing follows from the answers.
+        if !matches!(self.next_step(state, index), Some(Step::Next(..))) {
+            state.clients[index].next += 1;
         }
         self.skip_finished_steps(state, index);
+    }
+
+    /// The step of its script that a client takes next, or waits in.
+    pub(super) fn next_step(&self, state: &State<P>, client: usize) -> Option<&'static Step> {
+        self.clients.get(client)?.script.get(state.clients.get(client)?.next)
     }
 
     /// The request that a client sends next, if it is about to send one.
     pub(super) fn next_request(&self, state: &State<P>, client: ClientId) -> Option<Operation> {
         let index = client.0 as usize;
-        match self.clients.get(index)?.script.get(state.clients.get(index)?.next)? {
+        match self.next_step(state, index)? {
             Step::Ask(ask, _) => Some(ask.operation()),
             Step::Next(next, _) => (next.request)(Heard::of(&state.history.sessions()[index])),
             Step::Tell(_) | Step::HearFrom(_) => None,
@@ -116,7 +117,7 @@ impl<P: Protocol> Cluster<P> {
         if state.clients[client].waiting.is_some() {
             return;
         }
-        while let Some(step) = self.clients[client].script.get(state.clients[client].next) {
+        while let Some(step) = self.next_step(state, client) {
             let is_finished = match step {
                 Step::HearFrom(teller) => state.clients[client].has_heard_from(*teller),
                 Step::Next(..) => self.next_request(state, ClientId(client as u64)).is_none(),
@@ -182,15 +183,6 @@ fn without_hints(outcome: &Outcome) -> Outcome {
         Outcome::Refused(Refusal::NotLeader { .. }) => {
             Outcome::Refused(Refusal::NotLeader { leader: None })
         }
-        Outcome::Done
-        | Outcome::Found(_)
-        | Outcome::Siblings(_)
-        | Outcome::Counted(_)
-        | Outcome::Swapped(_)
-        | Outcome::Indeterminate
-        | Outcome::Refused(_)
-        | Outcome::Elements(_)
-        | Outcome::Transacted(_)
-        | Outcome::Custom(_) => outcome.clone(),
+        _ => outcome.clone(),
     }
 }

@@ -22,52 +22,41 @@ impl Story {
     /// marks the last step.
     #[must_use]
     pub fn mermaid(&self, finding: Option<&str>) -> String {
-        let mut out = String::from("sequenceDiagram\n");
+        let mut lines = vec!["sequenceDiagram".to_owned()];
         for (address, title) in &self.participants {
-            put(&mut out, &format!("    participant {} as {title}", short(*address)));
+            lines.push(format!("participant {} as {title}", short(*address)));
         }
         let is_marked = self.cycle == 0 && finding.is_some_and(|finding| finding.starts_with('✗'));
         for (step, moment) in self.moments.iter().enumerate() {
             if self.begins_cycle(step) {
-                put(&mut out, &format!("    loop {FOR_EVER}"));
+                lines.push(format!("loop {FOR_EVER}"));
             }
             if is_marked && step + 1 == self.moments.len() {
-                put(&mut out, &format!("    rect {ALARM}"));
+                lines.push(format!("rect {ALARM}"));
             }
-            let note = |out: &mut String, over: &str, words: &[&str]| {
-                let words: Vec<_> = words.iter().map(|text| plain(text)).collect();
-                put(out, &format!("    Note over {over}: {}", words.join("<br/>")));
-            };
             let changes: Vec<_> = moment.changes.iter().map(String::as_str).collect();
             match (&moment.arrow, moment.place) {
                 (Some(arrow), _) => {
-                    put(&mut out, &format!("    {}: {}", line(arrow), plain(&arrow.label)));
+                    lines.push(format!("{}: {}", line(arrow), plain(&arrow.label)));
                     if !changes.is_empty() {
-                        note(&mut out, &short(arrow.to), &changes);
+                        lines.push(note(&short(arrow.to), &changes));
                     }
                 }
                 (None, Some(Address::Client(_))) if self.is_drawn_on_arrival(step) => {}
                 (None, Some(place)) => {
-                    let words: Vec<_> =
-                        std::iter::once(moment.headline.as_str()).chain(changes).collect();
-                    note(&mut out, &short(place), &words);
+                    lines.push(note(&short(place), &[vec![&*moment.headline], changes].concat()));
                 }
-                (None, None) => note(&mut out, &self.all_participants(), &[&moment.headline]),
+                (None, None) => lines.push(note(&self.all_participants(), &[&moment.headline])),
             }
         }
         if self.cycle > 0 {
-            put(&mut out, "    end");
+            lines.push("end".to_owned());
         }
-        if let Some(finding) = finding {
-            put(
-                &mut out,
-                &format!("    Note over {}: {}", self.all_participants(), plain(finding)),
-            );
-        }
+        lines.extend(finding.map(|finding| note(&self.all_participants(), &[finding])));
         if is_marked && !self.moments.is_empty() {
-            put(&mut out, "    end");
+            lines.push("end".to_owned());
         }
-        out
+        lines.join("\n    ") + "\n"
     }
 
     /// Whether a message that is sent in `step` arrives in a later one, so that an arrow shows it.
@@ -101,9 +90,9 @@ impl Story {
     }
 }
 
-fn put(out: &mut String, line: &str) {
-    out.push_str(line);
-    out.push('\n');
+fn note(over: &str, words: &[&str]) -> String {
+    let words: Vec<_> = words.iter().map(|text| plain(text)).collect();
+    format!("Note over {over}: {}", words.join("<br/>"))
 }
 
 fn line(arrow: &Arrow) -> String {
@@ -124,8 +113,4 @@ fn short(address: Address) -> String {
 /// Text without the characters that end a Mermaid statement.
 fn plain(text: &str) -> String {
     text.replace([';', '#', '\n'], ",")
-}
-
-fn escaped(words: &str) -> String {
-    words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

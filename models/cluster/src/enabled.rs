@@ -1,8 +1,6 @@
 //! Enabled actions: the possible next steps.
 
-use super::{
-    Action, Address, At, Body, Cluster, Crash, CrashPoints, Envelope, Network, Shared, State, Step,
-};
+use super::{Action, Address, At, Cluster, Crash, CrashPoints, Envelope, State, Step, Stimulus};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Timestamp};
 
@@ -48,13 +46,11 @@ impl<P: Protocol> Cluster<P> {
     fn client_actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
         for (index, (client, at)) in self.clients.iter().zip(&state.clients).enumerate() {
             let id = ClientId(index as u64);
-            match (client.script.get(at.next), at.waiting) {
-                (Some(Step::Ask(_, whom) | Step::Next(_, whom)), None) => {
-                    self.for_each_asked(*whom, |at| {
-                        actions.push(Action::Ask { client: id, at });
-                    })
+            match client.script.get(at.next) {
+                Some(Step::Ask(_, whom) | Step::Next(_, whom)) if at.waiting.is_none() => {
+                    self.for_each_asked(*whom, |at| actions.push(Action::Ask { client: id, at }));
                 }
-                (Some(Step::Ask(_, whom) | Step::Next(_, whom)), Some(_)) => {
+                Some(Step::Ask(_, whom) | Step::Next(_, whom)) => {
                     if state.budget.retries > 0 {
                         self.for_each_asked(*whom, |at| {
                             actions.push(Action::Retry { client: id, at });
@@ -64,8 +60,8 @@ impl<P: Protocol> Cluster<P> {
                         actions.push(Action::GiveUp { client: id });
                     }
                 }
-                (Some(Step::Tell(_)), _) => actions.push(Action::Tell { client: id }),
-                (Some(Step::HearFrom(_)) | None, _) => {}
+                Some(Step::Tell(_)) => actions.push(Action::Tell { client: id }),
+                Some(Step::HearFrom(_)) | None => {}
             }
         }
     }
@@ -81,33 +77,22 @@ impl<P: Protocol> Cluster<P> {
     }
 
     fn deliveries(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        for envelope in self.deliverable(state, &state.network) {
-            actions.push(Action::Deliver(envelope.clone()));
+        for envelope in state.network.deliverable(self.environment.network) {
+            if self.can_arrive(state, envelope) {
+                actions.push(Action::Deliver(envelope.clone()));
+            }
         }
     }
 
-    /// Messages whose link is up and whose receiver runs.
-    fn deliverable<'a>(
-        &'a self,
-        state: &'a State<P>,
-        network: &'a Network<P::Message>,
-    ) -> impl Iterator<Item = &'a Shared<Envelope<P::Message>>> {
-        network.deliverable(self.environment.network).filter(move |envelope| match envelope.to {
-            Address::Client(_) => true,
-            Address::Replica(to) => {
-                state.place(to).process.is_some() && !self.is_cut(state, envelope)
-            }
-        })
-    }
-
-    fn is_cut(&self, state: &State<P>, envelope: &Envelope<P::Message>) -> bool {
-        match (envelope.from, envelope.to, &envelope.body) {
-            (Address::Replica(from), Address::Replica(to), Body::Message(_)) => {
-                self.environment.cut.contain(from, to)
-                    || (state.partitioned && self.environment.partition.contain(from, to))
-            }
-            (_, _, Body::Request(_) | Body::Reply(_) | Body::Message(_)) => false,
-        }
+    /// Whether the link of a message is up and its receiver runs.
+    fn can_arrive(&self, state: &State<P>, envelope: &Envelope<P::Message>) -> bool {
+        let Address::Replica(to) = envelope.to else { return true };
+        let is_cut = |from| {
+            self.environment.cut.contain(from, to)
+                || (state.partitioned && self.environment.partition.contain(from, to))
+        };
+        state.place(to).process.is_some()
+            && !matches!(envelope.from, Address::Replica(from) if is_cut(from))
     }
 
     fn timeouts(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
@@ -156,7 +141,12 @@ impl<P: Protocol> Cluster<P> {
         self.deliveries(state, &mut steps);
         self.timeouts(state, &mut steps);
         for step in steps {
-            let Some((replica, stimulus)) = step.stimulus() else { continue };
+            let Some(Address::Replica(replica)) = step.place() else { continue };
+            let stimulus = match step {
+                Action::Deliver(envelope) => Stimulus::Deliver(envelope),
+                Action::Fire { replica, timer } => Stimulus::Fire { replica, timer },
+                _ => unreachable!("only messages and timers cause steps"),
+            };
             if self.can_crash(state, replica) {
                 actions.extend((0..MOST_EFFECTS).map(|effects| Action::CrashDuring {
                     stimulus: stimulus.clone(),

@@ -29,7 +29,7 @@ macro_rules! fault_budget {
         }
 
         impl Environment {$(
-            #[doc = concat!("The same, with this budget of [`FaultBudget::", stringify!($fault), "`].")]
+            #[doc = concat!("The same, with this [`FaultBudget::", stringify!($fault), "`].")]
             #[must_use]
             pub const fn $with(self, $fault: u8) -> Self {
                 Self { faults: FaultBudget { $fault, ..self.faults }, ..self }

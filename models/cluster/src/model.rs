@@ -30,10 +30,7 @@ impl<P: Narrate> Model for Cluster<P> {
 
     fn format_step(&self, state: &State<P>, action: Action<P>) -> Option<String> {
         let next = Self::next_state(self, state, &action)?;
-        let moment = super::trace::moment(self, state, &action, &next);
-        let lines: Vec<_> =
-            std::iter::once(moment.headline.as_str()).chain(moment.details()).collect();
-        Some(lines.join("\n"))
+        Some(super::trace::moment(self, state, &action, &next).text())
     }
 
     fn as_svg(&self, path: Path<State<P>, Action<P>>) -> Option<String> {
@@ -41,10 +38,12 @@ impl<P: Narrate> Model for Cluster<P> {
     }
 
     fn properties(&self) -> Vec<stateright::Property<Self>> {
-        let built_in = [
-            (Property::NO_HANDLER_PANICS, no_handler_panics as Condition<P>),
-            (Property::OBSOLETE_MESSAGES_ARE_IGNORED, obsolete_messages_are_ignored),
-            (Property::STOPPED, is_stopped),
+        let built_in: [(_, Condition<P>); 3] = [
+            (Property::NO_HANDLER_PANICS, |_, state| state.panicked.is_none()),
+            (Property::OBSOLETE_MESSAGES_ARE_IGNORED, |_, state| {
+                state.broken & ACTED_ON_OBSOLETE == 0
+            }),
+            (Property::STOPPED, |cluster, _| cluster.stop.load(Ordering::Relaxed)),
         ];
         assert!(
             self.properties.len() <= MOST_PROPERTIES,
@@ -85,18 +84,6 @@ impl<P: Protocol> Cluster<P> {
             None => true,
         }
     }
-}
-
-fn no_handler_panics<P: Protocol>(_: &Cluster<P>, state: &State<P>) -> bool {
-    state.panicked.is_none()
-}
-
-fn obsolete_messages_are_ignored<P: Protocol>(_: &Cluster<P>, state: &State<P>) -> bool {
-    state.broken & ACTED_ON_OBSOLETE == 0
-}
-
-fn is_stopped<P: Protocol>(cluster: &Cluster<P>, _: &State<P>) -> bool {
-    cluster.stop.load(Ordering::Relaxed)
 }
 
 macro_rules! conditions {

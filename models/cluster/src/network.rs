@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::Shared;
 use holdfast_contract::protocol::Choices;
+use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId};
 
 /// How messages travel. None of the three alters or invents a message.
@@ -22,7 +23,7 @@ pub enum NetworkKind {
 }
 
 /// An endpoint: a client or a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Address {
     /// A client.
     Client(ClientId),
@@ -79,6 +80,11 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         self.envelopes.iter()
     }
 
+    /// Whether `envelope` is in flight.
+    pub(super) fn holds(&self, envelope: &Shared<Envelope<M>>) -> bool {
+        self.envelopes.contains(envelope)
+    }
+
     /// The messages that may be delivered next: all of them, or the oldest of each link.
     pub fn deliverable(&self, kind: NetworkKind) -> impl Iterator<Item = &Shared<Envelope<M>>> {
         self.envelopes.iter().enumerate().filter_map(move |(index, envelope)| {
@@ -100,21 +106,17 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         let mut envelopes = Vec::with_capacity(self.envelopes.len() + sent.len());
         envelopes.extend_from_slice(&self.envelopes);
         for envelope in sent {
-            match kind {
-                NetworkKind::Datagram => {
-                    if let Err(place) = envelopes.binary_search(&envelope) {
-                        envelopes.insert(place, envelope);
-                    }
-                }
-                NetworkKind::AtMostOnce => {
-                    let place = envelopes.partition_point(|other| *other <= envelope);
-                    envelopes.insert(place, envelope);
-                }
+            let place = match kind {
+                NetworkKind::Datagram => match envelopes.binary_search(&envelope) {
+                    Ok(_) => continue,
+                    Err(place) => place,
+                },
+                NetworkKind::AtMostOnce => envelopes.partition_point(|other| *other <= envelope),
                 NetworkKind::Fifo => {
-                    let place = envelopes.partition_point(|other| other.link() <= envelope.link());
-                    envelopes.insert(place, envelope);
+                    envelopes.partition_point(|other| other.link() <= envelope.link())
                 }
-            }
+            };
+            envelopes.insert(place, envelope);
         }
         self.envelopes = Shared::new(envelopes);
     }

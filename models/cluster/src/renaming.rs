@@ -1,8 +1,7 @@
 //! Renaming of replicas, clients and values in a state of a cluster.
 
 use super::{
-    Address, Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State,
-    Waiting,
+    Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State, Waiting,
 };
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
@@ -105,15 +104,6 @@ pub fn renamed_envelope<P: Protocol>(
             Body::Reply(reply) => Body::Reply(reply.renamed(by)),
             Body::Message(message) => Body::Message((renamer.message)(message, by)),
         },
-    }
-}
-
-impl Rename for Address {
-    fn renamed(&self, by: &Renaming) -> Self {
-        match self {
-            Self::Client(client) => Self::Client(client.renamed(by)),
-            Self::Replica(replica) => Self::Replica(replica.renamed(by)),
-        }
     }
 }
 

@@ -47,7 +47,7 @@ impl<P: Protocol> Cluster<P> {
     ) -> bool {
         let kind = self.environment.network;
         state.network.deliver(kind, envelope);
-        let input = match (envelope.from, envelope.to, &envelope.body) {
+        let (to, input) = match (envelope.from, envelope.to, &envelope.body) {
             (_, Address::Client(client), Body::Reply(reply)) => {
                 self.hear(state, client, reply);
                 return true;
@@ -62,7 +62,7 @@ impl<P: Protocol> Cluster<P> {
                 unreachable!("requests go to replicas, replies to clients, messages to replicas")
             }
         };
-        let (to, input) = input;
+
         let stepped = self.step(state, to, input, extent);
         // A message that is ignored has still been delivered, on networks that deliver once.
         stepped || matches!(extent, Extent::Whole)
@@ -228,9 +228,7 @@ impl<P: Protocol> Cluster<P> {
             process.timers.dedup();
         }
     }
-}
 
-impl<P: Protocol> Cluster<P> {
     /// Puts messages in flight, except those that would always be ignored and those to a replica that has gone down
     /// for good.
     pub fn send(

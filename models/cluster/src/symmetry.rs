@@ -25,11 +25,8 @@ impl<P: Protocol> Cluster<P> {
     pub fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let Symmetry { replicas, clients } = self.environment.symmetry;
         let mut symmetries = Vec::new();
-        let clients: Vec<_> = if clients {
-            permutations(&(0..self.clients.len()).collect::<Vec<_>>())
-        } else {
-            vec![(0..self.clients.len()).collect()]
-        };
+        let unchanged: Vec<_> = (0..self.clients.len()).collect();
+        let clients = if clients { permutations(&unchanged) } else { vec![unchanged] };
         let count = usize::from(self.protocol.replicas());
         let alike: Vec<_> = replicas.iter().map(|id| usize::from(id.0)).collect();
         if alike.iter().any(|id| *id >= count) {
@@ -226,20 +223,16 @@ fn is_renamed(client: &Client, other: &Client, by: &Renaming, values: &mut Value
 fn asks_the_same(ask: Ask, other: Ask, by: &Renaming, values: &mut Values) -> bool {
     let mut becomes = |old, new| *values.entry(old).or_insert(new) == new;
     match (ask, other) {
-        (Ask::Read(key), Ask::Read(same))
-        | (Ask::Delete(key), Ask::Delete(same))
-        | (Ask::Take(key), Ask::Take(same)) => key == same,
-        (Ask::Clear, Ask::Clear) => true,
+        (Ask::Read(_) | Ask::Delete(_) | Ask::Take(_), _) => ask == other,
+        (Ask::Clear | Ask::Erase(..) | Ask::Add(..), _) => ask == other,
         // The names in such a request are unknown.
-        (Ask::Custom(request), Ask::Custom(same)) => request == same,
+        (Ask::Custom(_), _) => ask == other,
         (Ask::Write(key, value), Ask::Write(same, new))
         | (Ask::Include(key, value), Ask::Include(same, new))
         | (Ask::Exclude(key, value), Ask::Exclude(same, new)) => key == same && becomes(value, new),
         (Ask::Insert(key, place, value), Ask::Insert(same, there, new)) => {
             (key, place) == (same, there) && becomes(value, new)
         }
-        (Ask::Erase(key, place), Ask::Erase(same, there)) => (key, place) == (same, there),
-        (Ask::Add(key, amount), Ask::Add(same, as_much)) => (key, amount) == (same, as_much),
         (Ask::CompareAndSet(key, from, to), Ask::CompareAndSet(same, new_from, new_to)) => {
             let same_expected = match (from, new_from) {
                 (Some(old), Some(new)) => becomes(old, new),
@@ -258,25 +251,7 @@ fn asks_the_same(ask: Ask, other: Ask, by: &Renaming, values: &mut Values) -> bo
         }
         (Ask::AddReplica(old), Ask::AddReplica(new))
         | (Ask::RemoveReplica(old), Ask::RemoveReplica(new)) => ReplicaId(old).renamed(by).0 == new,
-        (
-            Ask::Read(_)
-            | Ask::Delete(_)
-            | Ask::Write(..)
-            | Ask::Add(..)
-            | Ask::CompareAndSet(..)
-            | Ask::AddReplica(_)
-            | Ask::RemoveReplica(_)
-            | Ask::Take(_)
-            | Ask::Clear
-            | Ask::Include(..)
-            | Ask::Exclude(..)
-            | Ask::Insert(..)
-            | Ask::Erase(..)
-            | Ask::Transact(..)
-            | Ask::TransactUnlessWritten(..)
-            | Ask::TransactDeleting(..)
-            | Ask::Custom(_),
-            _,
-        ) => false,
+        // Requests of different kinds.
+        (_, _) => false,
     }
 }

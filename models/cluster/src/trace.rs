@@ -36,6 +36,11 @@ impl Moment {
     pub fn details(&self) -> impl Iterator<Item = &str> {
         self.changes.iter().chain(&self.sends).map(String::as_str)
     }
+
+    /// The headline and the details, a line each.
+    pub(super) fn text(&self) -> String {
+        std::iter::once(self.headline.as_str()).chain(self.details()).collect::<Vec<_>>().join("\n")
+    }
 }
 
 /// A message that arrived.
@@ -53,26 +58,26 @@ pub struct Arrow {
 
 /// Narrates a path: states and the actions that follow them, the last without one.
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
-    let mut moments: Vec<_> = path
-        .windows(2)
-        .filter_map(|pair| {
-            let action = pair[0].1.as_ref()?;
-            Some(moment(cluster, &pair[0].0, action, &pair[1].0))
-        })
-        .collect();
-    for (moment, (_, action)) in moments.iter_mut().zip(path) {
-        if let (Some(arrow), Some(envelope)) =
-            (&mut moment.arrow, action.as_ref().and_then(arriving))
-        {
-            let in_flight =
-                |(state, _): &(State<P>, _)| state.network.iter().any(|e| e == envelope);
-            arrow.sent_after = path.iter().position(in_flight).unwrap_or_default();
+    let moments = path.windows(2).filter_map(|pair| {
+        let action = pair[0].1.as_ref()?;
+        let mut moment = moment(cluster, &pair[0].0, action, &pair[1].0);
+        if let (Some(arrow), Some(envelope)) = (&mut moment.arrow, action.arriving()) {
+            arrow.sent_after = sent_after(path, envelope);
         }
-    }
-    let clients = (0..cluster.clients.len() as u64).map(ClientId);
-    let clients = clients.map(|id| (Address::Client(id), client_title(id)));
-    let replicas = cluster.replicas().map(|id| (Address::Replica(id), cluster.protocol.title(id)));
-    Story { participants: clients.chain(replicas).collect(), moments, cycle: 0 }
+        Some(moment)
+    });
+    let clients = (0..cluster.clients.len() as u64).map(ClientId).map(Address::Client);
+    let everyone = clients.chain(cluster.replicas().map(Address::Replica));
+    let participants = everyone.map(|address| (address, title(cluster, address))).collect();
+    Story { participants, moments: moments.collect(), cycle: 0 }
+}
+
+/// The number of steps of `path` after which a message was first in flight.
+pub(super) fn sent_after<P: Protocol>(
+    path: &[(State<P>, Option<Action<P>>)],
+    envelope: &Shared<Envelope<P::Message>>,
+) -> usize {
+    path.iter().position(|(state, _)| state.network.holds(envelope)).unwrap_or_default()
 }
 
 /// Narrates one step.
@@ -82,7 +87,7 @@ pub(super) fn moment<P: Narrate>(
     action: &Action<P>,
     after: &State<P>,
 ) -> Moment {
-    let place = place(action);
+    let place = action.place();
     let (mut changes, mut sends) = (Vec::new(), Vec::new());
     if let Some(Address::Replica(replica)) = place {
         changes = differences(cluster, before, after, replica);
@@ -91,89 +96,33 @@ pub(super) fn moment<P: Narrate>(
     if let Some(message) = &after.panicked {
         changes.push(format!("the handler panics: {message}"));
     }
-    let arrow = arriving(action).map(|envelope| Arrow {
+    let named = |text: String| with_titles(cluster, &text);
+    let arrow = action.arriving().map(|envelope| Arrow {
         from: envelope.from,
         to: envelope.to,
-        label: label::<P>(envelope),
+        label: named(label::<P>(envelope)),
         sent_after: 0,
     });
-    let named = |text: String| with_titles(cluster, &text);
     let headline = match action {
         Action::Ask { client, at } => {
             let what = cluster.next_request(before, *client).map(|asked| asked.to_string());
             let at = cluster.protocol.title(*at).to_lowercase();
             format!("{} asks {at} to {}", client_title(*client), what.unwrap_or_default())
         }
-        Action::Tell { client } => {
-            format!("{} tells {}", client_title(*client), told(cluster, before, *client))
-        }
-        Action::Retry { .. }
-        | Action::GiveUp { .. }
-        | Action::Lose(_)
-        | Action::Deliver(_)
-        | Action::Fire { .. }
-        | Action::CrashDuring { .. }
-        | Action::Crash { .. }
-        | Action::Restart { .. }
-        | Action::Flush { .. }
-        | Action::Copy { .. }
-        | Action::Tick { .. }
-        | Action::SetClock { .. }
-        | Action::Cut
-        | Action::Heal
-        | Action::Stabilize => headline(cluster, action),
+        Action::Tell { client } => match cluster.next_step(before, client.0 as usize) {
+            Some(Step::Tell(listener)) => {
+                format!("{} tells client {listener}, outside the store", client_title(*client))
+            }
+            _ => format!("{} tells no client", client_title(*client)),
+        },
+        _ => headline(cluster, action),
     };
     Moment {
-        arrow: arrow.map(|arrow| Arrow { label: named(arrow.label), ..arrow }),
+        arrow,
         place,
         headline: named(headline),
         changes: changes.into_iter().map(named).collect(),
         sends: sends.into_iter().map(named).collect(),
-    }
-}
-
-fn place<P: Protocol>(action: &Action<P>) -> Option<Address> {
-    match action {
-        Action::Ask { client, .. }
-        | Action::Tell { client }
-        | Action::Retry { client, .. }
-        | Action::GiveUp { client } => Some(Address::Client(*client)),
-        Action::Deliver(envelope)
-        | Action::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope.to),
-        Action::Fire { replica, .. }
-        | Action::CrashDuring { stimulus: Stimulus::Fire { replica, .. }, .. }
-        | Action::Crash { replica, .. }
-        | Action::Restart { replica }
-        | Action::Flush { replica }
-        | Action::Copy { replica }
-        | Action::SetClock { replica } => Some(Address::Replica(*replica)),
-        Action::Lose(_) | Action::Tick { .. } | Action::Cut | Action::Heal | Action::Stabilize => {
-            None
-        }
-    }
-}
-
-/// The message that arrives in an action.
-const fn arriving<P: Protocol>(action: &Action<P>) -> Option<&Shared<Envelope<P::Message>>> {
-    match action {
-        Action::Deliver(envelope)
-        | Action::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope),
-        Action::Ask { .. }
-        | Action::Tell { .. }
-        | Action::Retry { .. }
-        | Action::GiveUp { .. }
-        | Action::Lose(_)
-        | Action::CrashDuring { stimulus: Stimulus::Fire { .. }, .. }
-        | Action::Fire { .. }
-        | Action::Crash { .. }
-        | Action::Restart { .. }
-        | Action::Flush { .. }
-        | Action::Copy { .. }
-        | Action::Tick { .. }
-        | Action::SetClock { .. }
-        | Action::Cut
-        | Action::Heal
-        | Action::Stabilize => None,
     }
 }
 
@@ -189,6 +138,7 @@ fn label<P: Narrate>(envelope: &Envelope<P::Message>) -> String {
 /// An action as one sentence.
 pub(super) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> String {
     let title = |replica: ReplicaId| cluster.protocol.title(replica);
+    let timeout = |replica, timer| format!("{} {}", title(replica), P::timeout(timer));
     match action {
         Action::Ask { client, at } => {
             format!("{} sends a request to {}", client_title(*client), title(*at).to_lowercase())
@@ -203,15 +153,11 @@ pub(super) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> 
         }
         Action::Deliver(envelope) => arrival(cluster, envelope),
         Action::Lose(envelope) => format!("The network loses: {}", label::<P>(envelope)),
-        Action::Fire { replica, timer } => {
-            format!("{} {}", title(*replica), P::timeout(*timer))
-        }
+        Action::Fire { replica, timer } => timeout(*replica, *timer),
         Action::CrashDuring { stimulus, effects, crash } => {
             let step = match stimulus {
                 Stimulus::Deliver(envelope) => arrival(cluster, envelope),
-                Stimulus::Fire { replica, timer } => {
-                    format!("{} {}", title(*replica), P::timeout(*timer))
-                }
+                Stimulus::Fire { replica, timer } => timeout(*replica, *timer),
             };
             let when = match effects {
                 0 => "while its state is being saved",
@@ -220,9 +166,7 @@ pub(super) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> 
             };
             format!("{step}, and {} {when}", crash.phrase())
         }
-        Action::Crash { replica, crash } => {
-            format!("{} {}", title(*replica), crash.phrase())
-        }
+        Action::Crash { replica, crash } => format!("{} {}", title(*replica), crash.phrase()),
         Action::Restart { replica } => format!("{} starts again", title(*replica)),
         Action::Flush { replica } => {
             format!("The disk of {} flushes what was written", title(*replica).to_lowercase())
@@ -250,16 +194,19 @@ pub(super) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> 
 }
 
 fn arrival<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) -> String {
-    let name = |address: Address| match address {
-        Address::Client(client) => client_title(client),
-        Address::Replica(replica) => cluster.protocol.title(replica),
-    };
-    let (from, to) = (name(envelope.from).to_lowercase(), name(envelope.to));
+    let (from, to) = (title(cluster, envelope.from).to_lowercase(), title(cluster, envelope.to));
     let what = label::<P>(envelope);
     match &envelope.body {
         Body::Request(_) => format!("{to} is asked by {from} to {what}"),
         Body::Reply(_) => format!("{to} hears from {from}: {what}"),
         Body::Message(_) => format!("{to} receives from {from}: {what}"),
+    }
+}
+
+fn title<P: Narrate>(cluster: &Cluster<P>, address: Address) -> String {
+    match address {
+        Address::Client(client) => client_title(client),
+        Address::Replica(replica) => cluster.protocol.title(replica),
     }
 }
 
@@ -293,46 +240,10 @@ fn messages<P: Narrate>(
     after: &State<P>,
     replica: ReplicaId,
 ) -> Vec<String> {
-    sent(before, after, replica)
-        .map(|envelope| {
-            let to = match envelope.to {
-                Address::Client(client) => client_title(client).to_lowercase(),
-                Address::Replica(to) => cluster.protocol.title(to).to_lowercase(),
-            };
-            match &envelope.body {
-                Body::Reply(_) => format!("answers {to}: {}", label::<P>(envelope)),
-                Body::Request(_) | Body::Message(_) => {
-                    format!("sends {to}: {}", label::<P>(envelope))
-                }
-            }
-        })
-        .collect()
-}
-
-fn sent<'a, P: Protocol>(
-    before: &'a State<P>,
-    after: &'a State<P>,
-    replica: ReplicaId,
-) -> impl Iterator<Item = &'a Shared<Envelope<P::Message>>> {
-    after.network.iter().filter(move |envelope| {
-        envelope.from == Address::Replica(replica)
-            && !before.network.iter().any(|other| other == *envelope)
-    })
-}
-
-/// The client that a client tells next, and that this happens outside the store.
-fn told<P: Protocol>(cluster: &Cluster<P>, state: &State<P>, client: ClientId) -> String {
-    match next_step(cluster, state, client) {
-        Some(Step::Tell(listener)) => format!("client {listener}, outside the store"),
-        Some(Step::Ask(..) | Step::Next(..) | Step::HearFrom(_)) | None => "no client".to_owned(),
-    }
-}
-
-fn next_step<P: Protocol>(
-    cluster: &Cluster<P>,
-    state: &State<P>,
-    client: ClientId,
-) -> Option<&'static Step> {
-    let index = client.0 as usize;
-    cluster.clients.get(index)?.script.get(state.clients.get(index)?.next)
+    let own = after.network.iter().filter(|envelope| envelope.from == Address::Replica(replica));
+    let told = own.filter(|envelope| !before.network.holds(envelope)).map(|envelope| {
+        let verb = if matches!(envelope.body, Body::Reply(_)) { "answers" } else { "sends" };
+        format!("{verb} {}: {}", title(cluster, envelope.to).to_lowercase(), label::<P>(envelope))
+    });
+    told.collect()
 }

@@ -9,7 +9,6 @@ use super::{
 };
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::ReplicaSet;
 
 impl<P: Protocol> Cluster<P> {
     /// The first state: every replica started, no request sent.
@@ -43,6 +42,11 @@ impl<P: Protocol> Cluster<P> {
     #[must_use]
     pub fn next_state(&self, before: &State<P>, action: &Action<P>) -> Option<State<P>> {
         let mut state = before.clone();
+        if let Action::Crash { crash, .. } | Action::CrashDuring { crash, .. } = action
+            && let Some(left) = crash.budget(&mut state.budget)
+        {
+            spend(left);
+        }
         let happened = match action {
             Action::Ask { client, at } => self.ask(&mut state, *client, *at),
             Action::Tell { client } => self.tell(&mut state, *client),
@@ -58,9 +62,6 @@ impl<P: Protocol> Cluster<P> {
                 self.fire(&mut state, *replica, *timer, Extent::Whole)
             }
             Action::CrashDuring { stimulus, effects, crash } => {
-                if let Some(left) = crash.budget(&mut state.budget) {
-                    spend(left);
-                }
                 let extent = Extent::First(*effects, *crash);
                 match stimulus {
                     Stimulus::Deliver(envelope) => self.deliver(&mut state, envelope, extent),
@@ -70,9 +71,6 @@ impl<P: Protocol> Cluster<P> {
                 }
             }
             Action::Crash { replica, crash } => {
-                if let Some(left) = crash.budget(&mut state.budget) {
-                    spend(left);
-                }
                 self.go_down(&mut state, *replica, *crash);
                 true
             }
@@ -92,7 +90,10 @@ impl<P: Protocol> Cluster<P> {
             }
             Action::Tick { clocks } => {
                 spend(&mut state.budget.ticks);
-                tick(&mut state, *clocks);
+                for replica in clocks.iter() {
+                    let place = state.place_mut(replica);
+                    place.clock = place.clock.plus(1);
+                }
                 true
             }
             Action::SetClock { replica } => {
@@ -203,12 +204,5 @@ impl<P: Protocol> Cluster<P> {
             }
         }
         broken
-    }
-}
-
-fn tick<P: Protocol>(state: &mut State<P>, clocks: ReplicaSet) {
-    for replica in clocks.iter() {
-        let place = state.place_mut(replica);
-        place.clock = place.clock.plus(1);
     }
 }

@@ -92,10 +92,8 @@ impl<'a, P: Protocol> View<'a, P> {
             let mut others = self.ids().filter(|other| *other > one);
             others.all(|other| {
                 self.recall(hold as usize, [one, other], |view| {
-                    match (view.replica(one), view.replica(other)) {
-                        (Some(one), Some(other)) => hold(one, other),
-                        (Some(_), None) | (None, Some(_) | None) => true,
-                    }
+                    let both = view.replica(one).zip(view.replica(other));
+                    both.is_none_or(|(one, other)| hold(one, other))
                 })
             })
         })

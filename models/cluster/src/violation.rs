@@ -25,27 +25,11 @@ pub fn violation<P: Narrate>(
 
 /// The replica whose answer is the last step.
 fn answering<P: Narrate>(path: &[(State<P>, Option<Action<P>>)]) -> Option<ReplicaId> {
-    match path.iter().rev().find_map(|(_, action)| action.as_ref())? {
-        Action::Deliver(envelope) => match (envelope.from, envelope.to) {
-            (Address::Replica(replica), Address::Client(_)) => Some(replica),
-            (Address::Replica(_) | Address::Client(_), _) => None,
-        },
-        Action::Ask { .. }
-        | Action::Tell { .. }
-        | Action::Retry { .. }
-        | Action::GiveUp { .. }
-        | Action::Lose(_)
-        | Action::CrashDuring { .. }
-        | Action::Fire { .. }
-        | Action::Crash { .. }
-        | Action::Restart { .. }
-        | Action::Flush { .. }
-        | Action::Copy { .. }
-        | Action::Tick { .. }
-        | Action::SetClock { .. }
-        | Action::Cut
-        | Action::Heal
-        | Action::Stabilize => None,
+    let last = path.iter().rev().find_map(|(_, action)| action.as_ref())?;
+    let Action::Deliver(envelope) = last else { return None };
+    match (envelope.from, envelope.to) {
+        (Address::Replica(replica), Address::Client(_)) => Some(replica),
+        (Address::Replica(_) | Address::Client(_), _) => None,
     }
 }
 

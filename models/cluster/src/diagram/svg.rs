@@ -65,7 +65,7 @@ impl Page {
     }
 
     fn text(&mut self, x: usize, class: &str, anchor: &str, words: &str) {
-        let (y, words) = (self.y, super::escaped(words));
+        let (y, words) = (self.y, escaped(words));
         self.put(&format!(
             "<text class=\"{class}\" x=\"{x}\" y=\"{y}\" text-anchor=\"{anchor}\">{words}</text>"
         ));
@@ -77,9 +77,7 @@ impl Page {
             return;
         }
         self.open(if is_bad { "step bad" } else { "step" }, Some(step));
-        let details: Vec<_> =
-            std::iter::once(moment.headline.as_str()).chain(moment.details()).collect();
-        self.put(&format!("<title>{}</title>", super::escaped(&details.join("\n"))));
+        self.put(&format!("<title>{}</title>", escaped(&moment.text())));
         self.y += LINE;
         self.text(MARGIN - 10, "number", "end", &(step + 1).to_string());
         match (&moment.arrow, moment.place) {
@@ -152,7 +150,7 @@ impl Page {
              <rect width=\"{width}\" height=\"{height}\" fill=\"var(--paper)\"/>\n"
         );
         for (address, title) in &story.participants {
-            let (x, title) = (x(story, *address), super::escaped(title));
+            let (x, title) = (x(story, *address), escaped(title));
             out.push_str(&format!(
                 "<text class=\"title\" x=\"{x}\" y=\"20\" text-anchor=\"middle\">{title}</text>\n\
                  <path class=\"life\" d=\"M{x},30V{height}\"/>\n"
@@ -164,6 +162,10 @@ impl Page {
 
 fn x(story: &Story, address: Address) -> usize {
     MARGIN + COLUMN / 2 + story.column(address) * COLUMN
+}
+
+fn escaped(words: &str) -> String {
+    words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 fn lines(words: &[impl AsRef<str>]) -> Vec<String> {
