@@ -1,7 +1,9 @@
 //! Properties of every protocol: they look at clients alone.
 
 use super::Property;
-use super::judging::{expired_keys_stay_gone, extended_keys_stay, is_expired};
+use super::judging::{
+    expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes, records, was_answered,
+};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::Outcome;
 
@@ -18,9 +20,8 @@ impl<P: Protocol> Property<P> {
         "every-update-is-acknowledged",
         "Every client is told that each of its updates is done.",
         |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
             view.clients_are_done()
-                && operations
+                && records(view)
                     .all(|record| !record.operation.is_update() || record.is_acknowledged())
         },
     );
@@ -29,10 +30,7 @@ impl<P: Protocol> Property<P> {
     pub const AN_UPDATE_IS_REFUSED: Self = Self::witness(
         "an-update-is-refused",
         "A client is told that its update has failed.",
-        |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
-            operations.any(|record| record.operation.is_update() && record.is_refused())
-        },
+        |view| records(view).any(|record| record.operation.is_update() && record.is_refused()),
     );
 
     /// A client goes on without knowing what came of its update.
@@ -40,9 +38,8 @@ impl<P: Protocol> Property<P> {
         "an-update-is-indeterminate",
         "A client goes on without knowing what came of its update.",
         |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
             view.clients_are_done()
-                && operations
+                && records(view)
                     .any(|record| record.operation.is_update() && record.returned.is_none())
         },
     );
@@ -51,40 +48,52 @@ impl<P: Protocol> Property<P> {
     pub const AN_UPDATE_COMES_TOO_LATE: Self = Self::witness(
         "an-update-comes-too-late",
         "A comparison finds that another update was earlier.",
-        |view| {
-            let late = Outcome::Swapped(false);
-            view.history().operations().any(|(_, record)| record.outcome() == Some(&late))
-        },
+        |view| was_answered(view, &Outcome::Swapped(false)),
     );
 
     /// A read finds a value.
     pub const A_READ_FINDS_A_VALUE: Self =
         Self::witness("a-read-finds-a-value", "A read finds a value.", |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
-            operations.any(|record| match record.outcome() {
+            records(view).any(|record| match record.outcome() {
                 Some(Outcome::Elements(elements)) => !elements.is_empty(),
                 outcome => matches!(outcome, Some(Outcome::Found(Some(_)))),
             })
         });
 
+    /// A read finds siblings.
+    pub const A_READ_FINDS_SIBLINGS: Self =
+        Self::witness("a-read-finds-siblings", "A read finds siblings.", |view| {
+            outcomes(view).any(|outcome| matches!(outcome, Outcome::Siblings(_)))
+        });
+
+    /// A transaction reads what another one wrote.
+    pub const A_TRANSACTION_SEES_ANOTHER: Self = Self::witness(
+        "a-transaction-sees-another",
+        "A transaction reads what another one wrote.",
+        |view| {
+            outcomes(view).any(|outcome| match outcome {
+                Outcome::Transacted(found) => found.iter().any(Option::is_some),
+                _ => false,
+            })
+        },
+    );
+
     /// A read is answered.
     pub const A_READ_IS_ANSWERED: Self =
         Self::witness("a-read-is-answered", "A read is answered.", |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
-            operations.any(|record| !record.operation.is_update() && record.is_acknowledged())
+            records(view).any(|record| !record.operation.is_update() && record.is_acknowledged())
         });
 
     /// A replica refuses a read.
     pub const A_READ_IS_REFUSED: Self =
         Self::witness("a-read-is-refused", "A replica refuses a read.", |view| {
-            let mut operations = view.history().operations().map(|(_, record)| record);
-            operations.any(|record| !record.operation.is_update() && record.is_refused())
+            records(view).any(|record| !record.operation.is_update() && record.is_refused())
         });
 
     /// A read finds that a key has expired.
     pub const A_KEY_EXPIRES: Self =
         Self::witness("a-key-expires", "A read finds that a key has expired.", |view| {
-            view.history().operations().any(|(_, record)| is_expired(view.history(), record))
+            records(view).any(|record| is_expired(view.history(), record))
         });
 
     /// A key that a read found expired is not found again.

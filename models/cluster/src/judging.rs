@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::View;
 use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Timed, Until};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Timed, Until, Value};
 
 /// Every pair of running replicas, once.
 pub fn pairs<'a, P: Protocol>(
@@ -28,10 +28,33 @@ pub fn remembered<'a, P: Protocol>(
     }
 }
 
+/// The requests of all clients, with their answers.
+pub fn records<'a, P: Protocol>(
+    view: &View<'a, P>,
+) -> impl Iterator<Item = &'a Record> + use<'a, P> {
+    view.history().operations().map(|(_, record)| record)
+}
+
+/// The answers that clients have heard.
+pub fn outcomes<'a, P: Protocol>(
+    view: &View<'a, P>,
+) -> impl Iterator<Item = &'a Outcome> + use<'a, P> {
+    records(view).filter_map(Record::outcome)
+}
+
+/// Whether some client has heard this answer.
+pub fn was_answered<P: Protocol>(view: &View<'_, P>, outcome: &Outcome) -> bool {
+    outcomes(view).any(|heard| heard == outcome)
+}
+
+/// The number in a register: zero if it holds none.
+pub fn counted(value: Option<&Value>) -> i128 {
+    value.and_then(Value::as_number).map_or(0, i128::from)
+}
+
 /// The keys of clients' requests.
 pub fn keys<'a, P: Protocol>(view: &View<'a, P>) -> impl Iterator<Item = &'a Key> + use<'a, P> {
-    let operations = view.history().operations();
-    operations.flat_map(|(_, record)| record.operation.keys()).collect::<BTreeSet<_>>().into_iter()
+    records(view).flat_map(|record| record.operation.keys()).collect::<BTreeSet<_>>().into_iter()
 }
 
 /// The sum of all additions at `key` that were acknowledged.
@@ -42,14 +65,12 @@ pub fn acknowledged_total<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
 
 /// The largest possible sum of the requested additions at `key`.
 pub fn asked_at_most<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
-    let asked = view.history().operations();
-    asked.map(|(_, record)| addition(&record.operation, key).max(0)).sum()
+    records(view).map(|record| addition(&record.operation, key).max(0)).sum()
 }
 
 /// Whether clients only count up at `key`.
 pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
-    let mut operations = view.history().operations().map(|(_, record)| &record.operation);
-    operations.all(|operation| match operation {
+    records(view).all(|record| match &record.operation {
         Operation::Add { amount, .. } => *amount >= 0,
         Operation::Read { .. } | Operation::AddReplica(_) | Operation::RemoveReplica(_) => true,
         Operation::Clear | Operation::Certify(_) | Operation::Custom(_) => false,
@@ -65,19 +86,7 @@ pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
 fn addition(operation: &Operation, key: &Key) -> i128 {
     match operation {
         Operation::Add { key: other, amount } if other == key => i128::from(*amount),
-        Operation::Add { .. }
-        | Operation::Read { .. }
-        | Operation::Write { .. }
-        | Operation::Delete { .. }
-        | Operation::CompareAndSet { .. }
-        | Operation::AddReplica(_)
-        | Operation::RemoveReplica(_)
-        | Operation::Take { .. }
-        | Operation::Clear
-        | Operation::Edit { .. }
-        | Operation::Transact { .. }
-        | Operation::Certify(_)
-        | Operation::Custom(_) => 0,
+        _ => 0,
     }
 }
 

@@ -57,6 +57,8 @@ pub use environment::{CrashPoints, Environment, Links, Symmetry};
 pub use faults::FaultBudget;
 pub use growth::growth;
 pub use heard::{Heard, Next};
+#[doc(hidden)]
+pub use holdfast_contract::protocol::Kinds;
 pub use kind::Kind;
 pub use narrate::{Narrate, Violation, interned};
 pub use network::{Address, Body, Envelope, Network, NetworkKind};

@@ -70,6 +70,23 @@ pub trait Narrate: Protocol {
     }
 }
 
+/// In an `impl Narrate`: the kinds of messages and timers that derive [`Kinds`](holdfast_contract::protocol::Kinds).
+#[macro_export]
+macro_rules! derived_kinds {
+    () => {
+        const MESSAGE_KINDS: &'static [&'static str] = <Self::Message as $crate::Kinds>::KINDS;
+        const TIMER_KINDS: &'static [&'static str] = <Self::Timer as $crate::Kinds>::KINDS;
+
+        fn message_kind(message: &Self::Message) -> &'static str {
+            $crate::Kinds::kind(message)
+        }
+
+        fn timer_kind(timer: Self::Timer) -> &'static str {
+            $crate::Kinds::kind(&timer)
+        }
+    };
+}
+
 impl<P: Narrate> Property<P> {
     /// What the property is about. Guarantees and liveness properties say so themselves, and [`Narrate::SUBJECTS`] lists
     /// the others.
@@ -119,14 +136,11 @@ fn variant(value: &impl Debug) -> &'static str {
 pub fn interned(text: &str) -> &'static str {
     static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    match known.get(text) {
-        Some(known) => known,
-        None => {
-            let kept: &'static str = Box::leak(text.into());
-            known.insert(kept);
-            kept
-        }
-    }
+    known.get(text).copied().unwrap_or_else(|| {
+        let kept: &'static str = Box::leak(text.into());
+        known.insert(kept);
+        kept
+    })
 }
 
 /// The fields with another value, and without `before` all. Of values inside others, only the innermost are told.
@@ -137,13 +151,11 @@ fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
         Some(before) => compare(&Printed::read(before), &after, "", &mut changes),
         None => {
             let after = innermost(&after);
-            match &after.parts[..] {
-                parts if after.has_fields() => {
-                    changes.extend(
-                        parts.iter().map(|(key, part)| told(key.unwrap_or_default(), part)),
-                    );
-                }
-                _ => changes.push(told("", after)),
+            if after.has_fields() {
+                let fields = after.parts.iter();
+                changes.extend(fields.map(|(key, part)| told(key.unwrap_or_default(), part)));
+            } else {
+                changes.push(told("", after));
             }
         }
     }

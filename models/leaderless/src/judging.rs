@@ -5,6 +5,7 @@ use super::{
     Membership, Pending, Register, Replica, Stage, TieBreak, Timer, Wanted,
 };
 use holdfast_cluster::View;
+use holdfast_cluster::judging::remembered;
 use holdfast_contract::consistency::{OperationId, Record, has_seen};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaId, ReplicaSet, Timestamp};
@@ -13,10 +14,7 @@ type Moment<'a> = View<'a, Leaderless>;
 
 /// Durable state of a replica, also of one that is down.
 pub(super) fn durable_of<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
-    match view.replica(id) {
-        Some(replica) => Some(&replica.durable),
-        None => view.disk(id).written.as_deref(),
-    }
+    remembered(view, id, |replica| &replica.durable)
 }
 
 fn durables<'a>(view: &Moment<'a>) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
@@ -158,6 +156,16 @@ pub(super) fn is_by(cell: &Cell, id: OperationId) -> bool {
     cell.version.author == author_of(id)
 }
 
+/// The update that wrote `cell`.
+pub(super) const fn writer(cell: &Cell) -> OperationId {
+    OperationId::of(cell.version.author.client, cell.version.author.request)
+}
+
+/// Whether `cell` was written by an update that precedes `record`.
+pub(super) fn is_older(view: &Moment<'_>, cell: &Cell, record: &Record) -> bool {
+    view.history().get(writer(cell)).is_some_and(|update| update.precedes(record))
+}
+
 /// Whether a client that had seen update `id` may have replaced it.
 pub(super) fn is_replaced_knowingly(view: &Moment<'_>, id: OperationId, key: &Key) -> bool {
     let history = view.history();
@@ -172,15 +180,10 @@ pub(super) fn is_replaced_knowingly(view: &Moment<'_>, id: OperationId, key: &Ke
 /// Whether some replica holds an update, or one that replaced it and did not precede it.
 pub(super) fn outlives(view: &Moment<'_>, id: OperationId, record: &Record, key: &Key) -> bool {
     let history = view.history();
-    let is_older = |cell: &Cell| {
-        let author = cell.version.author;
-        let update = history.get(OperationId::of(author.client, author.request));
-        update.is_some_and(|update| update.precedes(record))
-    };
     let mut deletions = history
         .operations()
         .filter(|(_, other)| is_deletion(&other.operation) && other.operation.key() == Some(key));
-    cells(view).any(|(at, cell)| at == key && (is_by(cell, id) || !is_older(cell)))
+    cells(view).any(|(at, cell)| at == key && (is_by(cell, id) || !is_older(view, cell, record)))
         || deletions.any(|(_, deletion)| !deletion.precedes(record))
 }
 
@@ -317,16 +320,9 @@ fn is_awaited(policy: &Leaderless, replica: &Replica, timer: Timer) -> bool {
         }
         Timer::Deadline => !pending.is_empty(),
         // Enough homes have stored it, and its client is not answered yet.
-        Timer::CommitWait => pending.values().any(|pending| match &pending.stage {
-            Stage::Storing { holders, wanted: Wanted::Homes(count), .. } => {
-                holders.len() >= usize::from(*count)
-            }
-            Stage::Storing { wanted: Wanted::All(_), .. }
-            | Stage::Asking { .. }
-            | Stage::Preparing { .. }
-            | Stage::Accepting { .. }
-            | Stage::Gathering { .. }
-            | Stage::Settling { .. } => false,
+        Timer::CommitWait => pending.values().any(|pending| {
+            matches!(&pending.stage, Stage::Storing { holders, wanted: Wanted::Homes(count), .. }
+                if holders.len() >= usize::from(*count))
         }),
         Timer::Handoff => !durable.hints.is_empty(),
         Timer::ExpireHints => policy.hints == HintExpiry::AfterAWhile && !durable.hints.is_empty(),

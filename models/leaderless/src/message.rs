@@ -36,21 +36,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Homes, Piece, Register, Tag};
+use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
 /// A message between replicas.
-#[derive(
-    holdfast_contract::protocol::Kinds,
-    Clone,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// Coordinator to home: what do you hold?
     Ask {

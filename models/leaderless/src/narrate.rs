@@ -3,23 +3,14 @@
 use super::judging::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
 use super::{Cell, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, named};
-use holdfast_contract::protocol::Kinds;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
 impl Narrate for Leaderless {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {
@@ -176,15 +167,12 @@ const fn waits_for(stage: &Stage) -> &'static str {
 }
 
 fn content(register: &Register) -> String {
-    let told: Vec<_> = register.cells.iter().map(cell).collect();
-    if told.is_empty() { "nothing".to_owned() } else { told.join(" beside ") }
+    joined(register.cells.iter().map(cell), " beside ")
 }
 
 fn contents(piece: &Piece) -> String {
     let told = piece.registers.iter();
-    let told: Vec<_> =
-        told.map(|(key, register)| format!("{key} = {}", content(register))).collect();
-    if told.is_empty() { "nothing".to_owned() } else { told.join(", ") }
+    joined(told.map(|(key, register)| format!("{key} = {}", content(register))), ", ")
 }
 
 fn cell(cell: &Cell) -> String {
@@ -195,8 +183,12 @@ fn cell(cell: &Cell) -> String {
 }
 
 fn listed(versions: &[Version]) -> String {
-    let told: Vec<_> = versions.iter().map(Version::to_string).collect();
-    if told.is_empty() { "nothing".to_owned() } else { told.join(", ") }
+    joined(versions.iter().map(Version::to_string), ", ")
+}
+
+fn joined(parts: impl Iterator<Item = String>, between: &str) -> String {
+    let parts: Vec<_> = parts.collect();
+    if parts.is_empty() { "nothing".to_owned() } else { parts.join(between) }
 }
 
 fn ballot_of(ballot: Version) -> String {

@@ -3,14 +3,14 @@
 use super::agreement::rank;
 use super::judging::{
     TIMERS, are_equal_in_order, cells, durable_of, effective, have_converged, hints, holders,
-    holds_all, homes, is_by, is_deletion, is_replaced_knowingly, is_set_again, is_set_at_start,
-    is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners, registers,
-    replicas_that_know, settled,
+    holds_all, homes, is_by, is_deletion, is_older, is_replaced_knowingly, is_set_again,
+    is_set_at_start, is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners,
+    registers, replicas_that_know, settled, writer,
 };
 pub use super::steps::STEPS_ARE_PROVED;
 use super::{Leaderless, Register};
 use holdfast_cluster::{Property, common_properties, properties};
-use holdfast_contract::consistency::{OperationId, has_seen};
+use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
 common_properties! { for Leaderless; EVERY_REQUEST_IS_ANSWERED }
@@ -102,12 +102,9 @@ properties! { for Leaderless;
     /// Siblings were written by clients that had not seen each other's write.
     pub const SIBLINGS_ARE_CONCURRENT = invariant("siblings-are-concurrent", |view| {
         registers(view).all(|(_, _, register)| {
-            let author = |cell: &super::Cell| {
-                OperationId::of(cell.version.author.client, cell.version.author.request)
-            };
             register.cells.iter().all(|one| {
                 register.cells.iter().all(|other| {
-                    one == other || !has_seen(view.history(), author(one), author(other))
+                    one == other || !has_seen(view.history(), writer(one), writer(other))
                 })
             })
         })
@@ -117,18 +114,11 @@ properties! { for Leaderless;
     pub const TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE = invariant(
         "tombstones-outlive-what-they-delete",
         |view| {
-            let history = view.history();
-            effective(view)
-                .filter(|(_, record, _)| is_deletion(&record.operation))
-                .all(|(_, deletion, key)| {
-                    let is_older = |cell: &super::Cell| {
-                        let author = cell.version.author;
-                        let update = history.get(OperationId::of(author.client, author.request));
-                        update.is_some_and(|update| update.precedes(deletion))
-                    };
-                    let mut held = cells(view).filter(|(at, _)| *at == key).peekable();
-                    held.peek().is_none() || held.any(|(_, cell)| !is_older(cell))
-                })
+            let mut deletions = effective(view).filter(|(_, of, _)| is_deletion(&of.operation));
+            deletions.all(|(_, deletion, key)| {
+                let mut held = cells(view).filter(|(at, _)| *at == key).peekable();
+                held.peek().is_none() || held.any(|(_, cell)| !is_older(view, cell, deletion))
+            })
         }
     );
 

@@ -3,22 +3,14 @@
 use super::judging::{have_converged, hints, is_deletion, known_homes, registers};
 use super::{Leaderless, Stage};
 use holdfast_cluster::{common_properties, properties};
-use holdfast_contract::vocabulary::Outcome;
 
 common_properties! { for Leaderless;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED
     AN_UPDATE_IS_INDETERMINATE A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED A_READ_IS_REFUSED
-    EVERY_CLIENT_IS_DONE
+    EVERY_CLIENT_IS_DONE A_READ_FINDS_SIBLINGS
 }
 
 properties! { for Leaderless;
-
-    /// A read finds siblings.
-    pub const A_READ_FINDS_SIBLINGS = witness("a-read-finds-siblings", |view| {
-        view.history()
-            .operations()
-            .any(|(_, record)| matches!(record.outcome(), Some(Outcome::Siblings(_))))
-    });
 
     /// An update is stored by some home, and its client waits.
     pub const AN_UPDATE_IS_UNDER_WAY = witness("an-update-is-under-way", |view| {

@@ -12,21 +12,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Found, Part, Read, Stamp};
+use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{Author, Outcome};
 
 /// A message between shards.
-#[derive(
-    holdfast_contract::protocol::Kinds,
-    Clone,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// Coordinator: prepare your part of this transaction.
     Prepare(Author, Part),

@@ -2,23 +2,14 @@
 
 use super::properties::{NO_PART_IS_LOST, ONE_TIME_A_TRANSACTION};
 use super::{Found, Message, Part, Replica, Sharded, Stamp, Timer};
-use holdfast_cluster::{Narrate, Property, Subject};
-use holdfast_contract::protocol::Kinds;
+use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Value};
 
 impl Narrate for Sharded {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, &[NO_PART_IS_LOST]), (Subject::Transactions, &[ONE_TIME_A_TRANSACTION])];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {

@@ -3,24 +3,13 @@
 use super::properties::is_free;
 use super::{Sharded, Stamp};
 use holdfast_cluster::{common_properties, properties};
-use holdfast_contract::vocabulary::Outcome;
 
 common_properties! { for Sharded;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED AN_UPDATE_IS_INDETERMINATE
-    A_READ_FINDS_A_VALUE EVERY_CLIENT_IS_DONE
+    A_READ_FINDS_A_VALUE EVERY_CLIENT_IS_DONE A_TRANSACTION_SEES_ANOTHER
 }
 
 properties! { for Sharded;
-
-    /// A transaction reads what another one wrote.
-    pub const A_TRANSACTION_SEES_ANOTHER = witness("a-transaction-sees-another", |view| {
-        view.history().operations().any(|(_, record)| {
-            matches!(
-                record.outcome(),
-                Some(Outcome::Transacted(found)) if found.iter().any(Option::is_some)
-            )
-        })
-    });
 
     /// A read waits for a prepared transaction.
     pub const A_READER_IS_BLOCKED = witness("a-reader-is-blocked", |view| {

@@ -50,8 +50,13 @@ pub(super) fn replica_of<'a>(view: &'a Moment<'_>, id: ReplicaId) -> Option<&'a 
 pub(super) fn durable_of<'a>(view: &'a Moment<'_>, id: ReplicaId) -> Option<&'a Durable> {
     match view.replica(id) {
         Some(participant) => replica(participant).map(|replica| &replica.durable),
-        None => view.disk(id).written.as_deref().and_then(Remembered::durable),
+        None => written(view, id),
     }
+}
+
+/// What a replica has written to its disk, synced or not.
+pub(super) fn written<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
+    view.disk(id).written.as_deref().and_then(Remembered::durable)
 }
 
 pub(super) fn registry<'a>(view: &'a Moment<'_>) -> Option<&'a Registry> {
@@ -73,10 +78,7 @@ pub(super) fn both(
     other: &Participant,
     hold: impl FnOnce(&Replica, &Replica) -> bool,
 ) -> bool {
-    match (replica(one), replica(other)) {
-        (Some(one), Some(other)) => hold(one, other),
-        (Some(_), None) | (None, Some(_) | None) => true,
-    }
+    replica(one).zip(replica(other)).is_none_or(|(one, other)| hold(one, other))
 }
 
 pub(super) const fn leads(replica: &Replica) -> bool {
@@ -152,8 +154,7 @@ pub(super) fn is_on_disk(view: &Moment<'_>, replica: ReplicaId, id: OperationId)
 }
 
 pub(super) fn is_written(view: &Moment<'_>, replica: ReplicaId, id: OperationId) -> bool {
-    let written = view.disk(replica).written.as_deref().and_then(Remembered::durable);
-    written.is_some_and(|durable| log_holds(durable, id))
+    written(view, replica).is_some_and(|durable| log_holds(durable, id))
 }
 
 /// Whether a disk with `kept` has what `replica` told others that it has. Entries of its own epoch are sent, but not
@@ -205,9 +206,7 @@ pub(super) fn promised_disks(view: &Moment<'_>) -> usize {
 
 /// The store after the entries up to `position`, or after all entries if there are fewer.
 fn state_at(durable: &Durable, position: LogPosition) -> StateMachine {
-    let mut state = durable.snapshot.clone();
-    apply_to(&mut state, &durable.log, position.min(durable.log.last_position()));
-    state
+    replay(durable, position.min(durable.log.last_position()))
 }
 
 /// Whether two logs hold the same entries up to `position`. Where one of them is compacted, its snapshot must

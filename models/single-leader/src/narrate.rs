@@ -1,28 +1,19 @@
 //! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
 
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_REST, QUIET_MEANS_WAITED_FOR};
-use super::{Message, Monitor, Participant, Replica, Role, SingleLeader, Timer, violations};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation};
-use holdfast_contract::protocol::Kinds;
+use super::{Message, Participant, Replica, Role, SingleLeader, Timer, violations};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
 
 impl Narrate for SingleLeader {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (Subject::Loss, ABOUT_ACKNOWLEDGED),
         (Subject::Reads, ABOUT_READS),
         (Subject::Rest, ABOUT_REST),
         (Subject::Rest, &[QUIET_MEANS_WAITED_FOR]),
     ];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {
@@ -98,18 +89,12 @@ impl Narrate for SingleLeader {
                 };
                 vec![format!("registers {} in sync{eligible}", registry.in_sync)]
             }
-            (
-                Some(
-                    Participant::Controller(_) | Participant::Witness(_) | Participant::Monitor(_),
-                ),
-                Participant::Replica(_),
-            ) => Vec::new(),
-            (before, Participant::Monitor(after))
-                if before.is_some_and(|of| looks_new(of, after)) =>
+            (Some(Participant::Monitor(before)), Participant::Monitor(after))
+                if before.seen.version != after.seen.version =>
             {
                 vec![format!("sees version {} of the registry", after.seen.version)]
             }
-            (_, Participant::Monitor(_)) => Vec::new(),
+            (_, Participant::Replica(_) | Participant::Monitor(_)) => Vec::new(),
         }
     }
 
@@ -164,11 +149,6 @@ fn changes(before: Option<&Replica>, after: &Replica) -> Vec<String> {
         told.push(format!("members are {}", after.members));
     }
     told
-}
-
-/// Whether a monitor has seen a new registry since `before`.
-fn looks_new(before: &Participant, after: &Monitor) -> bool {
-    matches!(before, Participant::Monitor(before) if before.seen.version != after.seen.version)
 }
 
 /// What a witness has noted since `before`.

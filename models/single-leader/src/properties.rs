@@ -4,6 +4,7 @@ use super::judging::{
     agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_complete,
     is_kept, is_on_disk, is_told_by_differences, is_written, leaders, leads, logs_match,
     promised_disks, registry, replica, replica_of, replicas, requests_are_unique, shows_a_prefix,
+    written,
 };
 use super::trying::{
     answers_alike, copies_faithfully, is_elected_by_equals, sends_clients_on,
@@ -240,8 +241,7 @@ properties! { for SingleLeader;
     /// At rest, the replica that the registry names as leader leads, if it runs.
     pub const QUIET_MEANS_APPOINTED = invariant("quiet-means-appointed", |view| {
         appointed(view).is_none_or(|(registry, replica)| {
-            let leads = matches!(replica.role, Role::Leader(_));
-            leads && replica.durable.epoch == registry.epoch || !view.is_quiescent()
+            leads(replica) && replica.durable.epoch == registry.epoch || !view.is_quiescent()
         })
     });
 
@@ -273,12 +273,9 @@ properties! { for SingleLeader;
 
     /// Each version of the registry changes more than its number.
     pub const VERSIONS_DIFFER = transition("versions-differ", |before, after| {
-        match (registry(before), registry(after)) {
-            (Some(was), Some(is)) => {
-                was.version == is.version || *is != Registry { version: is.version, ..was.clone() }
-            }
-            (Some(_), None) | (None, Some(_) | None) => true,
-        }
+        registry(before).zip(registry(after)).is_none_or(|(was, is)| {
+            was.version == is.version || *is != Registry { version: is.version, ..was.clone() }
+        })
     });
 
     /// A replica never returns to an older epoch, not even after a crash.
@@ -291,8 +288,7 @@ properties! { for SingleLeader;
         "disks-can-keep-differences",
         |before, after| {
             before.ids().all(|id| {
-                let [was, is] = [before, after].map(|view| view.disk(id).written.as_deref());
-                let [was, is] = [was, is].map(|disk| disk.and_then(Remembered::durable));
+                let (was, is) = (written(before, id), written(after, id));
                 was.zip(is).is_none_or(|(was, is)| is_told_by_differences(was, is))
             })
         }

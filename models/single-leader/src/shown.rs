@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::judging::{durable_of, replica_of};
+use super::judging::{durable_of, replica_of, replicas};
 use super::{Durable, Role, SingleLeader, proof};
 use holdfast_cluster::View;
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition};
@@ -39,8 +39,7 @@ pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
     facts.relation("committed", committed.flatten().map(|entry| [named(entry)]));
 
     let in_role = |is_meant: fn(&Role) -> bool| {
-        let running = view.ids().filter_map(|id| Some((id, replica_of(view, id)?)));
-        let such = running.filter(move |(_, replica)| is_meant(&replica.role));
+        let such = replicas(view).filter(move |(_, replica)| is_meant(&replica.role));
         such.map(|(id, replica)| [id.to_string(), replica.durable.epoch.to_string()])
     };
     facts.relation("leads", in_role(|role| matches!(role, Role::Leader(_))));
@@ -48,9 +47,8 @@ pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
     let latest = view.ids().filter_map(|id| Some(durable_of(view, id)?.epoch.0)).max();
     let epochs = || (0..=latest.unwrap_or_default()).map(Epoch);
     let left = view.ids().filter_map(|id| Some((id, durable_of(view, id)?.epoch)));
-    let left = left.flat_map(|(id, own)| epochs().map(move |epoch| (id, epoch, epoch < own)));
-    let left = left.filter(|(.., has_left)| *has_left);
-    facts.relation("left", left.map(|(id, epoch, _)| [id.to_string(), epoch.to_string()]));
+    let left = left.flat_map(|(id, own)| (0..own.0).map(move |epoch| (id, Epoch(epoch))));
+    facts.relation("left", left.map(|(id, epoch)| [id.to_string(), epoch.to_string()]));
     let until = epochs().flat_map(|one| epochs().map(move |other| (one, other)));
     let until = until.filter(|(one, other)| one <= other);
     facts.relation("until", until.map(|(one, other)| [one.to_string(), other.to_string()]));

@@ -1,9 +1,11 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::half_saved::is_half_saved;
-use super::judging::{has_converged, is_on_disk, leaders, leads, registry, replica_of, replicas};
+use super::judging::{
+    has_converged, is_on_disk, leaders, leads, registry, replica_of, replicas, written,
+};
 use super::trying::after_a_check;
-use super::{FIRST_EPOCH, FIRST_LEADER, Participant, Remembered, Replica, Role, SingleLeader};
+use super::{FIRST_EPOCH, FIRST_LEADER, Participant, Replica, Role, SingleLeader};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{ClientId, LogPosition, ReplicaSet};
 
@@ -134,8 +136,8 @@ properties! { for SingleLeader;
 
     /// A crash leaves a disk in a state that no complete save leaves there.
     pub const A_DISK_IS_HALF_SAVED = witness("a-disk-is-half-saved", |view| {
-        let written = |id| view.disk(id).written.as_deref().and_then(Remembered::durable);
-        view.ids().filter_map(written).any(|disk| is_half_saved(view.protocol(), disk))
+        let mut disks = view.ids().filter_map(|id| written(view, id));
+        disks.any(|disk| is_half_saved(view.protocol(), disk))
     });
 
     /// The leader no longer waits for one of the members.

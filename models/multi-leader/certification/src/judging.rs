@@ -2,11 +2,10 @@
 
 use super::{Certification, Replica};
 use holdfast_cluster::View;
-use holdfast_cluster::judging::pairs;
 use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{
     Author, Command, Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId,
-    StateMachine, Value,
+    StateMachine,
 };
 use holdfast_single_leader::{Durable, Remembered};
 
@@ -101,15 +100,7 @@ pub(super) fn misses(
 
 /// Whether all running replicas show the same.
 pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    let shown = |replica: &Replica| replica.copy().map(|copy| copy.exposed.clone());
-    pairs(view).all(|(left, right)| match (shown(left), shown(right)) {
-        (Some(left), Some(right)) => left == right,
-        // It keeps no log.
-        (None, _) | (_, None) => true,
-    })
-}
-
-/// The number at `key`.
-pub(super) fn number(store: &StateMachine, key: &Key) -> i128 {
-    store.read(key).and_then(Value::as_number).map_or(0, i128::from)
+    // A participant that keeps no log shows nothing.
+    let mut shown = stores(view);
+    shown.next().is_none_or(|first| shown.all(|other| other == first))
 }

@@ -9,22 +9,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{Author, Executed, LogPosition};
 use holdfast_single_leader as single_leader;
 
 /// A message between replicas.
-#[derive(
-    holdfast_contract::protocol::Kinds,
-    Clone,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// A message of the log's protocol.
     Log(single_leader::Message),

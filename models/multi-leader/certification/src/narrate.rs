@@ -6,28 +6,19 @@ use super::properties::{
     QUIET_MEANS_REMEMBERED,
 };
 use super::{Certification, Message, Replica, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, named};
-use holdfast_contract::protocol::Kinds;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId, StateMachine};
 use holdfast_single_leader::SingleLeader;
 
 impl Narrate for Certification {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (Subject::Loss, ABOUT_ACKNOWLEDGED),
         (Subject::Transactions, ABOUT_TRANSACTIONS),
         (Subject::Rest, ABOUT_REST),
         (Subject::Rest, &[QUIET_MEANS_REMEMBERED]),
     ];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {

@@ -3,10 +3,10 @@
 
 use super::Certification;
 use super::judging::{
-    decisions, has_converged, is_in_hand, is_kept, leads_to, memories, misses, number, stores,
+    decisions, has_converged, is_in_hand, is_kept, leads_to, memories, misses, stores,
 };
 pub use super::steps::STEPS_ARE_PROVED;
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys, only_counts};
+use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
 use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
@@ -47,10 +47,8 @@ properties! { for Certification;
                     let Operation::Transact { unchanged, .. } = &record.operation else {
                         return true;
                     };
-                    let is_it = |author: Author| {
-                        (author.client, author.request) == (id.client(), id.request())
-                    };
-                    let mut own = decisions.iter().filter(|decision| is_it(decision.author));
+                    let author = Author { client: id.client(), request: id.request() };
+                    let mut own = decisions.iter().filter(|decision| decision.author == author);
                     own.all(|own| {
                         unchanged.iter().all(|(key, since)| !misses(&decisions, own, key, *since))
                     })
@@ -80,7 +78,7 @@ properties! { for Certification;
         |view| {
             stores(view).all(|store| {
                 keys(view).filter(|key| only_counts(view, key)).all(|key| {
-                    number(store, key) <= asked_at_most(view, key)
+                    counted(store.read(key)) <= asked_at_most(view, key)
                 })
             })
         }
@@ -91,7 +89,7 @@ properties! { for Certification;
         let is_counted = || {
             stores(view).all(|store| {
                 keys(view).filter(|key| only_counts(view, key)).all(|key| {
-                    number(store, key) == acknowledged_total(view, key)
+                    counted(store.read(key)) == acknowledged_total(view, key)
                 })
             })
         };

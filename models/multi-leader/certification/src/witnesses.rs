@@ -2,40 +2,21 @@
 
 use super::Certification;
 use super::judging::{has_converged, memories};
+use holdfast_cluster::judging::was_answered;
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{LogPosition, Outcome, Refusal};
 use holdfast_single_leader::FIRST_LEADER;
 
 common_properties! { for Certification;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED
-    EVERY_CLIENT_IS_DONE A_KEY_EXPIRES
+    EVERY_CLIENT_IS_DONE A_KEY_EXPIRES A_TRANSACTION_SEES_ANOTHER
 }
 
 properties! { for Certification;
 
     /// A client is told that its transaction was aborted.
     pub const A_TRANSACTION_IS_ABORTED = witness("a-transaction-is-aborted", |view| {
-        let aborted = Outcome::Refused(Refusal::Conflict);
-        view.history().operations().any(|(_, record)| record.outcome() == Some(&aborted))
-    });
-
-    /// A transaction reads what another one wrote.
-    pub const A_TRANSACTION_SEES_ANOTHER = witness("a-transaction-sees-another", |view| {
-        view.history().operations().any(|(_, record)| match record.outcome() {
-            Some(Outcome::Transacted(found)) => found.iter().any(Option::is_some),
-            Some(
-                Outcome::Done
-                | Outcome::Found(_)
-                | Outcome::Siblings(_)
-                | Outcome::Elements(_)
-                | Outcome::Counted(_)
-                | Outcome::Swapped(_)
-                | Outcome::Indeterminate
-                | Outcome::Refused(_)
-                | Outcome::Custom(_),
-            )
-            | None => false,
-        })
+        was_answered(view, &Outcome::Refused(Refusal::Conflict))
     });
 
     /// A replica other than the first one leads.

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::event::{Change, Stamp};
-use super::judging::{Moment, events, replicas};
+use super::judging::{Moment, all_cells, cells, events};
 use super::{Cell, Element, Propagation, Replica, Text};
 use holdfast_contract::consistency::{OperationId, Record};
 use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Outcome, Place, Value};
 
 /// The updates whose values `replica` shows in registers and sets.
 pub(super) fn shown(replica: &Replica) -> BTreeSet<Dot> {
-    replica.durable.cells.iter().flat_map(|(_, cell)| shown_in(cell)).collect()
+    cells(replica).flat_map(shown_in).collect()
 }
 
 fn shown_in(cell: &Cell) -> impl Iterator<Item = Dot> {
@@ -26,66 +26,38 @@ pub(super) fn removes_knowingly(before: &Replica, after: &Replica) -> bool {
     was_shown.difference(&is_shown).all(|gone| {
         let mut applied =
             events(after).filter(|event| !before.durable.delivered.contains(event.dot));
-        applied.any(|event| removed_by(&event.change).contains(gone))
+        applied.any(|event| match &event.change {
+            Change::Exclude { additions, .. } => additions.contains(gone),
+            _ => false,
+        })
     })
 }
 
 fn additions(replica: &Replica) -> BTreeSet<Dot> {
-    replica.durable.cells.iter().flat_map(|(_, cell)| cell.set.additions()).collect()
-}
-
-fn removed_by(change: &Change) -> &[Dot] {
-    match change {
-        Change::Exclude { additions, .. } => additions,
-        Change::Write(_)
-        | Change::Replace { .. }
-        | Change::Add(_)
-        | Change::Bring(_)
-        | Change::Include(_)
-        | Change::Insert { .. }
-        | Change::Erase(_)
-        | Change::Give { .. } => &[],
-    }
+    cells(replica).flat_map(|cell| cell.set.additions()).collect()
 }
 
 /// Whether replicas exchange updates, so that it is known which ones they have applied.
 pub(super) fn tells_events(view: &Moment<'_>) -> bool {
-    match view.protocol().propagation {
-        Propagation::Events => true,
-        Propagation::States => false,
-    }
+    view.protocol().propagation == Propagation::Events
 }
 
 /// Whether a replica shows an element although it has applied a removal of it.
 pub(super) fn outlives_a_removal(replica: &Replica) -> bool {
     events(replica).any(|event| match &event.change {
-        Change::Exclude { element, .. } => replica
-            .durable
-            .cells
-            .get(&event.key)
-            .is_some_and(|cell| !cell.set.additions_of(element).is_empty()),
-        Change::Write(_)
-        | Change::Replace { .. }
-        | Change::Add(_)
-        | Change::Bring(_)
-        | Change::Include(_)
-        | Change::Insert { .. }
-        | Change::Erase(_)
-        | Change::Give { .. } => false,
+        Change::Exclude { element, .. } => includes(replica, &event.key, element),
+        _ => false,
     })
 }
 
 /// The texts of all running replicas.
 pub(super) fn texts<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = &'a Text> {
-    replicas(view)
-        .flat_map(|(_, replica)| replica.durable.cells.iter())
-        .map(|(_, cell)| &cell.text)
-        .filter(|text| text.is_used())
+    all_cells(view).map(|cell| &cell.text).filter(|text| text.is_used())
 }
 
 /// Whether all replicas' texts at `key` follow one common order of elements.
 pub(super) fn follow_one_order(view: &Moment<'_>, key: &Key) -> bool {
-    let cells = replicas(view).filter_map(|(_, replica)| replica.durable.cells.get(key));
+    let cells = view.running().filter_map(|(_, replica)| replica.durable.cells.get(key));
     let names = |cell: &Cell| cell.text.elements().map(|element| element.name).collect();
     let mut orders: Vec<VecDeque<Stamp>> = cells.map(names).collect();
     // An element that comes first in every text that has it may come first in the common order.

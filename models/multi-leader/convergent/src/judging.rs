@@ -2,7 +2,7 @@
 
 use super::event::{Change, Event};
 use super::register::Version;
-use super::{Convergent, Replica};
+use super::{Cell, Convergent, Replica};
 use holdfast_cluster::View;
 use holdfast_cluster::judging::{pairs, remembered};
 use holdfast_contract::consistency::{OperationId, has_seen};
@@ -12,18 +12,19 @@ use holdfast_contract::vocabulary::{
 
 pub(super) type Moment<'a> = View<'a, Convergent>;
 
-pub(super) fn replicas<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = (ReplicaId, &'a Replica)> {
-    view.running()
-}
-
 /// The updates that a replica has applied and still stores.
 pub(super) fn events(replica: &Replica) -> impl Iterator<Item = &Event> {
     replica.durable.events.iter().map(|(_, event)| event)
 }
 
-/// The versions that a replica keeps, of all registers.
-pub(super) fn versions(replica: &Replica) -> impl Iterator<Item = &Version> {
-    replica.durable.cells.iter().flat_map(|(_, cell)| cell.register.versions())
+/// The content of each key at a replica.
+pub(super) fn cells(replica: &Replica) -> impl Iterator<Item = &Cell> {
+    replica.durable.cells.iter().map(|(_, cell)| cell)
+}
+
+/// The content of each key at each running replica.
+pub(super) fn all_cells<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = &'a Cell> {
+    view.running().flat_map(|(_, replica)| cells(replica))
 }
 
 /// The writes that `replica` has applied, as far as they can be told: from its updates, from the versions
@@ -32,10 +33,8 @@ pub(super) fn applied_writes<'a>(
     view: &'a Moment<'_>,
     replica: &'a Replica,
 ) -> impl Iterator<Item = (Dot, &'a Key)> {
-    let told = events(replica)
-        .filter(|event| matches!(event.change, Change::Write(_) | Change::Replace { .. }))
-        .map(|event| (event.dot, &event.key));
-    let kept = replicas(view).flat_map(|(_, other)| {
+    let told = events(replica).filter(|event| is_write(event)).map(|event| (event.dot, &event.key));
+    let kept = view.running().flat_map(|(_, other)| {
         other.durable.cells.iter().flat_map(|(key, cell)| {
             cell.register.versions().iter().map(move |version| (version.dot, key))
         })
@@ -48,6 +47,11 @@ pub(super) fn applied_writes<'a>(
     named.filter(|(dot, _)| replica.durable.delivered.contains(*dot))
 }
 
+/// Whether an update writes a register.
+const fn is_write(event: &Event) -> bool {
+    matches!(event.change, Change::Write(_) | Change::Replace { .. })
+}
+
 /// The register that an operation writes.
 const fn register_of(operation: &Operation) -> Option<&Key> {
     match operation {
@@ -55,31 +59,14 @@ const fn register_of(operation: &Operation) -> Option<&Key> {
         | Operation::Delete { key }
         | Operation::Take { key }
         | Operation::CompareAndSet { key, .. } => Some(key),
-        Operation::Read { .. }
-        | Operation::Add { .. }
-        | Operation::AddReplica(_)
-        | Operation::RemoveReplica(_)
-        | Operation::Clear
-        | Operation::Edit { .. }
-        | Operation::Transact { .. }
-        | Operation::Certify(_)
-        | Operation::Custom(_) => None,
+        _ => None,
     }
 }
 
 /// Whether `later` replaces the version that `dot` wrote.
 pub(super) fn writes_over(later: &Event, dot: Dot) -> bool {
-    let stands_beside = match &later.change {
-        Change::Replace { beside, .. } => beside.contains(&dot),
-        Change::Write(_)
-        | Change::Add(_)
-        | Change::Bring(_)
-        | Change::Include(_)
-        | Change::Exclude { .. }
-        | Change::Insert { .. }
-        | Change::Erase(_)
-        | Change::Give { .. } => false,
-    };
+    let stands_beside =
+        matches!(&later.change, Change::Replace { beside, .. } if beside.contains(&dot));
     later.past.contains(dot) && !stands_beside
 }
 
@@ -103,16 +90,7 @@ pub(super) fn gives_way_shown(view: &Moment<'_>, replica: &Replica, event: &Even
         later.key == event.key
             && (is_untold(view, taker) || has_seen(view.history(), taker, maker(event.author)))
     };
-    match event.change {
-        Change::Write(_) | Change::Replace { .. } => is_kept() || events(replica).any(gave_way_to),
-        Change::Add(_)
-        | Change::Bring(_)
-        | Change::Include(_)
-        | Change::Exclude { .. }
-        | Change::Insert { .. }
-        | Change::Erase(_)
-        | Change::Give { .. } => true,
-    }
+    !is_write(event) || is_kept() || events(replica).any(gave_way_to)
 }
 
 /// Whether `id` takes or compares the value of a key, and its client has not been told that value.

@@ -15,21 +15,11 @@ use serde::{Deserialize, Serialize};
 
 use super::state::Answered;
 use super::{Cell, Event};
+use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{Author, ClientId, Context, Dot, Key, Map};
 
 /// A message between replicas.
-#[derive(
-    holdfast_contract::protocol::Kinds,
-    Clone,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// These updates, which the receiver may lack.
     Events(Vec<Event>),

@@ -1,19 +1,18 @@
 //! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
 
 use super::event::{Change, Event, Stamp};
-use super::judging::{applied_writes, gives_way_knowingly, replicas};
+use super::judging::{applied_writes, gives_way_knowingly};
 use super::properties::{
     NO_ADDITION_IS_REMOVED_UNSEEN, NO_WRITE_GIVES_WAY_UNSEEN, QUIET_MEANS_AGREED,
     QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED, STOCK_IS_NEVER_OVERDRAWN,
 };
 use super::{Convergent, Message, Replica, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation};
-use holdfast_contract::protocol::Kinds;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Outcome;
 
 impl Narrate for Convergent {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (
             Subject::Loss,
@@ -24,14 +23,6 @@ impl Narrate for Convergent {
             &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED],
         ),
     ];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {
@@ -104,7 +95,7 @@ impl Narrate for Convergent {
         if property != NO_WRITE_GIVES_WAY_UNSEEN.name {
             return None;
         }
-        let key = replicas(view).find_map(|(_, replica)| {
+        let key = view.running().find_map(|(_, replica)| {
             let mut writes = applied_writes(view, replica);
             writes.find(|(dot, key)| !gives_way_knowingly(replica, *dot, key)).map(|(_, key)| key)
         })?;

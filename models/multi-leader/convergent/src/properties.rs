@@ -7,9 +7,8 @@ use super::elements::{
     removes_knowingly, runs_backwards, runs_forwards, shown, surprises, tells_events, texts,
 };
 use super::judging::{
-    applied_writes, are_concurrent, delivered, events, given_out, gives_way_knowingly,
-    gives_way_shown, has_converged, is_merge, replicas, shows_two_exceptions, swapped, total_of,
-    versions, writes_over,
+    all_cells, applied_writes, are_concurrent, delivered, events, given_out, gives_way_knowingly,
+    gives_way_shown, has_converged, is_merge, shows_two_exceptions, swapped, total_of, writes_over,
 };
 pub use super::steps::STEPS_ARE_PROVED;
 use super::{Convergent, Replica, SetRule};
@@ -34,7 +33,7 @@ properties! { for Convergent;
 
     /// A write is replaced only by one whose replica had seen it.
     pub const NO_WRITE_GIVES_WAY_UNSEEN = invariant("no-write-gives-way-unseen", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             let mut writes = applied_writes(view, replica);
             writes.all(|(dot, key)| gives_way_knowingly(replica, dot, key))
         })
@@ -42,24 +41,19 @@ properties! { for Convergent;
 
     /// A write is replaced only by one whose client had seen it.
     pub const NO_WRITE_GIVES_WAY_UNSHOWN = invariant("no-write-gives-way-unshown", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             events(replica).all(|event| gives_way_shown(view, replica, event))
         })
     });
 
     /// A reader finds a value wherever one is stored.
     pub const READERS_FIND_WHAT_IS_KEPT = invariant("readers-find-what-is-kept", |view| {
-        replicas(view).all(|(_, replica)| {
-            let mut cells = replica.durable.cells.iter();
-            cells.all(|(_, cell)| cell.register.value().is_some() || !cell.register.is_used())
-        })
+        all_cells(view).all(|cell| cell.register.value().is_some() || !cell.register.is_used())
     });
 
     /// A replica never adds a second type of data to a key.
     pub const KEYS_HOLD_ONE_KIND = invariant("keys-hold-one-kind", |view| {
-        replicas(view).all(|(_, replica)| {
-            replica.durable.cells.iter().all(|(_, cell)| kinds(cell) <= 1)
-        })
+        all_cells(view).all(|cell| kinds(cell) <= 1)
     });
 
     /// Of several clients that replace the same value, at most one succeeds, unless the value returns.
@@ -70,20 +64,17 @@ properties! { for Convergent;
 
     /// Of two keys, each written only by clients that find the other empty, one stays empty.
     pub const ONE_OF_TWO_STAYS_EMPTY = invariant("one-of-two-stays-empty", |view| {
-        replicas(view).all(|(_, replica)| !shows_two_exceptions(view, replica))
+        view.running().all(|(_, replica)| !shows_two_exceptions(view, replica))
     });
 
     /// Siblings were written by clients that had not seen each other's write.
     pub const SIBLINGS_ARE_CONCURRENT = invariant("siblings-are-concurrent", |view| {
-        replicas(view).all(|(_, replica)| {
-            let mut cells = replica.durable.cells.iter();
-            cells.all(|(_, cell)| are_concurrent(view, cell.register.versions()))
-        })
+        all_cells(view).all(|cell| are_concurrent(view, cell.register.versions()))
     });
 
     /// A write replaces the versions that it had seen, at every replica that applies it.
     pub const LATER_WRITES_WIN = invariant("later-writes-win", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             events(replica).all(|later| {
                 let versions =
                     replica.durable.cells.get(&later.key).map(|cell| cell.register.versions());
@@ -94,15 +85,15 @@ properties! { for Convergent;
 
     /// A replica applies an update only after everything that its author's replica had seen.
     pub const CAUSES_COME_FIRST = invariant("causes-come-first", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             events(replica).all(|event| event.past.is_subset(&replica.durable.delivered))
         })
     });
 
     /// Every update has its own name.
     pub const NAMES_ARE_UNIQUE = invariant("names-are-unique", |view| {
-        let all = || replicas(view).flat_map(|(_, replica)| events(replica));
-        let kept = || replicas(view).flat_map(|(_, replica)| versions(replica));
+        let all = || view.running().flat_map(|(_, replica)| events(replica));
+        let kept = || all_cells(view).flat_map(|cell| cell.register.versions());
         all().all(|event| all().all(|other| event.dot != other.dot || event == other))
             && kept().all(|one| kept().all(|other| one.dot != other.dot || one == other))
     });
@@ -111,7 +102,7 @@ properties! { for Convergent;
     pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(
         "counters-show-no-more-than-asked",
         |view| {
-            replicas(view).all(|(_, replica)| {
+            view.running().all(|(_, replica)| {
                 keys(view).all(|key| total_of(replica, key) <= asked_at_most(view, key))
             })
         }
@@ -120,7 +111,7 @@ properties! { for Convergent;
     /// At rest, every counter equals the sum of the acknowledged additions.
     pub const QUIET_MEANS_COUNTED = invariant("quiet-means-counted", |view| {
         let is_counted = || {
-            replicas(view).all(|(_, replica)| {
+            view.running().all(|(_, replica)| {
                 keys(view).all(|key| total_of(replica, key) == acknowledged_total(view, key))
             })
         };
@@ -129,7 +120,7 @@ properties! { for Convergent;
 
     /// No replica repeats a request that it knows was carried out.
     pub const NOTHING_KNOWN_IS_DONE_AGAIN = invariant("nothing-known-is-done-again", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             events(replica).all(|later| {
                 let mut earlier = events(replica).filter(|event| later.past.contains(event.dot));
                 earlier.all(|event| event.author != later.author)
@@ -144,9 +135,9 @@ properties! { for Convergent;
             let answered = |replica: &Replica, client| {
                 replica.durable.answered.get(client).map(|last| last.request)
             };
-            replicas(view).all(|(_, one)| {
+            view.running().all(|(_, one)| {
                 one.durable.answered.iter().all(|(client, last)| {
-                    replicas(view).all(|(_, other)| {
+                    view.running().all(|(_, other)| {
                         let has_it = last.dot.is_some_and(|dot| other.durable.delivered.contains(dot));
                         !has_it || answered(other, client) >= Some(last.request)
                     })
@@ -175,14 +166,14 @@ properties! { for Convergent;
 
     /// Everything that a replica has applied is on its disk.
     pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
-        replicas(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             view.disk(id).synced.as_deref().is_some_and(|kept| *kept == replica.durable)
         })
     });
 
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
-        replicas(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             let durable = &replica.durable;
             let is_applied = |dot| durable.delivered.contains(dot);
             durable.taken <= durable.delivered.counter(id)
@@ -212,7 +203,7 @@ properties! { for Convergent;
 
     /// An addition that a replica has applied and no longer shows never returns.
     pub const NO_RESURRECTION = transition("no-resurrection", |before, after| {
-        replicas(before).all(|(id, was)| {
+        before.running().all(|(id, was)| {
             let was_shown = shown(was);
             after.replica(id).is_none_or(|now| {
                 let mut is_shown = shown(now).into_iter();
@@ -226,7 +217,7 @@ properties! { for Convergent;
         "no-addition-is-removed-unseen",
         |before, after| {
             !tells_events(before)
-                || replicas(before).all(|(id, was)| {
+                || before.running().all(|(id, was)| {
                     after.replica(id).is_none_or(|now| removes_knowingly(was, now))
                 })
         }
@@ -241,7 +232,7 @@ properties! { for Convergent;
     pub const INSERTIONS_STAND_WHERE_ASKED = transition(
         "insertions-stand-where-asked",
         |before, after| {
-            replicas(before).all(|(id, was)| {
+            before.running().all(|(id, was)| {
                 after.replica(id).is_none_or(|now| inserts_as_asked(after, was, now))
             })
         }
@@ -260,7 +251,7 @@ properties! { for Convergent;
     pub const QUIET_MEANS_INCLUDED = invariant("quiet-means-included", |view| {
         let is_there = || {
             included_last(view).all(|(key, element)| {
-                replicas(view).all(|(_, replica)| includes(replica, key, element))
+                view.running().all(|(_, replica)| includes(replica, key, element))
             })
         };
         is_there() || !view.is_quiescent()
@@ -283,11 +274,9 @@ properties! { for Convergent;
 
     /// At rest, no two values remain that each merged the same siblings.
     pub const QUIET_MEANS_MERGED = invariant("quiet-means-merged", |view| {
-        let is_merged = replicas(view).all(|(_, replica)| {
-            replica.durable.cells.iter().all(|(_, cell)| {
-                let versions = cell.register.versions().iter();
-                versions.filter(|version| is_merge(view, version.author)).count() <= 1
-            })
+        let is_merged = all_cells(view).all(|cell| {
+            let versions = cell.register.versions().iter();
+            versions.filter(|version| is_merge(view, version.author)).count() <= 1
         });
         is_merged || !view.is_quiescent()
     });

@@ -1,30 +1,27 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::elements::{outlives_a_removal, texts};
-use super::judging::{given_out, has_converged, replicas};
+use super::judging::{all_cells, cells, given_out, has_converged};
 use super::{Convergent, Replica};
-use holdfast_cluster::judging::{acknowledged_total, keys, pairs};
+use holdfast_cluster::judging::{acknowledged_total, keys, outcomes, pairs, was_answered};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId};
 
 common_properties! { for Convergent;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE
-    EVERY_CLIENT_IS_DONE AN_UPDATE_COMES_TOO_LATE
+    EVERY_CLIENT_IS_DONE AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_SIBLINGS
 }
 
 properties! { for Convergent;
 
     /// A replica refuses an update.
     pub const A_REPLICA_REFUSES = witness("a-replica-refuses", |view| {
-        view.history()
-            .operations()
-            .any(|(_, record)| matches!(record.outcome(), Some(Outcome::Refused(_))))
+        outcomes(view).any(|outcome| matches!(outcome, Outcome::Refused(_)))
     });
 
     /// A compare-and-set succeeds.
     pub const A_VALUE_IS_SWAPPED = witness("a-value-is-swapped", |view| {
-        let mut operations = view.history().operations();
-        operations.any(|(_, record)| record.outcome() == Some(&Outcome::Swapped(true)))
+        was_answered(view, &Outcome::Swapped(true))
     });
 
     /// A client receives an item from a stock.
@@ -41,39 +38,27 @@ properties! { for Convergent;
 
     /// A replica has given out more than was put in through it.
     pub const A_GIVEN_RIGHT_IS_USED = witness("a-given-right-is-used", |view| {
-        replicas(view).any(|(id, replica)| {
-            let mut cells = replica.durable.cells.iter();
-            cells.any(|(_, cell)| cell.counter.of(id).total() < 0)
+        view.running().any(|(id, replica)| {
+            cells(replica).any(|cell| cell.counter.of(id).total() < 0)
         })
     });
 
     /// Two replicas have given out more than was put in through them.
     pub const TWO_REPLICAS_USE_GIVEN_RIGHTS = witness("two-replicas-use-given-rights", |view| {
-        replicas(view).any(|(_, replica)| {
-            let mut cells = replica.durable.cells.iter();
-            cells.any(|(_, cell)| {
-                let lacks = |id: &ReplicaId| cell.counter.of(*id).total() < 0;
-                view.ids().filter(lacks).count() >= 2
-            })
+        all_cells(view).any(|cell| {
+            let lacks = |id: &ReplicaId| cell.counter.of(*id).total() < 0;
+            view.ids().filter(lacks).count() >= 2
         })
     });
 
     /// A client has seen more than the replica that it asks.
     pub const A_CLIENT_IS_AHEAD = witness("a-client-is-ahead", |view| {
-        view.history()
-            .operations()
-            .any(|(_, record)| record.outcome() == Some(&Outcome::Refused(Refusal::Behind)))
-    });
-
-    /// A read finds siblings.
-    pub const A_READ_FINDS_SIBLINGS = witness("a-read-finds-siblings", |view| {
-        let mut operations = view.history().operations();
-        operations.any(|(_, record)| matches!(record.outcome(), Some(Outcome::Siblings(_))))
+        was_answered(view, &Outcome::Refused(Refusal::Behind))
     });
 
     /// Two replicas accept concurrent updates.
     pub const TWO_UPDATES_ARE_CONCURRENT = witness("two-updates-are-concurrent", |view| {
-        let events = || replicas(view).flat_map(|(_, replica)| replica.durable.events.iter());
+        let events = || view.running().flat_map(|(_, replica)| replica.durable.events.iter());
         events().any(|(dot, event)| {
             events().any(|(other, rival)| {
                 dot.replica != other.replica
@@ -85,31 +70,25 @@ properties! { for Convergent;
 
     /// Replicas have taken updates that others have not applied, in both directions.
     pub const TWO_REPLICAS_DIFFER = witness("two-replicas-differ", |view| {
-        replicas(view).any(|(id, replica)| {
-            replicas(view).any(|(other, rival)| {
-                id < other
-                    && !replica.durable.delivered.is_subset(&rival.durable.delivered)
-                    && !rival.durable.delivered.is_subset(&replica.durable.delivered)
-            })
+        pairs(view).any(|(left, right)| {
+            let (left, right) = (&left.durable.delivered, &right.durable.delivered);
+            !left.is_subset(right) && !right.is_subset(left)
         })
     });
 
     /// A replica keeps two versions of one register.
     pub const TWO_VERSIONS_ARE_KEPT = witness("two-versions-are-kept", |view| {
-        replicas(view).any(|(_, replica)| {
-            let mut cells = replica.durable.cells.iter();
-            cells.any(|(_, cell)| cell.register.versions().len() >= 2)
-        })
+        all_cells(view).any(|cell| cell.register.versions().len() >= 2)
     });
 
     /// An update has arrived before its causes, and waits.
     pub const AN_UPDATE_WAITS = witness("an-update-waits", |view| {
-        replicas(view).any(|(_, replica)| !replica.waiting.is_empty())
+        view.running().any(|(_, replica)| !replica.waiting.is_empty())
     });
 
     /// A removal has arrived before what it removes.
     pub const A_REMOVAL_COMES_FIRST = witness("a-removal-comes-first", |view| {
-        replicas(view).any(|(_, replica)| {
+        view.running().any(|(_, replica)| {
             let delivered = &replica.durable.delivered;
             replica.durable.removed.iter().any(|(addition, _)| !delivered.contains(*addition))
         })
@@ -117,7 +96,7 @@ properties! { for Convergent;
 
     /// A replica shows an element though it has applied a removal of it.
     pub const AN_ADDITION_OUTLIVES_A_REMOVAL = witness("an-addition-outlives-a-removal", |view| {
-        replicas(view).any(|(_, replica)| outlives_a_removal(replica))
+        view.running().any(|(_, replica)| outlives_a_removal(replica))
     });
 
     /// A replica has dropped a tombstone that another still has.
@@ -153,7 +132,7 @@ properties! { for Convergent;
 
     /// Every client is done, and every replica has applied the same updates.
     pub const EVERYBODY_HAS_EVERYTHING = witness("everybody-has-everything", |view| {
-        let mut all = replicas(view).map(|(_, replica)| &replica.durable.delivered);
+        let mut all = view.running().map(|(_, replica)| &replica.durable.delivered);
         let first = all.next();
         view.clients_are_done()
             && first.is_some_and(|first| !first.is_empty() && all.all(|other| other == first))

@@ -7,19 +7,27 @@ use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 pub(super) type Moment<'a> = View<'a, HomeRegion>;
 
-pub(super) fn regions<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = (ReplicaId, &'a Replica)> {
-    view.running()
-}
-
 pub(super) fn record(view: &Moment<'_>, replica: &Replica, key: &Key) -> Record {
     replica.durable.record(view.protocol(), key)
 }
 
 /// The running regions that accept updates of `key`, with their records of it.
 pub(super) fn homes(view: &Moment<'_>, key: &Key) -> Vec<(ReplicaId, Record)> {
-    let certain = regions(view).filter(|(_, replica)| replica.durable.doubt.is_none());
+    let certain = view.running().filter(|(_, replica)| replica.durable.doubt.is_none());
     let records = certain.map(|(id, replica)| (id, record(view, replica, key)));
     records.filter(|(id, record)| record.home == *id).collect()
+}
+
+/// The record of `key` at its latest running home.
+pub(super) fn latest_home(view: &Moment<'_>, key: &Key) -> Option<Record> {
+    let latest = homes(view, key).into_iter().max_by_key(|(id, record)| (record.epoch, *id));
+    latest.map(|(_, record)| record)
+}
+
+/// Whether no running region has a later version of `key` than `home`.
+pub(super) fn has_the_latest(view: &Moment<'_>, key: &Key, home: &Record) -> bool {
+    let stamp = |record: &Record| record.latest().map(|(stamp, _)| *stamp);
+    view.running().all(|(_, replica)| stamp(&record(view, replica, key)) <= stamp(home))
 }
 
 /// Durable state of a region, also of one that is down.
@@ -35,11 +43,6 @@ pub(super) fn notices_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replic
         || policy.others(id).all(|other| {
             replica.suspected.contains(other) || timers.contains(&Timer::Silence(other))
         })
-}
-
-/// The number that a region holds.
-pub(super) fn number(record: &Record) -> i128 {
-    record.value().and_then(holdfast_contract::vocabulary::Value::as_number).map_or(0, i128::from)
 }
 
 /// Whether all running regions have applied the same, and hold the same.

@@ -3,23 +3,14 @@
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use super::state::{Change, Entry};
 use super::{HomeRegion, Message, Record, Replica, Timer};
-use holdfast_cluster::{Narrate, Property, Subject};
-use holdfast_contract::protocol::Kinds;
+use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
 use holdfast_contract::vocabulary::Key;
 
 impl Narrate for HomeRegion {
-    const MESSAGE_KINDS: &'static [&'static str] = Message::KINDS;
-    const TIMER_KINDS: &'static [&'static str] = Timer::KINDS;
+    derived_kinds!();
+
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
-
-    fn message_kind(message: &Message) -> &'static str {
-        message.kind()
-    }
-
-    fn timer_kind(timer: Timer) -> &'static str {
-        timer.kind()
-    }
 
     fn message(message: &Message) -> String {
         match message {

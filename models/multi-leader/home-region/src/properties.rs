@@ -2,9 +2,10 @@
 
 use super::HomeRegion;
 use super::judging::{
-    has_converged, hold_the_same, homes, notices_silence, number, record, regions, remembered,
+    has_converged, has_the_latest, hold_the_same, homes, latest_home, notices_silence, record,
+    remembered,
 };
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys, only_counts};
+use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
 use holdfast_cluster::{Property, common_properties, properties};
 
 common_properties! { for HomeRegion; EVERY_REQUEST_IS_ANSWERED }
@@ -29,26 +30,14 @@ properties! { for HomeRegion;
     /// The home of a key has its latest version.
     pub const HOMES_HAVE_THE_LATEST = invariant("homes-have-the-latest", |view| {
         keys(view).all(|key| {
-            homes(view, key).iter().all(|(_, home)| {
-                regions(view).all(|(_, replica)| {
-                    let copy = record(view, replica, key);
-                    copy.latest().map(|(stamp, _)| *stamp) <= home.latest().map(|(stamp, _)| *stamp)
-                })
-            })
+            homes(view, key).iter().all(|(_, home)| has_the_latest(view, key, home))
         })
     });
 
     /// The latest home of a key has its latest version.
     pub const THE_LATEST_HOME_HAS_THE_LATEST = invariant("the-latest-home-has-the-latest", |view| {
         keys(view).all(|key| {
-            let homes = homes(view, key);
-            let home = homes.iter().max_by_key(|(id, record)| (record.epoch, *id));
-            home.is_none_or(|(_, home)| {
-                regions(view).all(|(_, replica)| {
-                    let copy = record(view, replica, key);
-                    copy.latest().map(|(stamp, _)| *stamp) <= home.latest().map(|(stamp, _)| *stamp)
-                })
-            })
+            latest_home(view, key).is_none_or(|home| has_the_latest(view, key, &home))
         })
     });
 
@@ -57,9 +46,8 @@ properties! { for HomeRegion;
         "homes-count-what-was-acknowledged",
         |view| {
             keys(view).filter(|key| only_counts(view, key)).all(|key| {
-                let homes = homes(view, key);
-                let latest = homes.iter().max_by_key(|(id, record)| (record.epoch, *id));
-                latest.is_none_or(|(_, record)| number(record) >= acknowledged_total(view, key))
+                latest_home(view, key)
+                    .is_none_or(|home| counted(home.value()) >= acknowledged_total(view, key))
             })
         }
     );
@@ -68,9 +56,9 @@ properties! { for HomeRegion;
     pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(
         "counters-show-no-more-than-asked",
         |view| {
-            regions(view).all(|(_, replica)| {
+            view.running().all(|(_, replica)| {
                 keys(view).filter(|key| only_counts(view, key)).all(|key| {
-                    number(&record(view, replica, key)) <= asked_at_most(view, key)
+                    counted(record(view, replica, key).value()) <= asked_at_most(view, key)
                 })
             })
         }
@@ -88,9 +76,9 @@ properties! { for HomeRegion;
 
     /// A region has applied every write up to the time of the snapshot that it shows.
     pub const SNAPSHOTS_ARE_COMPLETE = invariant("snapshots-are-complete", |view| {
-        regions(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             let stable = replica.durable.stable(view.protocol(), id);
-            regions(view).all(|(maker, other)| {
+            view.running().all(|(maker, other)| {
                 other.durable.entries.iter().all(|(number, entry)| {
                     entry.time > stable || *number <= replica.durable.applied(maker)
                 })
@@ -100,8 +88,8 @@ properties! { for HomeRegion;
 
     /// A region keeps its decisions until every other region has them. One in doubt may have forgotten some.
     pub const WHAT_SOMEBODY_LACKS_IS_KEPT = invariant("what-somebody-lacks-is-kept", |view| {
-        regions(view).filter(|(_, replica)| replica.durable.doubt.is_none()).all(|(id, replica)| {
-            regions(view).all(|(_, other)| {
+        view.running().filter(|(_, replica)| replica.durable.doubt.is_none()).all(|(id, replica)| {
+            view.running().all(|(_, other)| {
                 let mut lacking = other.durable.applied(id) + 1..=replica.durable.applied(id);
                 lacking.all(|number| replica.durable.entries.get(&number).is_some())
             })
@@ -112,7 +100,7 @@ properties! { for HomeRegion;
     pub const WHOEVER_IS_HEARD_IS_NOT_SUSPECTED = transition(
         "whoever-is-heard-is-not-suspected",
         |before, after| {
-            regions(after).all(|(id, replica)| {
+            after.running().all(|(id, replica)| {
                 let earlier = remembered(before, id);
                 after.ids().filter(|other| *other != id).all(|other| {
                     let was = earlier.map_or(0, |earlier| earlier.applied(other));
@@ -126,7 +114,7 @@ properties! { for HomeRegion;
     pub const ONLY_SILENT_HOMES_ARE_REPLACED = transition(
         "only-silent-homes-are-replaced",
         |before, after| {
-            regions(after).all(|(id, replica)| {
+            after.running().all(|(id, replica)| {
                 let Some(earlier) = remembered(before, id) else { return true };
                 let decides = earlier.applied(id) < replica.durable.applied(id);
                 keys(after).all(|key| {
@@ -145,14 +133,14 @@ properties! { for HomeRegion;
 
     /// Everything that a replica has applied is on its disk.
     pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
-        regions(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             view.disk(id).synced.as_deref().is_some_and(|kept| *kept == replica.durable)
         })
     });
 
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
-        regions(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             let durable = &replica.durable;
             durable.entries.iter().all(|(number, entry)| {
                 *number == entry.number
@@ -185,7 +173,7 @@ properties! { for HomeRegion;
 
     /// No region stays in doubt.
     pub const DOUBTS_END = eventually("doubts-end", |view| {
-        regions(view).all(|(_, replica)| replica.durable.doubt.is_none())
+        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
     });
 
     /// All running replicas eventually hold the same.

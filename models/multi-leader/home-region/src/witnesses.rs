@@ -1,8 +1,8 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::HomeRegion;
-use super::judging::{has_converged, homes, regions};
-use holdfast_cluster::judging::keys;
+use super::judging::{has_converged, homes};
+use holdfast_cluster::judging::{keys, was_answered};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Epoch, Outcome, Refusal};
 
@@ -15,8 +15,7 @@ properties! { for HomeRegion;
 
     /// A region refuses a read because it lacks what the session has seen.
     pub const A_REGION_IS_BEHIND = witness("a-region-is-behind", |view| {
-        let behind = Outcome::Refused(Refusal::Behind);
-        view.history().operations().any(|(_, record)| record.outcome() == Some(&behind))
+        was_answered(view, &Outcome::Refused(Refusal::Behind))
     });
 
     /// The home of a key has moved.
@@ -28,7 +27,7 @@ properties! { for HomeRegion;
     pub const A_KEY_IS_ON_THE_MOVE = witness("a-key-is-on-the-move", |view| {
         keys(view).any(|key| {
             homes(view, key).is_empty()
-                && regions(view).any(|(_, replica)| {
+                && view.running().any(|(_, replica)| {
                     let record = replica.durable.records.get(key);
                     record.is_some_and(|record| record.epoch > Epoch(1))
                 })
@@ -37,14 +36,14 @@ properties! { for HomeRegion;
 
     /// A region suspects another one.
     pub const A_REGION_IS_SUSPECTED = witness("a-region-is-suspected", |view| {
-        regions(view).any(|(_, replica)| !replica.suspected.is_empty())
+        view.running().any(|(_, replica)| !replica.suspected.is_empty())
     });
 
     /// A region takes another to be gone of which it has heard.
     pub const A_REGION_IS_SUSPECTED_AFTER_IT_WAS_HEARD = witness(
         "a-region-is-suspected-after-it-was-heard",
         |view| {
-            regions(view).any(|(_, replica)| {
+            view.running().any(|(_, replica)| {
                 replica.suspected.iter().any(|other| replica.durable.applied(other) > 0)
             })
         }
@@ -52,7 +51,7 @@ properties! { for HomeRegion;
 
     /// A replica keeps two versions of one register.
     pub const TWO_VERSIONS_ARE_KEPT = witness("two-versions-are-kept", |view| {
-        regions(view).any(|(_, replica)| {
+        view.running().any(|(_, replica)| {
             replica.durable.records.iter().any(|(_, record)| record.versions.len() >= 2)
         })
     });

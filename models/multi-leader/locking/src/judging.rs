@@ -1,16 +1,12 @@
 //! Predicates about replicas, for properties and witnesses.
 
-use super::state::{Durable, Prepared, Transaction};
+use super::state::{Durable, Transaction};
 use super::{Locking, Replica};
 use holdfast_cluster::View;
-use holdfast_cluster::judging::{self, pairs};
-use holdfast_contract::vocabulary::{Key, ReplicaId, Value};
+use holdfast_cluster::judging::{self, counted, pairs};
+use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 pub(super) type Moment<'a> = View<'a, Locking>;
-
-pub(super) fn replicas<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = (ReplicaId, &'a Replica)> {
-    view.running()
-}
 
 /// Durable state of every replica, also of those that are down.
 pub(super) fn remembered<'a>(
@@ -18,11 +14,6 @@ pub(super) fn remembered<'a>(
 ) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
     let of = |id| judging::remembered(view, id, |replica: &Replica| &replica.durable);
     view.ids().filter_map(move |id| Some((id, of(id)?)))
-}
-
-/// The promises that `durable` holds.
-pub(super) fn promises(durable: &Durable) -> impl Iterator<Item = (&Key, &Prepared)> {
-    durable.prepared.iter()
 }
 
 /// The transaction that holds `key` at a replica, prepared or by a lock.
@@ -44,32 +35,23 @@ pub(super) fn is_on_disk(view: &Moment<'_>, transaction: Transaction) -> bool {
     disk.synced.as_deref().is_some_and(|kept| transaction.time <= kept.time)
 }
 
-/// Whether `transaction` is blocked where it is prepared: its coordinator is down.
-pub(super) fn is_blocked(view: &Moment<'_>, transaction: Transaction) -> bool {
-    view.replica(transaction.coordinator).is_none()
-}
-
 /// Whether no transaction holds a key anywhere, or waits for one.
 pub(super) fn is_free(view: &Moment<'_>) -> bool {
-    replicas(view).all(|(_, replica)| {
+    view.running().all(|(_, replica)| {
         replica.locks.is_empty()
             && replica.waiting.is_empty()
-            && promises(&replica.durable).next().is_none()
+            && replica.durable.prepared.is_empty()
     })
 }
 
 /// Whether all running replicas hold the same.
 pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    pairs(view).all(|(left, right)| hold_the_same(left, right))
-}
-
-fn hold_the_same(left: &Replica, right: &Replica) -> bool {
     let shown = |replica: &Replica| {
         let cells = replica.durable.cells.iter();
         let values = cells.filter_map(|(key, cell)| Some((key.clone(), cell.value.clone()?)));
         values.collect::<Vec<_>>()
     };
-    shown(left) == shown(right)
+    pairs(view).all(|(left, right)| shown(left) == shown(right))
 }
 
 /// The number at `key`.
@@ -81,8 +63,4 @@ pub(super) fn number(durable: &Durable, key: &Key) -> i128 {
 pub(super) fn promised(durable: &Durable, key: &Key) -> Option<i128> {
     let prepared = durable.prepared.get(key)?;
     Some(counted(prepared.change.value.as_ref()))
-}
-
-fn counted(value: Option<&Value>) -> i128 {
-    value.and_then(Value::as_number).map_or(0, i128::from)
 }

@@ -19,21 +19,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Change, Told, Transaction};
+use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::Key;
 
 /// A message between replicas.
-#[derive(
-    holdfast_contract::protocol::Kinds,
-    Clone,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// Coordinator: lock this key for me.
     Lock(Transaction, Key),

@@ -2,8 +2,7 @@
 
 use super::Locking;
 use super::judging::{
-    has_converged, holder, is_free, is_on_disk, names, number, promised, promises, remembered,
-    replicas,
+    has_converged, holder, is_free, is_on_disk, names, number, promised, remembered,
 };
 pub use super::steps::STEPS_ARE_PROVED;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys, only_counts};
@@ -15,7 +14,7 @@ properties! { for Locking;
 
     /// At most one transaction is prepared for a key, across all replicas.
     pub const ONE_PROMISE_A_KEY = invariant("one-promise-a-key", |view| {
-        let all = || remembered(view).flat_map(|(_, durable)| promises(durable));
+        let all = || remembered(view).flat_map(|(_, durable)| durable.prepared.iter());
         all().all(|(key, promise)| {
             all().all(|(other, rival)| key != other || promise.transaction == rival.transaction)
         })
@@ -23,7 +22,7 @@ properties! { for Locking;
 
     /// Only older transactions wait for younger ones, so there is no cycle.
     pub const ONLY_THE_OLDER_WAIT = invariant("only-the-older-wait", |view| {
-        replicas(view).all(|(_, replica)| {
+        view.running().all(|(_, replica)| {
             replica.waiting.iter().all(|(key, waiting)| {
                 let holder = holder(replica, key);
                 waiting.iter().all(|waits| holder.is_some_and(|holder| *waits < holder))
@@ -48,7 +47,7 @@ properties! { for Locking;
     pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(
         "counters-show-no-more-than-asked",
         |view| {
-            replicas(view).all(|(_, replica)| {
+            view.running().all(|(_, replica)| {
                 keys(view).filter(|key| only_counts(view, key)).all(|key| {
                     number(&replica.durable, key) <= asked_at_most(view, key)
                 })
@@ -63,7 +62,7 @@ properties! { for Locking;
 
     /// Everything that a replica has applied is on its disk.
     pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
-        replicas(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             view.disk(id).synced.as_deref().is_some_and(|kept| {
                 kept.cells == replica.durable.cells
                     && kept.answered == replica.durable.answered
@@ -75,7 +74,7 @@ properties! { for Locking;
 
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
-        replicas(view).all(|(id, replica)| {
+        view.running().all(|(id, replica)| {
             let durable = &replica.durable;
             let is_own = |transaction: &super::Transaction| {
                 transaction.coordinator == id && transaction.time <= durable.time
@@ -110,7 +109,7 @@ properties! { for Locking;
 
     /// No replica stays in doubt.
     pub const DOUBTS_END = eventually("doubts-end", |view| {
-        replicas(view).all(|(_, replica)| replica.durable.doubt.is_none())
+        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
     });
 
     /// All running replicas eventually hold the same.
@@ -122,7 +121,7 @@ properties! { for Locking;
     /// Every decision is dropped eventually, once all replicas have applied it.
     pub const DECISIONS_ARE_FORGOTTEN_IN_THE_END = eventually(
         "decisions-are-forgotten-in-the-end",
-        |view| replicas(view).all(|(_, replica)| replica.durable.decided.is_empty())
+        |view| view.running().all(|(_, replica)| replica.durable.decided.is_empty())
     );
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::judging::{Moment, remembered, replicas};
+use super::judging::{Moment, remembered};
 use super::{Transaction, proof};
 use holdfast_contract::vocabulary::Key;
 use holdfast_prove::facts::Facts;
@@ -15,14 +15,14 @@ pub const SCENARIOS: &[&str] =
 pub fn facts(view: &Moment<'_>, facts: &mut Facts) {
     let locks = || {
         let locks =
-            replicas(view).flat_map(|(id, replica)| replica.locks.iter().map(move |of| (id, of)));
+            view.running().flat_map(|(id, replica)| replica.locks.iter().map(move |of| (id, of)));
         locks.map(|(id, (key, lock))| (id, lock.holder, key))
     };
     let prepared = || {
         let kept = remembered(view).flat_map(|(id, of)| of.prepared.iter().map(move |of| (id, of)));
         kept.map(|(id, (key, prepared))| (id, prepared.transaction, key))
     };
-    let coordinated = replicas(view).flat_map(|(_, replica)| &replica.pending);
+    let coordinated = view.running().flat_map(|(_, replica)| &replica.pending);
     let coordinated =
         coordinated.filter_map(|(of, pending)| Some((*of, pending.request.operation.key()?)));
     let holding = locks().chain(prepared()).map(|(_, transaction, key)| (transaction, key));

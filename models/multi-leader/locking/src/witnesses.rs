@@ -1,7 +1,8 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::Locking;
-use super::judging::{has_converged, is_blocked, is_free, promises, replicas};
+use super::judging::{has_converged, is_free};
+use holdfast_cluster::judging::records;
 use holdfast_cluster::{common_properties, properties};
 
 common_properties! { for Locking;
@@ -15,30 +16,28 @@ properties! { for Locking;
     /// Every update of every client is refused.
     pub const EVERY_UPDATE_IS_REFUSED = witness("every-update-is-refused", |view| {
         view.clients_are_done()
-            && view
-                .history()
-                .operations()
-                .all(|(_, record)| !record.operation.is_update() || record.is_refused())
+            && records(view).all(|record| !record.operation.is_update() || record.is_refused())
     });
 
     /// A replica is prepared, and the coordinator that knows the decision is down.
     pub const A_PARTICIPANT_IS_BLOCKED = witness("a-participant-is-blocked", |view| {
-        replicas(view).any(|(_, replica)| {
-            promises(&replica.durable).any(|(_, promise)| is_blocked(view, promise.transaction))
+        view.running().any(|(_, replica)| {
+            let mut prepared = replica.durable.prepared.iter();
+            prepared.any(|(_, promise)| view.replica(promise.transaction.coordinator).is_none())
         })
     });
 
     /// Two transactions each wait for a lock that the other holds.
     pub const TWO_WAIT_FOR_EACH_OTHER = witness("two-wait-for-each-other", |view| {
         let waits_for = |one, other| {
-            replicas(view).any(|(_, replica)| {
+            view.running().any(|(_, replica)| {
                 replica.locks.iter().any(|(key, lock)| {
                     let waiting = replica.waiting.get(key);
                     lock.holder == other && waiting.is_some_and(|waiting| waiting.contains(&one))
                 })
             })
         };
-        let holders = || replicas(view).flat_map(|(_, replica)| replica.locks.values());
+        let holders = || view.running().flat_map(|(_, replica)| replica.locks.values());
         holders().any(|one| {
             holders().any(|other| {
                 waits_for(one.holder, other.holder) && waits_for(other.holder, one.holder)
@@ -48,7 +47,7 @@ properties! { for Locking;
 
     /// Two transactions wait for one lock at one replica.
     pub const TWO_WAIT_FOR_ONE_KEY = witness("two-wait-for-one-key", |view| {
-        replicas(view).any(|(_, replica)| {
+        view.running().any(|(_, replica)| {
             replica.waiting.values().any(|waiting| waiting.len() >= 2)
         })
     });
