@@ -1,7 +1,8 @@
 //! Stale reads as ways to violate weaker guarantees. Scenarios show most of them for linearizability alone, and other
 //! clients meet the same replicas in the same order.
 
-use holdfast_cluster::{Ask, At, Client, Step, client};
+use holdfast_cluster::script::client;
+use holdfast_cluster::{Ask, At, Client, Step};
 use holdfast_contract::consistency::Guarantee;
 
 /// A write, and a read that misses it.

@@ -47,11 +47,6 @@ impl Protocols for Locking {
     const HEADING: &'static str = "Rules";
     const NEVER_VIOLATED: &'static [(&'static str, &'static str)] = &[
         ("parts-fit-together", ONLY_FAULTS),
-        (
-            "one-promise-a-key",
-            "A coordinator checks its own lock before it prepares, in every scenario that claims \
-             this. Without the safeguard own-lock-checked, locks that expire violate it.",
-        ),
         ("replicas-agree-in-the-end", ONLY_FAULTS),
         ("decisions-are-forgotten-in-the-end", ONLY_FAULTS),
     ];

@@ -96,6 +96,15 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         holds STEPS_ARE_PROVED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, ONE_PROMISE_A_KEY;
 
+    "lock-expires-at-its-coordinator"
+        "Can a transaction be prepared without its lock if the coordinator does not check its own?"
+        without(
+            Safeguard::OwnLockChecked,
+            Locking { conflict: Conflict::Die, life: LockLife::Ticks(1), ..Locking::wait_die(2) },
+        ), ticks(2), TWO_COUNT;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated ONE_PROMISE_A_KEY 12;
+
     "lock-expires-while-others-wait"
         "Is a waiting transaction granted an expired lock once?"
         Locking { life: LockLife::Ticks(1), ..deciding(Conflict::Wait) }, EXPIRING, TWO_COUNT;
