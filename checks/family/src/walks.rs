@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::thread;
+use std::time::Duration;
 
 use holdfast_cluster::Kind;
 
-use crate::explore::{Explorable, Ticket, Trace, Walked, interrupt};
+use crate::explore::{Explorable, Supervisor, Ticket, Trace, Walked, interrupt};
 use crate::verdict::Statement;
 
 /// The number of walks that a thread takes in one cluster before the next.
@@ -97,6 +98,23 @@ pub fn walk(
         if walks.count == before {
             break;
         }
+    }
+    walks
+}
+
+/// Takes `count` walks in each of `places`, however long that takes.
+#[must_use]
+pub fn walk_each(
+    places: &[Place<'_>],
+    longest: usize,
+    count: u64,
+    sought: impl Fn(&Statement) -> bool,
+) -> Walks {
+    let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
+    let mut walks = Walks::default();
+    for (at, place) in places.iter().enumerate() {
+        let open = open(place.statements, &sought);
+        walks.take(at, place.statements, place.cluster.walk(0..count, longest, &open, &ticket));
     }
     walks
 }

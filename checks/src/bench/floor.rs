@@ -3,6 +3,8 @@
 use hashbrown::HashSet;
 use rustc_hash::FxBuildHasher;
 
+use crate::explore::Random;
+
 /// Inserts `steps` random rows of `columns` numbers into a hash set, chosen among `kinds` different ones. Returns the
 /// number of different rows.
 pub(super) fn fill_a_set(columns: usize, kinds: usize, steps: usize) -> usize {
@@ -18,18 +20,6 @@ pub(super) fn fill_a_set(columns: usize, kinds: usize, steps: usize) -> usize {
         }
     }
     seen.len()
-}
-
-/// A random number generator (Steele, Lea, Flood: *Fast splittable pseudorandom number generators*, 2014).
-struct Random(u64);
-
-impl Random {
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ mixed >> 31
-    }
 }
 
 #[cfg(test)]

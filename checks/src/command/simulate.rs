@@ -16,7 +16,7 @@ use crate::report::{Tone, marked, steps_to, styled};
 use crate::suggest::unknown;
 use crate::units::{duration, seconds, thousands};
 use crate::verdict::{Kind, Statement, Status};
-use crate::walks::{Gait, Violation, Walks, walk};
+use crate::walks::{Gait, Violation, Walks, walk, walk_each};
 
 const ABOUT: &str = "\
 Takes random walks through a scenario, or through the clusters with which `check ask` explores a configuration. \
@@ -76,7 +76,7 @@ impl Simulate {
         let places: Vec<_> = worlds.iter().map(Case::place).collect();
         let gait = Gait { steps: self.steps.into(), seed: self.seed, threads };
         let walks = match self.walks {
-            Some(count) => walk_each(&worlds, self.steps.into(), count, is_sought),
+            Some(count) => walk_each(&places, gait.steps, count, is_sought),
             None => walk(&places, gait, is_sought, &ticket),
         };
         if let Some(name) = &self.save {
@@ -101,35 +101,6 @@ impl Simulate {
         )?;
         Ok(if found.is_empty() { Status::Fine } else { Status::Differs })
     }
-}
-
-/// Takes `count` walks in each of `worlds`, however long that takes.
-pub(super) fn walk_each(
-    worlds: &[Case],
-    longest: usize,
-    count: u64,
-    sought: impl Fn(&Statement) -> bool,
-) -> Walks {
-    let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
-    let mut all = Walks::default();
-    for (place, world) in worlds.iter().enumerate() {
-        let can_break = |one: &Statement| matches!(one.kind, Kind::Guarantee | Kind::Invariant);
-        let judged = world.statements.iter().enumerate();
-        let open = judged.filter(|(_, one)| can_break(one) && sought(one));
-        let open: Vec<_> = open.map(|(index, _)| index).collect();
-        let walked = world.cluster.walk(0..count, longest, &open, &ticket);
-        all.count += walked.walks;
-        all.steps += walked.steps;
-        all.kinds.extend(walked.kinds);
-        for (property, seed, trace) in walked.violated {
-            let name = world.statements[property].name;
-            let known = all.found.get(name);
-            if known.is_none_or(|known| trace.steps() < known.trace.steps()) {
-                all.found.insert(name, Violation { place, property, seed, trace });
-            }
-        }
-    }
-    all
 }
 
 /// The clusters to walk through, and their configuration if flags can choose it.

@@ -7,12 +7,13 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::catalog::families;
+use crate::catalog::{Case, families};
 use crate::command::faults::nearby::{Broken, Nearby};
-use crate::command::simulate::{walk_each, worlds};
+use crate::command::simulate::worlds;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::faults::about;
+use crate::walks::walk_each;
 
 /// The number of walks in each cluster of a configuration.
 const WALKS: u64 = 2_000;
@@ -142,7 +143,8 @@ impl Questions {
 /// The properties that random walks through the clusters of a configuration do not violate.
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
     let (worlds, _) = worlds(&families(), words).map_err(|failure| failure.to_string())?;
-    let walks = walk_each(&worlds, STEPS.into(), WALKS, |_| true);
+    let places: Vec<_> = worlds.iter().map(Case::place).collect();
+    let walks = walk_each(&places, STEPS.into(), WALKS, |_| true);
     let judged = worlds.iter().flat_map(|world| &world.statements);
     let can_break = judged.filter(|one| one.kind.is_safety());
     let names: BTreeSet<_> = can_break.map(|one| one.name).collect();
