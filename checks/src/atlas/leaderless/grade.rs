@@ -1,9 +1,7 @@
 //! The grade of a cell: the result of its two questions.
 
-use holdfast_models::cluster::Verdict;
-
 use crate::ask::Answer;
-use crate::verdict::Finding;
+use crate::atlas::multi_leader::Mark;
 
 /// The guarantees of one configuration under one fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,9 +35,9 @@ impl Grade {
         Self {
             reads: Reads::new(answers),
             stored: match known(answers, "acknowledged-updates-are-stored") {
-                Known::Holds => Some(true),
-                Known::Violated => Some(false),
-                Known::Untested | Known::Undecided => None,
+                Mark::Holds => Some(true),
+                Mark::ViolatedIn(_) => Some(false),
+                Mark::Untested | Mark::Undecided => None,
             },
         }
     }
@@ -67,34 +65,20 @@ impl Reads {
     fn new(answers: &[Answer<'_>]) -> Self {
         let known = |name| known(answers, name);
         match (known("safe"), known("regular"), known("linearizable")) {
-            (Known::Violated, _, _) => Self::Stale,
-            (Known::Untested, _, _) => Self::Untested,
-            (Known::Holds, Known::Holds, Known::Holds) => Self::Linearizable,
-            (Known::Holds, Known::Holds, Known::Violated) => Self::Inverted,
-            (Known::Holds, Known::Violated, _) => Self::Safe,
-            (Known::Undecided, _, _)
-            | (Known::Holds, Known::Undecided | Known::Untested, _)
-            | (Known::Holds, Known::Holds, Known::Undecided | Known::Untested) => Self::Undecided,
+            (Mark::ViolatedIn(_), _, _) => Self::Stale,
+            (Mark::Untested, _, _) => Self::Untested,
+            (Mark::Holds, Mark::Holds, Mark::Holds) => Self::Linearizable,
+            (Mark::Holds, Mark::Holds, Mark::ViolatedIn(_)) => Self::Inverted,
+            (Mark::Holds, Mark::ViolatedIn(_), _) => Self::Safe,
+            (Mark::Undecided, _, _)
+            | (Mark::Holds, Mark::Undecided | Mark::Untested, _)
+            | (Mark::Holds, Mark::Holds, Mark::Undecided | Mark::Untested) => Self::Undecided,
         }
     }
 }
 
-enum Known {
-    Holds,
-    Violated,
-    Untested,
-    Undecided,
-}
-
-fn known(answers: &[Answer<'_>], name: &str) -> Known {
-    let Some(answer) = answers.iter().find(|answer| answer.judged.statement.name == name) else {
-        return Known::Untested;
-    };
-    match answer.judged.finding {
-        Finding::Undecided => Known::Undecided,
-        Finding::Decided(Verdict::Violated { .. } | Verdict::Unreachable) => Known::Violated,
-        Finding::Decided(Verdict::Holds | Verdict::Reached) | Finding::ReachedIn(_) => {
-            if answer.found_in.is_empty() { Known::Untested } else { Known::Holds }
-        }
-    }
+/// The verdict on the property called `name`. One that no client asks about is untested.
+fn known(answers: &[Answer<'_>], name: &str) -> Mark {
+    let answer = answers.iter().find(|answer| answer.judged.statement.name == name);
+    answer.filter(|answer| !answer.is_not_asked()).map_or(Mark::Untested, Mark::new)
 }

@@ -7,7 +7,7 @@ use holdfast_models::cluster::Verdict;
 use serde::{Deserialize, Serialize};
 
 use crate::ask::Answer;
-use crate::verdict::{Finding, Kind};
+use crate::verdict::Finding;
 
 /// The verdicts on a line's properties, by their names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,10 +29,8 @@ pub enum Mark {
 
 impl Marks {
     pub(super) fn new(answers: &[Answer<'_>]) -> Self {
-        let promises = answers.iter().filter(|answer| match answer.judged.statement.kind {
-            Kind::Guarantee | Kind::Invariant | Kind::Liveness => !answer.is_not_asked(),
-            Kind::Witness | Kind::Foundation => false,
-        });
+        let asked = answers.iter().filter(|answer| !answer.is_not_asked());
+        let promises = asked.filter(|answer| answer.judged.statement.kind.is_promise());
         let marks =
             promises.map(|answer| (answer.judged.statement.name.to_owned(), Mark::new(answer)));
         Self(marks.collect())
@@ -40,7 +38,7 @@ impl Marks {
 }
 
 impl Mark {
-    fn new(answer: &Answer<'_>) -> Self {
+    pub(in crate::atlas) fn new(answer: &Answer<'_>) -> Self {
         match answer.judged.finding {
             Finding::Decided(Verdict::Violated { steps }) => Self::ViolatedIn(steps),
             Finding::Decided(Verdict::Holds) if answer.is_vacuous() => Self::Untested,
