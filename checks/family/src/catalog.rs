@@ -16,12 +16,12 @@ pub use by_flags::{ByFlags, Surrounded};
 pub use crate::case::Case;
 pub use crate::configuration::{Choice, Configuration, Worlds};
 use crate::error::Failure;
-use crate::explore::Explorable;
+use crate::explore::{Explorable, Exploration};
 use crate::family::{Protocols, Setting, differences};
 use crate::proved::{Proved, of_scenario};
 use crate::suggest::unknown;
 use crate::trial::{self, Trial};
-use crate::verdict::Statement;
+use crate::verdict::{Judgement, Statement};
 
 /// A family of similar protocols with its scenarios.
 #[derive(Debug)]
@@ -222,6 +222,12 @@ impl Entry {
             Some(problem) => Err(Failure::Usage(format!("scenario {}: {problem}", self.name))),
             None => Ok(self),
         }
+    }
+
+    /// Compares a search of its cluster with its claims.
+    #[must_use]
+    pub fn judgement(&self, exploration: Exploration) -> Judgement {
+        Judgement::new(exploration, self.claims.iter().map(|(what, claim)| (*what, Some(*claim))))
     }
 
     /// Its cluster and properties, without claims.

@@ -26,7 +26,10 @@ impl Kind {
     /// Whether it says what must hold, unlike a witness and the foundation of the search.
     #[must_use]
     pub const fn is_promise(self) -> bool {
-        !matches!(self, Self::Witness | Self::Foundation)
+        match self {
+            Self::Guarantee | Self::Invariant | Self::Liveness => true,
+            Self::Witness | Self::Foundation => false,
+        }
     }
 
     /// Whether it is a safety property: one state or step can violate it.
@@ -171,7 +174,8 @@ impl Judged {
     }
 
     /// Whether it is decided, and not fine.
-    fn is_wrong(&self) -> bool {
+    #[must_use]
+    pub fn is_wrong(&self) -> bool {
         self.finding != Finding::Undecided && !self.is_fine()
     }
 }

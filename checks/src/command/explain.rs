@@ -10,14 +10,14 @@ use super::Limits;
 use crate::catalog::{Entry, families, find, program};
 use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
-use crate::explore::{End, Exploration, Sought, Supervisor, Trace, interrupt};
+use crate::explore::{End, Exploration, Sought, Supervisor, interrupt};
 use crate::files;
 use crate::literature::sources;
 use crate::report::{
     Fitted, Tone, draw, known_for, marked, page, rule, steps, steps_to, styled, width,
 };
 use crate::units::thousands;
-use crate::verdict::{Finding, Statement, Status, words};
+use crate::verdict::{Judged, Judgement, Status, words};
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]
@@ -45,16 +45,15 @@ impl Explain {
         let entry = find(&families, &self.scenario)?;
         let property = chosen(entry, self.property.as_deref())?;
         interrupt::listen();
-        let exploration = nearest(entry, property, &self.limits);
-        let (statement, claimed) = entry.claims[property];
-        let trace = exploration.traces.get(property).and_then(Option::as_ref);
-        let found = Finding::new(statement.kind, trace, &exploration.end);
-        let finding = marked(&statement, trace);
+        let Judgement { exploration, judged } = nearest(entry, property, &self.limits);
+        let judged = &judged[property];
+        let trace = judged.trace.as_ref();
+        let finding = marked(&judged.statement, trace);
         if let (Some(trace), Some(file)) = (trace, &self.svg) {
             files::write(file, &trace.story.svg(Some(&finding)))?;
         }
         if let Some(file) = &self.html {
-            files::write(file, &page(entry, &statement, found, trace))?;
+            files::write(file, &page(entry, &judged.statement, judged.finding, trace))?;
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
         match trace {
@@ -62,14 +61,14 @@ impl Explain {
                 write!(out, "{}", trace.story.mermaid(Some(&finding)))?;
             }
             _ => {
-                introduce(entry, &statement, found, out)?;
+                introduce(entry, judged, out)?;
                 if let Some(trace) = trace {
                     writeln!(out, "{}", steps_to(trace, &finding))?;
                     writeln!(out, "{}", draw(&trace.story, width(), &finding))?;
                 }
             }
         }
-        let status = ending(&exploration, trace, found, claimed, out)?;
+        let status = ending(&exploration, judged, out)?;
         if trace.is_none() && status == Status::Fine {
             witnesses(entry, out)?;
         }
@@ -83,25 +82,25 @@ pub(super) fn chosen(entry: &Entry, name: Option<&str>) -> Result<usize, Failure
 }
 
 /// Searches for the shortest trace to a violation or witness of `property`.
-pub(super) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Exploration {
+pub(super) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
     let resources = limits.resources(std::iter::once(entry.tier), false);
     let supervisor = Supervisor::new(resources.memory);
     let ticket = supervisor.watch(limits.time(entry.tier));
     let (sought, threads) = (Sought::Nearest(vec![property]), resources.threads);
-    if resources.whole {
+    entry.judgement(if resources.whole {
         entry.cluster.explore_whole(&sought, threads, &ticket)
     } else {
         entry.cluster.explore(&sought, threads, &ticket)
-    }
+    })
 }
 
-/// Prints the question, its configuration and the verdict on `statement`.
+/// Prints the question, its configuration and the verdict on one property.
 pub(crate) fn introduce(
     entry: &Entry,
-    statement: &Statement,
-    found: Finding,
+    judged: &Judged,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
+    let Judged { statement, finding, .. } = judged;
     writeln!(out, "{}", styled(Tone::Loud, entry.question))?;
     writeln!(out, "  scenario: {} ({}: {})", entry.name, entry.family, entry.section)?;
     writeln!(out, "  configuration: {}", configuration(&entry.settings))?;
@@ -118,7 +117,7 @@ pub(crate) fn introduce(
     let expected = claimed.map_or_else(String::new, |(_, claimed)| words(*claimed));
     writeln!(out, "{}", styled(Tone::Loud, statement.name))?;
     writeln!(out, "  {}", rule(statement))?;
-    writeln!(out, "  expected: {expected}; found: {found}")?;
+    writeln!(out, "  expected: {expected}; found: {finding}")?;
     writeln!(out)?;
     Ok(())
 }
@@ -135,9 +134,7 @@ fn witnesses(entry: &Entry, out: &mut dyn Write) -> Result<(), Failure> {
 
 fn ending(
     exploration: &Exploration,
-    trace: Option<&Trace>,
-    found: Finding,
-    claimed: Verdict,
+    judged: &Judged,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
     let states = thousands(exploration.states);
@@ -149,15 +146,15 @@ fn ending(
             }
             return Ok(Status::Panicked);
         }
-        End::Truncated(cause) if trace.is_none() => {
+        End::Truncated(cause) if judged.trace.is_none() => {
             let said = format!("nothing found in {states} states: {cause}");
             writeln!(out, "{}", styled(Tone::Open, &said))?;
             return Ok(Status::Truncated);
         }
-        End::Exhausted if trace.is_none() => {
-            writeln!(out, "{found} in all {states} states within these bounds")?;
+        End::Exhausted if judged.trace.is_none() => {
+            writeln!(out, "{} in all {states} states within these bounds", judged.finding)?;
         }
         End::Exhausted | End::Satisfied | End::Truncated(_) => {}
     }
-    Ok(if found.is_as_claimed(claimed) { Status::Fine } else { Status::Differs })
+    Ok(if judged.is_fine() { Status::Fine } else { Status::Differs })
 }

@@ -10,7 +10,7 @@ use super::Limits;
 use super::explain::{chosen, nearest};
 use crate::catalog::{families, find};
 use crate::error::Failure;
-use crate::explore::{End, interrupt};
+use crate::explore::interrupt;
 use crate::verdict::Status;
 
 /// Files that the Explorer serves from the current folder, if they exist there, instead of its own.
@@ -42,18 +42,15 @@ impl Explore {
         // Before the search, which may take a while: a port that is taken fails at once.
         let port = free(self.port)?;
         interrupt::listen();
-        let exploration = nearest(entry, property, &self.limits);
-        let trace = exploration.traces.get(property).and_then(Option::as_ref);
+        let judgement = nearest(entry, property, &self.limits);
+        let trace = judgement.judged[property].trace.as_ref();
         let path = trace.map_or_else(|| vec![0], |trace| trace.path.clone());
         let indices: Vec<_> = path.iter().map(usize::to_string).collect();
         let name = entry.claims[property].0.name;
         match trace {
             Some(trace) => writeln!(out, "{name}: after {} steps, at the address", trace.steps())?,
             None => {
-                let why = match &exploration.end {
-                    End::Truncated(cause) => format!(" ({cause})"),
-                    End::Exhausted | End::Satisfied | End::Panicked { .. } => String::new(),
-                };
+                let why = judgement.truncated().map_or_else(String::new, |why| format!(" ({why})"));
                 writeln!(out, "{name}: no trace was found{why}, so this is the first state")?;
             }
         }

@@ -91,12 +91,6 @@ const fn needs(world: &Shrunk) -> (FaultBudget, &'static [Client]) {
     (world.environment.faults, world.clients)
 }
 
-/// The guarantee called `name`, if scenarios judge it.
-pub(super) fn guarantee(name: &str) -> Option<Guarantee> {
-    let mut all = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
-    all.find(|guarantee| guarantee.name() == name).copied()
-}
-
 /// The claim for a decided property: the expression for it, and the verdict.
 fn claim(judged: &Judged) -> Option<(String, Verdict)> {
     let found = match judged.finding {
@@ -107,7 +101,9 @@ fn claim(judged: &Judged) -> Option<(String, Verdict)> {
     let name = judged.statement.name;
     let property = match judged.statement.kind {
         Kind::Foundation => return None,
-        Kind::Guarantee => format!("Property::guarantee(Guarantee::{:?})", guarantee(name)?),
+        Kind::Guarantee => {
+            format!("Property::guarantee(Guarantee::{:?})", Guarantee::called(name)?)
+        }
         // A property is a constant that is named as it is.
         kind @ (Kind::Invariant | Kind::Witness | Kind::Liveness) => {
             let constant = name.to_uppercase().replace('-', "_");

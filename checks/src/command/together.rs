@@ -15,7 +15,6 @@ use crate::explore::{Exploration, Supervisor, Ticket};
 use crate::report::{Outcome, Progress};
 use crate::scale_out::{Hosts, Part, Share, Team};
 use crate::units::{duration, thousands};
-use crate::verdict::Judgement;
 
 const REFRESH: Duration = Duration::from_millis(100);
 /// How long to wait for the other processes by default.
@@ -75,8 +74,7 @@ impl Together {
         let supervisor = Supervisor::new(resources.memory);
         let ticket = supervisor.watch(limits.time(entry.tier));
         let (exploration, share) = explore(entry, &part, &ticket)?;
-        let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
-        let judgement = Judgement::new(exploration, claims);
+        let judgement = entry.judgement(exploration);
         Ok(Joined { outcome: Outcome { entry, judgement }, part, share })
     }
 

@@ -87,9 +87,6 @@ fn differences<'a>(outcome: &'a Outcome<'_>) -> Vec<Difference<'a>> {
         }
         End::Exhausted | End::Satisfied | End::Truncated(_) => None,
     };
-    let differs = |judged: &&Judged| !judged.is_fine() && judged.finding != Finding::Undecided;
-    panic
-        .into_iter()
-        .chain(judgement.judged.iter().filter(differs).map(Difference::Property))
-        .collect()
+    let wrong = judgement.judged.iter().filter(|judged| judged.is_wrong());
+    panic.into_iter().chain(wrong.map(Difference::Property)).collect()
 }

@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use super::html::escaped;
-use super::{Outcome, by_section, trace};
+use super::{Outcome, by_section, trace, verdict};
 use crate::explore::{End, Trace};
-use crate::verdict::{Finding, Judged, words};
+use crate::verdict::{Finding, Judged, Judgement, words};
 
 /// A test case.
 struct Case {
@@ -70,10 +70,9 @@ fn text(words: &str) -> String {
 }
 
 fn cases(Outcome { entry, judgement }: &Outcome<'_>) -> Vec<Case> {
-    let end = &judgement.exploration.end;
-    let told = judgement.told().map(|judged| (judged.statement.name, problem(judged, end)));
+    let told = judgement.told().map(|judged| (judged.statement.name, problem(judged, judgement)));
     let mut told: Vec<_> = told.collect();
-    if let End::Panicked { message, trace } = end {
+    if let End::Panicked { message, trace } = &judgement.exploration.end {
         let problem = Problem::new(ERROR, message.clone(), trace.as_ref());
         told.push(("no-handler-panics", Some(problem)));
     }
@@ -84,15 +83,9 @@ fn cases(Outcome { entry, judgement }: &Outcome<'_>) -> Vec<Case> {
     told.into_iter().map(case).collect()
 }
 
-fn problem(judged: &Judged, end: &End) -> Option<Problem> {
+fn problem(judged: &Judged, judgement: &Judgement) -> Option<Problem> {
     match judged.finding {
-        Finding::Undecided => {
-            let why = match end {
-                End::Truncated(cause) => format!("truncated: {cause}"),
-                End::Exhausted | End::Satisfied | End::Panicked { .. } => "undecided".to_owned(),
-            };
-            Some(Problem::new(ERROR, why, None))
-        }
+        Finding::Undecided => Some(Problem::new(ERROR, verdict(judged.finding, judgement), None)),
         Finding::Decided(_) | Finding::ReachedIn(_) if judged.is_fine() => None,
         Finding::Decided(_) | Finding::ReachedIn(_) => {
             let expected = judged.claimed.map(words).unwrap_or_default();

@@ -15,11 +15,7 @@ pub fn known_for(entry: &Entry) -> usize {
 }
 
 fn chosen(claims: &[(Statement, Verdict)]) -> usize {
-    let is_promise = |kind| match kind {
-        Kind::Guarantee | Kind::Invariant | Kind::Liveness => true,
-        Kind::Witness | Kind::Foundation => false,
-    };
-    let promises = || claims.iter().enumerate().filter(|(_, (what, _))| is_promise(what.kind));
+    let promises = || claims.iter().enumerate().filter(|(_, (what, _))| what.kind.is_promise());
     let violated =
         promises().rfind(|(_, (_, claimed))| matches!(claimed, Verdict::Violated { .. }));
     let unreachable = || claims.iter().position(|(_, claimed)| *claimed == Verdict::Unreachable);

@@ -10,8 +10,7 @@ use crate::catalog::program;
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
 use crate::units::{seconds, thousands};
-use crate::verdict::{Finding, Status, words};
-use holdfast_cluster::Verdict;
+use crate::verdict::{Status, words};
 
 /// The number of further causes after the nearest.
 const OTHER_CAUSES: usize = 4;
@@ -191,8 +190,7 @@ fn next(
         commands.push((command, "more time for one scenario"));
     } else {
         let broken = outcomes.iter().find(|outcome| {
-            let known = &outcome.judgement.judged[known_for(outcome.entry)];
-            matches!(known.finding, Finding::Decided(Verdict::Violated { .. }))
+            outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()
         });
         if let Some(outcome) = broken {
             let command = format!("{check} explain {}", outcome.entry.name);

@@ -26,7 +26,7 @@ pub enum Tone {
 }
 
 impl Tone {
-    pub(super) const fn of(status: Status) -> Self {
+    pub(crate) const fn of(status: Status) -> Self {
         match status {
             Status::Fine => Self::Good,
             Status::Truncated => Self::Open,
@@ -164,8 +164,7 @@ fn unexpected(outcome: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {
         let said = format!("{} seems to have no end: {growing}\n", entry.name);
         writeln!(out, "{}", styled(Tone::Open, &said))?;
     }
-    let wrong = |judged: &&Judged| !judged.is_fine() && judged.finding != Finding::Undecided;
-    for judged in judgement.judged.iter().filter(wrong) {
+    for judged in judgement.judged.iter().filter(|judged| judged.is_wrong()) {
         let heading = format!(
             "{}: {} was expected to be {}, and is {}",
             entry.name,

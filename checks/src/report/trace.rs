@@ -2,6 +2,7 @@
 
 use super::wrap_whole;
 use crate::explore::Trace;
+use crate::spelling::capitalised;
 
 /// The greatest number of steps with effects in a summary.
 const FEW_STEPS: usize = 8;
@@ -90,8 +91,7 @@ pub fn list(trace: &Trace) -> String {
         out += &format!("{}. {}{changes}.\n", index + 1, moment.headline);
     }
     if let Some(ending) = trace.ending() {
-        let (first, rest) = ending.split_at(1);
-        out += &format!("\n{}{rest}.\n", first.to_uppercase());
+        out += &format!("\n{}.\n", capitalised(ending));
     }
     out
 }

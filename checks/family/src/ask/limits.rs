@@ -84,7 +84,7 @@ fn writes(client: &Client) -> bool {
 }
 
 /// A client's requests, in order.
-pub(crate) fn asks(client: &Client) -> impl Iterator<Item = Ask> + use<> {
+pub fn asks(client: &Client) -> impl Iterator<Item = Ask> + use<> {
     client.script.iter().filter_map(|step| match step {
         Step::Ask(ask, _) => Some(*ask),
         Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,

@@ -26,6 +26,7 @@ use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, answers_of, missed};
 pub use growth::{Growth, News, Patience, What};
+pub use limits::asks;
 pub use stake::modifies;
 pub(crate) use subject::subjects;
 pub use subject::{Subject, Subjects};

@@ -5,13 +5,14 @@ pub mod policies;
 
 use std::convert::Infallible;
 
-use holdfast_cluster::{Ask, Judge, Narrate, Property, Section, Step};
+use holdfast_cluster::{Ask, Judge, Narrate, Property, Scenario, Section};
 use holdfast_contract::settings::Table;
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_prove::theorem::Theorem;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::ask::asks;
 use crate::family::Protocols;
 use crate::source::{Source, source};
 use crate::trial::Shown;
@@ -39,8 +40,7 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
     /// properties of the scenarios.
     #[must_use]
     fn properties() -> Vec<Property<Self>> {
-        let scenarios = Self::sections().iter().flat_map(|section| section.scenarios);
-        let judged = scenarios.flat_map(|scenario| scenario.verdicts);
+        let judged = scenarios::<Self>().flat_map(|scenario| scenario.verdicts);
         let mut found: Vec<Property<Self>> = Vec::new();
         for (property, _) in judged {
             let is_new = found.iter().all(|other| other.name != property.name);
@@ -90,11 +90,8 @@ impl<P: Own> Protocols for P {
     }
 
     fn has_registers() -> bool {
-        let mut scenarios = <P as Own>::sections().iter().flat_map(|section| section.scenarios);
-        scenarios.any(|scenario| {
-            let mut steps = scenario.clients.iter().flat_map(|client| client.script);
-            steps.any(|step| matches!(step, Step::Ask(ask, _) if !matches!(ask, Ask::Custom(_))))
-        })
+        let clients = scenarios::<P>().flat_map(|scenario| scenario.clients);
+        clients.flat_map(asks).any(|ask| !matches!(ask, Ask::Custom(_)))
     }
 }
 
@@ -106,11 +103,11 @@ fn table<P: Own>(name: fn(&str) -> String) -> Option<Table<P>> {
         let is_possible = (1..=most).contains(&protocol.replicas());
         is_possible.then_some(()).ok_or_else(|| (REPLICAS, format!("it takes 1 to {most}")))
     };
-    Some(configuration::table(usual::<P>()?, name).fitting(has_possible_size))
+    let usual = &scenarios::<P>().next()?.protocol;
+    Some(configuration::table(usual, name).fitting(has_possible_size))
 }
 
-/// The configuration of the first scenario.
-fn usual<P: Own>() -> Option<&'static P> {
-    let mut scenarios = P::sections().iter().flat_map(|section| section.scenarios);
-    scenarios.next().map(|scenario| &scenario.protocol)
+/// The scenarios of all sections.
+fn scenarios<P: Own>() -> impl Iterator<Item = &'static Scenario<P>> {
+    P::sections().iter().flat_map(|section| section.scenarios)
 }

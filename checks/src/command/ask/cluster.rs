@@ -9,6 +9,7 @@ use toml::{Table, Value};
 
 use crate::catalog::{Family, families, family};
 use crate::error::Failure;
+use crate::files::{failed, invalid};
 
 /// Sizes that do not matter for the few updates of a model.
 const SIZES: [&str; 4] = ["batch", "compact-after", "compact-keeping", "lag-limit"];
@@ -39,10 +40,8 @@ pub(in crate::command) fn settings_of(
     families: &[Family],
     path: &Path,
 ) -> Result<(&'static str, Settings), Failure> {
-    let name = path.display();
-    let text = std::fs::read_to_string(path)
-        .map_err(Failure::while_doing(format!("reading the cluster file {name}")))?;
-    let wrong = |problem: String| Failure::Usage(format!("{name}: {problem}"));
+    let text = std::fs::read_to_string(path).map_err(failed("reading the cluster file", path))?;
+    let wrong = |problem: String| invalid(path, problem);
     let file: Table = text.parse().map_err(|error: toml::de::Error| wrong(error.to_string()))?;
     let said = |key: &str| file.get(key).ok_or_else(|| wrong(format!("{key} is missing")));
     let protocol = said("protocol")?.as_str().unwrap_or_default();

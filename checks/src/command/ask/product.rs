@@ -14,6 +14,7 @@ use holdfast_products::{
 use super::lines::{is_alike, lines, settings};
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
+use crate::files::failed;
 use crate::report::{Tone, styled};
 
 /// The argument after `--`: further flags of the protocol.
@@ -189,8 +190,7 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
 
 /// The settings in a configuration file.
 fn contents(product: &Product, file: &Path) -> Result<Content, Failure> {
-    let bytes =
-        std::fs::read(file).map_err(Failure::while_doing(format!("reading {}", file.display())))?;
+    let bytes = std::fs::read(file).map_err(failed("reading", file))?;
     // Comments are often in other encodings, settings are in ASCII.
     read(product, &String::from_utf8_lossy(&bytes))
         .map_err(|wrong| Failure::Usage(format!("{}, {wrong}", file.display())))

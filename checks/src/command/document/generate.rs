@@ -132,8 +132,7 @@ impl Generator {
 fn explained(Outcome { entry, judgement }: &Outcome<'_>) -> String {
     let judged = &judgement.judged[known_for(entry)];
     let mut told = Vec::new();
-    let written = introduce(entry, &judged.statement, judged.finding, &mut told);
-    written.expect("memory can be written");
+    introduce(entry, judged, &mut told).expect("memory can be written");
     let plain = anstream::adapter::strip_bytes(&told).into_vec();
     let mut text = String::from_utf8(plain).expect("reports are UTF-8");
     if let Some(trace) = &judged.trace {

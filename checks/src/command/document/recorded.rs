@@ -10,7 +10,7 @@ use crate::error::Failure;
 use crate::explore::{Cause, End, Exploration};
 use crate::files;
 use crate::report::Outcome;
-use crate::verdict::Judgement;
+use crate::verdict::Judged;
 
 const FILE: &str = "checks/thorough.json";
 
@@ -49,7 +49,7 @@ impl Records {
     /// one.
     pub(super) fn update(&mut self, outcome: &Outcome<'_>) -> bool {
         let Outcome { entry, judgement } = outcome;
-        let path = |judged: &crate::verdict::Judged| {
+        let path = |judged: &Judged| {
             let path = judged.trace.as_ref().map(|trace| trace.path.clone());
             (judged.statement.name.to_owned(), path)
         };
@@ -99,7 +99,6 @@ impl Records {
             end: record.truncated.clone().map_or(End::Exhausted, End::Truncated),
             ..Exploration::partial(traces)
         };
-        let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
-        Ok(Outcome { entry, judgement: Judgement::new(exploration, claims) })
+        Ok(Outcome { entry, judgement: entry.judgement(exploration) })
     }
 }

@@ -13,7 +13,7 @@ use holdfast_judge::history::History;
 use holdfast_judge::judgement::{Evidence, Judgement, Verdict};
 
 use super::ask::cluster::settings_of;
-use super::saved::{Saved, guarantee};
+use super::saved::Saved;
 use super::{Limits, calls};
 use crate::catalog::{families, is_own};
 use crate::error::Failure;
@@ -124,6 +124,6 @@ fn broken<'a>(
             "{count} operations show no violation of {names}, so there is nothing to save"
         ));
     };
-    let judged = guarantee(name).ok_or_else(|| format!("no scenario judges {name}"))?;
+    let judged = Guarantee::called(name).ok_or_else(|| format!("no scenario judges {name}"))?;
     Ok((judged, evidence))
 }

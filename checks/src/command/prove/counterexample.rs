@@ -72,9 +72,9 @@ fn replica(fact: &Fact) -> Option<&str> {
 /// Tells the shortest trace to what `entry` violates.
 pub(super) fn reached(entry: &Entry, limits: &Limits, out: &mut dyn Write) -> Result<(), Failure> {
     let property = known_for(entry);
-    let exploration = nearest(entry, property, limits);
-    if let Some(trace) = exploration.traces.get(property).and_then(Option::as_ref) {
-        let finding = marked(&entry.claims[property].0, Some(trace));
+    let judged = &nearest(entry, property, limits).judged[property];
+    if let Some(trace) = &judged.trace {
+        let finding = marked(&judged.statement, Some(trace));
         writeln!(out, "{}", steps_to(trace, &finding))?;
     }
     writeln!(out, "  {} explain {}  the same, drawn", crate::catalog::program(), entry.name)?;

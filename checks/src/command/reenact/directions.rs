@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_cluster::{Act, Address, Ask, Crash, Session, Step, Story};
+use holdfast_cluster::{Act, Address, Ask, Client, Crash, Session, Story};
 use holdfast_contract::vocabulary::{ClientId, Key, Operation};
 use toml::{Table, Value};
 
 use super::redis::{answer, command};
+use crate::ask::asks;
 use crate::catalog::{Entry, Family, is_own};
 use crate::command::ask::judge;
 use crate::family::Setting;
@@ -24,13 +25,8 @@ pub(super) fn directions(
     story: &Story,
     acts: &[Act],
 ) -> Result<Table, Vec<String>> {
-    let mut reasons: Vec<String> = entry
-        .without
-        .iter()
-        .map(|safeguard| {
-            format!("a node has every safeguard, and this trace needs one off: {safeguard}")
-        })
-        .collect();
+    let needed = |off| format!("a node has every safeguard, and this trace needs one off: {off}");
+    let mut reasons: Vec<_> = entry.without.iter().map(needed).collect();
     if entry.family == "sharded" {
         reasons.push("nodes do not run this protocol".to_owned());
     }
@@ -107,9 +103,7 @@ fn step(
             };
             let words = words.into_iter().map(Value::String).collect();
             let session = entry.clients.get(client.0 as usize).map(|client| client.session);
-            let keeps = session.is_some_and(|session| {
-                matches!(session, Session::WithToken | Session::WithContext)
-            });
+            let keeps = matches!(session, Some(Session::WithToken | Session::WithContext));
             done(
                 "ask",
                 vec![
@@ -163,7 +157,8 @@ fn step(
 pub(super) fn is_numbered_by_clocks(entry: &Entry) -> bool {
     let numbers_itself =
         |setting: &Setting| (setting.flag, &*setting.value) == ("versions", "single-writer");
-    let writers = entry.clients.iter().filter(|client| client.script.iter().any(writes)).count();
+    let writes = |client: &&Client| asks(client).any(|ask| !matches!(ask, Ask::Read(_)));
+    let writers = entry.clients.iter().filter(writes).count();
     writers < 2 && entry.settings.iter().any(numbers_itself)
 }
 
@@ -243,17 +238,9 @@ fn timers(acts: &[Act]) -> Table {
     named.chain(sync).map(|(name, long)| (name.to_owned(), Value::String(long.into()))).collect()
 }
 
-fn writes(step: &Step) -> bool {
-    matches!(step, Step::Ask(ask, _) if !matches!(ask, Ask::Read(_)))
-}
-
 /// The operations in the clients' scripts.
 fn operations(entry: &Entry) -> impl Iterator<Item = Operation> {
-    let steps = entry.clients.iter().flat_map(|client| client.script);
-    steps.filter_map(|step| match step {
-        Step::Ask(ask, _) => Some(ask.operation()),
-        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
-    })
+    entry.clients.iter().flat_map(asks).map(Ask::operation)
 }
 
 /// The keys that hold sets.

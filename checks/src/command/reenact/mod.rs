@@ -11,7 +11,6 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap::Args;
-use holdfast_cluster::Verdict;
 use holdfast_products::Promise;
 
 use super::Limits;
@@ -19,9 +18,10 @@ use super::ask::product::pasted_settings;
 use super::explain::{chosen, introduce, nearest};
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
 use crate::error::Failure;
-use crate::explore::{End, interrupt};
+use crate::explore::interrupt;
+use crate::files;
 use crate::report::{Tone, styled};
-use crate::verdict::{Finding, Status};
+use crate::verdict::{Judged, Status};
 use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};
 
 /// The arguments of `check reenact`.
@@ -69,21 +69,18 @@ impl Reenact {
         let family = family(&families, entry.family)?;
         let property = chosen(entry, self.property.first().map(String::as_str))?;
         interrupt::listen();
-        let exploration = nearest(entry, property, &self.limits);
-        let (statement, _) = entry.claims[property];
-        let trace = exploration.traces.get(property).and_then(Option::as_ref);
-        let found = Finding::new(statement.kind, trace, &exploration.end);
-        introduce(entry, &statement, found, out)?;
-        if let (End::Truncated(cause), None) = (&exploration.end, trace) {
+        let judgement = nearest(entry, property, &self.limits);
+        let judged @ Judged { statement, finding, trace, .. } = &judgement.judged[property];
+        introduce(entry, judged, out)?;
+        if let (Some(cause), None) = (judgement.truncated(), trace) {
             writeln!(out, "{}", styled(Tone::Open, &format!("no counterexample yet: {cause}")))?;
             return Ok(Status::Truncated);
         }
-        let violated =
-            trace.filter(|_| matches!(found, Finding::Decided(Verdict::Violated { .. })));
+        let violated = trace.as_ref().filter(|_| finding.is_violation());
         let Some((trace, acts)) =
             violated.and_then(|trace| Some((trace, entry.cluster.acts(&trace.path)?)))
         else {
-            let said = format!("{}: {found}, so there is nothing to reenact", statement.name);
+            let said = format!("{}: {finding}, so there is nothing to reenact", statement.name);
             return Err(Failure::Usage(said));
         };
         let told = directions(family, entry, &trace.story, &acts).map_err(|reasons| {
@@ -94,7 +91,7 @@ impl Reenact {
             writeln!(out, "{NUMBERED_BY_CLOCKS}")?;
         }
         if let Some(file) = &self.write {
-            write(file, &told)?;
+            files::write(file, &told)?;
             let way = if has_nodes() { format!("{} node", program()) } else { "node".to_owned() };
             writeln!(out, "Written. To run it: {way} reenact {}", file.display())?;
             return Ok(Status::Fine);
@@ -109,7 +106,7 @@ impl Reenact {
         if self.by_hand {
             return Ok(Status::Fine);
         }
-        let is_seen = seen::tell(&history, &statement, out)?;
+        let is_seen = seen::tell(&history, statement, out)?;
         let again = format!("{} reenact {} {} --by-hand", program(), entry.name, statement.name);
         writeln!(
             out,
@@ -128,7 +125,7 @@ fn perform(
     out: &mut dyn Write,
 ) -> Result<Option<String>, Failure> {
     let (file, history) = (folder.join("counterexample.toml"), folder.join("history.json"));
-    write(&file, told)?;
+    files::write(&file, told)?;
     out.flush()?;
     let doing = format!("running {}", node.get_program().display());
     let status = node
@@ -147,8 +144,4 @@ fn perform(
         return Ok(None);
     }
     fs::read_to_string(&history).map(Some).map_err(Failure::while_doing("reading the history"))
-}
-
-fn write(file: &Path, text: &str) -> Result<(), Failure> {
-    fs::write(file, text).map_err(Failure::while_doing(format!("writing {}", file.display())))
 }

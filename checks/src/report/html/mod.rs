@@ -29,8 +29,8 @@ fn scenario(outcome: &Outcome<'_>) -> String {
     let mut told: Vec<_> = outcome.judgement.told().collect();
     told.sort_by_key(|judged| judged.statement.name != answer);
     for judged in told {
-        let is_violated = matches!(judged.finding, Finding::Decided(Verdict::Violated { .. }));
-        let trace = judged.trace.as_ref().filter(|_| is_violated || !judged.is_fine());
+        let is_shown = judged.finding.is_violation() || !judged.is_fine();
+        let trace = judged.trace.as_ref().filter(|_| is_shown);
         body += &property(entry, &judged.statement, judged.finding, trace);
     }
     whole(entry.question, &body)

@@ -12,15 +12,10 @@ use crate::report::{Tone, steps, styled};
 use crate::verdict::{Finding, Statement, Status};
 
 pub(super) fn table(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
-    let width = answers.iter().map(|answer| answer.name().len()).max();
-    let width = width.unwrap_or_default();
+    let width = answers.iter().map(|answer| answer.name().len()).max().unwrap_or_default();
     for answer @ Answer { found_in, .. } in answers {
-        let tone = match answer.status() {
-            Status::Fine if answer.is_not_asked() => Tone::Quiet,
-            Status::Fine => Tone::Good,
-            Status::Truncated => Tone::Open,
-            Status::Differs | Status::Panicked => Tone::Bad,
-        };
+        let is_quiet = answer.status() == Status::Fine && answer.is_not_asked();
+        let tone = if is_quiet { Tone::Quiet } else { Tone::of(answer.status()) };
         let finding = styled(tone, &format!("{:21}", answer.words()));
         let place = match found_in.len() {
             0..=2 => found_in.join(", "),

@@ -1,6 +1,5 @@
 //! Counterexamples: the nearest one, or all.
 
-use std::fs;
 use std::io::Write;
 use std::path::Path;
 
@@ -9,6 +8,7 @@ use crate::ask::Workload;
 use crate::command::saved::Saved;
 use crate::error::Failure;
 use crate::explore::{End, Trace};
+use crate::files;
 use crate::report::{Tone, marked, steps_to, styled};
 use crate::verdict::{Judged, Judgement};
 
@@ -29,8 +29,7 @@ impl Nearest<'_> {
     }
 
     pub(super) fn draw_to(&self, file: &Path) -> Result<(), Failure> {
-        let drawn = self.trace.story.svg(Some(&self.finding()));
-        fs::write(file, drawn).map_err(Failure::while_doing(format!("writing {}", file.display())))
+        files::write(file, &self.trace.story.svg(Some(&self.finding())))
     }
 }
 
