@@ -4,124 +4,93 @@ use super::Property;
 use super::judging::{
     expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes, records, was_answered,
 };
+use crate::properties;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::Outcome;
 
 impl<P: Protocol> Property<P> {
-    /// A client is told that its update is done.
-    pub const AN_UPDATE_IS_ACKNOWLEDGED: Self = Self::witness(
-        "an-update-is-acknowledged",
-        "A client is told that its update is done.",
-        |view| view.history().acknowledged_updates().next().is_some(),
-    );
+    properties! { for P;
+        /// A client is told that its update is done.
+        pub const AN_UPDATE_IS_ACKNOWLEDGED = witness("an-update-is-acknowledged", |view| {
+            view.history().acknowledged_updates().next().is_some()
+        });
 
-    /// Every client is told that each of its updates is done.
-    pub const EVERY_UPDATE_IS_ACKNOWLEDGED: Self = Self::witness(
-        "every-update-is-acknowledged",
-        "Every client is told that each of its updates is done.",
-        |view| {
+        /// Every client is told that each of its updates is done.
+        pub const EVERY_UPDATE_IS_ACKNOWLEDGED = witness("every-update-is-acknowledged", |view| {
             view.clients_are_done()
                 && records(view)
                     .all(|record| !record.operation.is_update() || record.is_acknowledged())
-        },
-    );
+        });
 
-    /// A client is told that its update has failed.
-    pub const AN_UPDATE_IS_REFUSED: Self = Self::witness(
-        "an-update-is-refused",
-        "A client is told that its update has failed.",
-        |view| records(view).any(|record| record.operation.is_update() && record.is_refused()),
-    );
+        /// A client is told that its update has failed.
+        pub const AN_UPDATE_IS_REFUSED = witness("an-update-is-refused", |view| {
+            records(view).any(|record| record.operation.is_update() && record.is_refused())
+        });
 
-    /// A client goes on without knowing what came of its update.
-    pub const AN_UPDATE_IS_INDETERMINATE: Self = Self::witness(
-        "an-update-is-indeterminate",
-        "A client goes on without knowing what came of its update.",
-        |view| {
+        /// A client goes on without knowing what came of its update.
+        pub const AN_UPDATE_IS_INDETERMINATE = witness("an-update-is-indeterminate", |view| {
             view.clients_are_done()
                 && records(view)
                     .any(|record| record.operation.is_update() && record.returned.is_none())
-        },
-    );
+        });
 
-    /// A comparison finds that another update was earlier.
-    pub const AN_UPDATE_COMES_TOO_LATE: Self = Self::witness(
-        "an-update-comes-too-late",
-        "A comparison finds that another update was earlier.",
-        |view| was_answered(view, &Outcome::Swapped(false)),
-    );
+        /// A comparison finds that another update was earlier.
+        pub const AN_UPDATE_COMES_TOO_LATE = witness("an-update-comes-too-late", |view| {
+            was_answered(view, &Outcome::Swapped(false))
+        });
 
-    /// A read finds a value.
-    pub const A_READ_FINDS_A_VALUE: Self =
-        Self::witness("a-read-finds-a-value", "A read finds a value.", |view| {
+        /// A read finds a value.
+        pub const A_READ_FINDS_A_VALUE = witness("a-read-finds-a-value", |view| {
             records(view).any(|record| match record.outcome() {
                 Some(Outcome::Elements(elements)) => !elements.is_empty(),
                 outcome => matches!(outcome, Some(Outcome::Found(Some(_)))),
             })
         });
 
-    /// A read finds siblings.
-    pub const A_READ_FINDS_SIBLINGS: Self =
-        Self::witness("a-read-finds-siblings", "A read finds siblings.", |view| {
+        /// A read finds siblings.
+        pub const A_READ_FINDS_SIBLINGS = witness("a-read-finds-siblings", |view| {
             outcomes(view).any(|outcome| matches!(outcome, Outcome::Siblings(_)))
         });
 
-    /// A transaction reads what another one wrote.
-    pub const A_TRANSACTION_SEES_ANOTHER: Self = Self::witness(
-        "a-transaction-sees-another",
-        "A transaction reads what another one wrote.",
-        |view| {
+        /// A transaction reads what another one wrote.
+        pub const A_TRANSACTION_SEES_ANOTHER = witness("a-transaction-sees-another", |view| {
             outcomes(view).any(|outcome| match outcome {
                 Outcome::Transacted(found) => found.iter().any(Option::is_some),
                 _ => false,
             })
-        },
-    );
+        });
 
-    /// A read is answered.
-    pub const A_READ_IS_ANSWERED: Self =
-        Self::witness("a-read-is-answered", "A read is answered.", |view| {
+        /// A read is answered.
+        pub const A_READ_IS_ANSWERED = witness("a-read-is-answered", |view| {
             records(view).any(|record| !record.operation.is_update() && record.is_acknowledged())
         });
 
-    /// A replica refuses a read.
-    pub const A_READ_IS_REFUSED: Self =
-        Self::witness("a-read-is-refused", "A replica refuses a read.", |view| {
+        /// A replica refuses a read.
+        pub const A_READ_IS_REFUSED = witness("a-read-is-refused", |view| {
             records(view).any(|record| !record.operation.is_update() && record.is_refused())
         });
 
-    /// A read finds that a key has expired.
-    pub const A_KEY_EXPIRES: Self =
-        Self::witness("a-key-expires", "A read finds that a key has expired.", |view| {
+        /// A read finds that a key has expired.
+        pub const A_KEY_EXPIRES = witness("a-key-expires", |view| {
             records(view).any(|record| is_expired(view.history(), record))
         });
 
-    /// A key that a read found expired is not found again.
-    pub const EXPIRED_KEYS_STAY_GONE: Self = Self::invariant(
-        "expired-keys-stay-gone",
-        "A key that a read found expired is not found again.",
-        |view| expired_keys_stay_gone(view.history()),
-    );
+        /// A key that a read found expired is not found again.
+        pub const EXPIRED_KEYS_STAY_GONE =
+            invariant("expired-keys-stay-gone", |view| expired_keys_stay_gone(view.history()));
 
-    /// A key whose deadline was extended is found until then.
-    pub const EXTENDED_KEYS_STAY: Self = Self::invariant(
-        "extended-keys-stay",
-        "A key whose deadline was extended is found until then.",
-        |view| extended_keys_stay(view.history()),
-    );
+        /// A key whose deadline was extended is found until then.
+        pub const EXTENDED_KEYS_STAY =
+            invariant("extended-keys-stay", |view| extended_keys_stay(view.history()));
 
-    /// Every client has been answered.
-    pub const EVERY_CLIENT_IS_DONE: Self =
-        Self::witness("every-client-is-done", "Every client has been answered.", |view| {
-            view.clients_are_done()
-        });
+        /// Every client has been answered.
+        pub const EVERY_CLIENT_IS_DONE =
+            witness("every-client-is-done", |view| view.clients_are_done());
 
-    /// In the end every client has an answer to each of its requests.
-    pub const EVERY_REQUEST_IS_ANSWERED: Self = Self::eventually(
-        "every-request-is-answered",
-        "In the end every client has an answer to each of its requests.",
-        |view| view.clients_are_done(),
-    );
+        /// In the end every client has an answer to each of its requests.
+        pub const EVERY_REQUEST_IS_ANSWERED =
+            eventually("every-request-is-answered", |view| view.clients_are_done());
+    }
 }
 
 /// Names properties of any protocol among those of one.
