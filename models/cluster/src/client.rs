@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::{Hash, Hasher};
 
+use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{
     Context, Edit, Key, LogPosition, Operation, Place, ReplicaId, RequestId, Token, Value,
 };
@@ -194,7 +195,7 @@ pub struct ClientState {
 }
 
 /// A request that is not answered yet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Rename)]
 pub struct Waiting {
     /// Its number.
     pub request: RequestId,

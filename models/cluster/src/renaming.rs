@@ -1,8 +1,6 @@
 //! Renaming of replicas, clients and values in a state of a cluster.
 
-use super::{
-    Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State, Waiting,
-};
+use super::{Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::{Rename, Renamer, Renaming};
@@ -12,35 +10,24 @@ impl<P: Protocol> Cluster<P> {
     /// `state` under other names. The text of a panic stays as it is.
     #[must_use]
     pub fn renamed(&self, state: &State<P>, renamer: &Renamer<P>, by: &Renaming) -> State<P> {
-        let State {
-            places,
-            network,
-            clients,
-            history,
-            budget,
-            partitioned,
-            stable,
-            broken,
-            panicked,
-        } = state;
         let mut renamed = State {
-            places: places.clone(),
-            network: self.renamed_network(network, |envelope| {
+            places: state.places.clone(),
+            network: self.renamed_network(&state.network, |envelope| {
                 Shared::new(renamed_envelope(envelope, renamer, by))
             }),
-            clients: clients.clone(),
-            history: Shared::new(History::renamed(history, by)),
-            budget: *budget,
-            partitioned: *partitioned,
-            stable: *stable,
-            broken: *broken,
-            panicked: panicked.clone(),
+            clients: state.clients.clone(),
+            history: Shared::new(History::renamed(&state.history, by)),
+            budget: state.budget,
+            partitioned: state.partitioned,
+            stable: state.stable,
+            broken: state.broken,
+            panicked: state.panicked.clone(),
         };
-        for (old, place) in (0..).map(ReplicaId).zip(places) {
+        for (old, place) in (0..).map(ReplicaId).zip(&state.places) {
             let new = usize::from(old.renamed(by).0);
             renamed.places[new] = renamed_place(place, renamer, by);
         }
-        for (old, client) in (0..).map(ClientId).zip(clients) {
+        for (old, client) in (0..).map(ClientId).zip(&state.clients) {
             renamed.clients[old.renamed(by).0 as usize] = client.renamed(by);
         }
         renamed
@@ -113,9 +100,9 @@ impl Rename for ClientState {
         let told = (0..u16::BITS).filter(|client| heard_from & (1 << client) != 0);
         Self {
             next: *next,
-            waiting: waiting.map(|Waiting { request, sent_again }| Waiting { request, sent_again }),
+            waiting: waiting.renamed(by),
             token: *token,
-            contexts: contexts.iter().map(|(key, of)| (key.clone(), of.renamed(by))).collect(),
+            contexts: contexts.renamed(by),
             heard_from: told
                 .map(|client| 1 << ClientId(u64::from(client)).renamed(by).0)
                 .fold(0, |told, bit: u16| told | bit),

@@ -108,6 +108,7 @@ pub struct LogEntry {
 }
 
 /// Entries after a base mark. The base is where the log was last compacted.
+#[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Log {
     base: LogMark,

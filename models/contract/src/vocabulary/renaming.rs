@@ -4,10 +4,10 @@
 //! alone need not be distinguished (Ip and Dill, *Better verification through symmetry*, 1996). Types derive
 //! it field by field, so that a new field cannot be forgotten.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    ClientId, Epoch, Key, Log, LogPosition, Map, Outcome, Place, ReplicaId, ReplicaSet, RequestId,
+    ClientId, Epoch, Key, LogPosition, Map, Outcome, Place, ReplicaId, ReplicaSet, RequestId,
     Sequence, Timestamp, Token, Value,
 };
 
@@ -96,6 +96,12 @@ impl<T: Rename> Rename for Vec<T> {
     }
 }
 
+impl<T: Rename + Ord> Rename for BTreeSet<T> {
+    fn renamed(&self, by: &Renaming) -> Self {
+        self.iter().map(|element| element.renamed(by)).collect()
+    }
+}
+
 impl<K: Rename + Ord, V: Rename> Rename for BTreeMap<K, V> {
     fn renamed(&self, by: &Renaming) -> Self {
         self.iter().map(|(key, value)| (key.renamed(by), value.renamed(by))).collect()
@@ -146,11 +152,5 @@ impl Rename for Outcome {
             Self::Transacted(found) => Self::Transacted(found.renamed(by)),
             Self::Custom(answer) => Self::Custom(answer.clone()),
         }
-    }
-}
-
-impl Rename for Log {
-    fn renamed(&self, by: &Renaming) -> Self {
-        Self::new(self.base(), self.entries().renamed(by))
     }
 }

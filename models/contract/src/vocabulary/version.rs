@@ -6,8 +6,6 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::{ClientId, ReplicaId, RequestId};
-#[cfg(feature = "model-checking")]
-use super::{Rename, Renaming};
 
 /// The client and request of an update. No two updates have the same author.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -53,6 +51,7 @@ impl fmt::Display for Version {
 }
 
 /// One update of a register: the `counter`-th that `replica` issued, from 1 (Preguiça et al. 2010).
+#[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Dot {
     /// The replica that issued it.
@@ -65,6 +64,7 @@ pub struct Dot {
 /// beyond it (dotted version vectors, Preguiça et al. 2010).
 ///
 /// No dot is within the vector, nor the next after it: equal sets of updates are equal values.
+#[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Context {
     vector: BTreeMap<ReplicaId, u64>,
@@ -163,16 +163,6 @@ impl Context {
                 self.beyond.insert(dot);
             }
         }
-    }
-}
-
-#[cfg(feature = "model-checking")]
-impl Rename for Context {
-    fn renamed(&self, by: &Renaming) -> Self {
-        let Self { vector, beyond } = self;
-        let vector = vector.iter().map(|(replica, upto)| (replica.renamed(by), *upto)).collect();
-        let renamed = |dot: &Dot| Dot { replica: dot.replica.renamed(by), counter: dot.counter };
-        Self { vector, beyond: beyond.iter().map(renamed).collect() }
     }
 }
 
