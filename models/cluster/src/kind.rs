@@ -52,28 +52,17 @@ impl Kind {
     /// no event, but the start of what liveness is about.
     #[must_use]
     pub fn all<P: Narrate>() -> Vec<Self> {
-        let clients =
-            [Self::Ask, Self::Request, Self::Reply, Self::Tell, Self::Retry, Self::GiveUp];
-        let world = [
-            Self::Restart,
-            Self::Flush,
-            Self::Copy,
-            Self::Tick,
-            Self::SetClock,
-            Self::Cut,
-            Self::Heal,
-        ];
-        let crashes =
-            Crash::ANYTIME.into_iter().flat_map(|c| [Self::Crash(c), Self::CrashDuring(c)]);
-        clients
-            .into_iter()
-            .chain(P::MESSAGE_KINDS.iter().copied().map(Self::Message))
-            .chain([Self::Loss])
-            .chain(P::TIMER_KINDS.iter().copied().map(Self::Timer))
-            .chain(crashes)
-            .chain([Self::Crash(Crash::Forgetful)])
-            .chain(world)
-            .collect()
+        let mut all =
+            vec![Self::Ask, Self::Request, Self::Reply, Self::Tell, Self::Retry, Self::GiveUp];
+        all.extend(P::MESSAGE_KINDS.iter().copied().map(Self::Message));
+        all.push(Self::Loss);
+        all.extend(P::TIMER_KINDS.iter().copied().map(Self::Timer));
+        for crash in Crash::ANYTIME {
+            all.extend([Self::Crash(crash), Self::CrashDuring(crash)]);
+        }
+        all.extend([Self::Crash(Crash::Forgetful), Self::Restart, Self::Flush, Self::Copy]);
+        all.extend([Self::Tick, Self::SetClock, Self::Cut, Self::Heal]);
+        all
     }
 
     /// The kind of an action.

@@ -16,7 +16,7 @@ fn findings<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<(usize, V
     let states = explore(cluster, limit)?;
     let found = |(index, property): (usize, &Property<P>)| {
         !property.is_liveness()
-            && states.iter().any(|(state, _)| cluster.judge(index, state) == property.is_witness())
+            && states.iter().any(|state| cluster.judge(index, state) == property.is_witness())
     };
     Some((states.len(), cluster.properties.iter().enumerate().map(found).collect()))
 }
@@ -63,29 +63,25 @@ pub fn compare_crashes_inside_steps<P: Protocol>(
     compared
 }
 
-/// Every reachable state, nearest first, with its distance. Stops beyond `limit` states.
-pub(crate) fn explore<P: Protocol>(
-    cluster: &Cluster<P>,
-    limit: usize,
-) -> Option<Vec<(State<P>, u16)>> {
+/// Every reachable state, nearest first. Stops beyond `limit` states.
+pub(crate) fn explore<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<Vec<State<P>>> {
     let hash = BuildHasherDefault::<DefaultHasher>::new();
     let mut seen: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
-    let mut states: Vec<(State<P>, u16)> = Vec::new();
-    let mut next = VecDeque::from([(cluster.initial_state(), 0)]);
-    while let Some((state, distance)) = next.pop_front() {
+    let mut states: Vec<State<P>> = Vec::new();
+    let mut next = VecDeque::from([cluster.initial_state()]);
+    while let Some(state) = next.pop_front() {
         let alike = seen.entry(hash.hash_one(&state)).or_default();
-        if alike.iter().any(|index| states[*index].0 == state) {
+        if alike.iter().any(|index| states[*index] == state) {
             continue;
         }
         alike.push(states.len());
-        states.push((state.clone(), distance));
+        states.push(state.clone());
         if states.len() > limit {
             return None;
         }
         let mut actions = Vec::new();
         cluster.actions(&state, &mut actions);
-        let steps = actions.iter().filter_map(|action| cluster.next_state(&state, action));
-        next.extend(steps.map(|step| (step, distance + 1)));
+        next.extend(actions.iter().filter_map(|action| cluster.next_state(&state, action)));
     }
     Some(states)
 }

@@ -171,13 +171,10 @@ impl<P: Protocol> Cluster<P> {
         persist: Option<Persist<P::Durable>>,
     ) -> bool {
         let disk = &mut state.place_mut(me).disk;
-        let half = persist.as_ref().zip(disk.written.as_deref()).and_then(|(later, earlier)| {
-            let durable = self.protocol.half_saved(earlier, &later.durable)?;
-            Some(Persist { durable, sync: later.sync })
-        });
-        let is_half_saved = half.is_some();
-        half.into_iter().for_each(|half| disk.keep(half));
-        is_half_saved
+        let (Some(later), Some(earlier)) = (persist, &disk.written) else { return false };
+        let Some(durable) = self.protocol.half_saved(earlier, &later.durable) else { return false };
+        disk.keep(Persist { durable, sync: later.sync });
+        true
     }
 
     pub(super) fn go_down(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {

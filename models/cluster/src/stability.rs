@@ -43,12 +43,11 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Ends the faults. Messages and requests that are repeated without end still are.
-    pub(super) fn stabilize(&self, state: &mut State<P>) -> bool {
+    pub(super) fn stabilize(&self, state: &mut State<P>) {
         let FaultBudget { repeats, retries, .. } = state.budget;
         let retries = if retries == FaultBudget::UNLIMITED { retries } else { 0 };
         state.budget = FaultBudget { repeats, retries, ..self.environment.stability.budget() };
         state.stable = true;
-        true
     }
 
     /// Adds the moment from which a run is stable, or lets ticks and timeouts wait until nothing else is left to do.

@@ -204,12 +204,11 @@ fn is_renamed(client: &Client, other: &Client, by: &Renaming, values: &mut Value
         && client.script.len() == other.script.len()
         && client.script.iter().zip(other.script).all(|(step, other)| match (step, other) {
             (Step::Ask(ask, at), Step::Ask(other, whom)) => {
-                let is_asked = match (at, whom) {
-                    (At::Replica(old), At::Replica(new)) => ReplicaId(*old).renamed(by).0 == *new,
-                    (At::Any, At::Any) => true,
-                    (At::Replica(_), At::Any) | (At::Any, At::Replica(_)) => false,
+                let renamed = match at {
+                    At::Replica(old) => At::Replica(ReplicaId(*old).renamed(by).0),
+                    At::Any => At::Any,
                 };
-                is_asked && asks_the_same(*ask, *other, by, values)
+                renamed == *whom && asks_the_same(*ask, *other, by, values)
             }
             // The names in such a request are unknown.
             (Step::Next(next, at), Step::Next(same, whom)) => (next, at) == (same, whom),

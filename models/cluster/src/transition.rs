@@ -47,46 +47,38 @@ impl<P: Protocol> Cluster<P> {
         {
             spend(left);
         }
-        let happened = match action {
-            Action::Ask { client, at } => self.ask(&mut state, *client, *at),
-            Action::Tell { client } => self.tell(&mut state, *client),
-            Action::Retry { client, at } => self.retry(&mut state, *client, *at),
-            Action::GiveUp { client } => self.give_up(&mut state, *client),
-            Action::Deliver(envelope) => self.deliver(&mut state, envelope, Extent::Whole),
+        let mut happened = true;
+        match action {
+            Action::Ask { client, at } => happened = self.ask(&mut state, *client, *at),
+            Action::Tell { client } => happened = self.tell(&mut state, *client),
+            Action::Retry { client, at } => happened = self.retry(&mut state, *client, *at),
+            Action::GiveUp { client } => happened = self.give_up(&mut state, *client),
+            Action::Deliver(envelope) => {
+                happened = self.deliver(&mut state, envelope, Extent::Whole);
+            }
             Action::Lose(envelope) => {
                 spend(&mut state.budget.losses);
                 state.network.forget(|other| *other == **envelope);
-                true
             }
             Action::Fire { replica, timer } => {
-                self.fire(&mut state, *replica, *timer, Extent::Whole)
+                happened = self.fire(&mut state, *replica, *timer, Extent::Whole);
             }
             Action::CrashDuring { stimulus, effects, crash } => {
                 let extent = Extent::First(*effects, *crash);
-                match stimulus {
+                happened = match stimulus {
                     Stimulus::Deliver(envelope) => self.deliver(&mut state, envelope, extent),
                     Stimulus::Fire { replica, timer } => {
                         self.fire(&mut state, *replica, *timer, extent)
                     }
-                }
+                };
             }
-            Action::Crash { replica, crash } => {
-                self.go_down(&mut state, *replica, *crash);
-                true
-            }
-            Action::Restart { replica } => {
-                self.start(&mut state, *replica);
-                true
-            }
-            Action::Flush { replica } => {
-                self.flush(&mut state, *replica);
-                true
-            }
+            Action::Crash { replica, crash } => self.go_down(&mut state, *replica, *crash),
+            Action::Restart { replica } => self.start(&mut state, *replica),
+            Action::Flush { replica } => self.flush(&mut state, *replica),
             Action::Copy { replica } => {
                 spend(&mut state.budget.forgets);
                 let disk = &mut state.place_mut(*replica).disk;
                 disk.copied = disk.synced.clone();
-                true
             }
             Action::Tick { clocks } => {
                 spend(&mut state.budget.ticks);
@@ -94,24 +86,18 @@ impl<P: Protocol> Cluster<P> {
                     let place = state.place_mut(replica);
                     place.clock = place.clock.plus(1);
                 }
-                true
             }
             Action::SetClock { replica } => {
                 spend(&mut state.budget.clock_jumps);
                 state.place_mut(*replica).set_by += self.environment.jump_ticks;
-                true
             }
             Action::Cut => {
                 spend(&mut state.budget.partitions);
                 state.partitioned = true;
-                true
             }
-            Action::Heal => {
-                state.partitioned = false;
-                true
-            }
+            Action::Heal => state.partitioned = false,
             Action::Stabilize => self.stabilize(&mut state),
-        };
+        }
         let acted_on = self.settle(&mut state);
         if !happened || state == *before {
             return None;

@@ -114,13 +114,8 @@ impl<'a, P: Protocol> View<'a, P> {
         }
         let quiescent = self.watch.is_some_and(|watch| watch.quiescent);
         let (watch, looked_at) = (Watch { quiescent, ..Watch::default() }, Cell::default());
-        let answer = judge(&View {
-            cluster: self.cluster,
-            state: self.state,
-            watch: Some(&watch),
-            replicas: Some(&looked_at),
-            memory: None,
-        });
+        let view = View::watched(self.cluster, self.state, &watch);
+        let answer = judge(&View { replicas: Some(&looked_at), ..view });
         let (seen, looked_at): (_, ReplicaSet) = (watch.seen.get(), looked_at.get());
         let only_replicas = seen == Seen { places: seen.places, ..Seen::default() };
         if only_replicas && looked_at.iter().all(|replica| replicas.contains(&replica)) {

@@ -117,8 +117,7 @@ pub(super) fn counter(habit: Habit, environment: Environment) -> Cluster<Counter
 }
 
 pub(super) fn all<P: Protocol>(cluster: &Cluster<P>) -> Vec<State<P>> {
-    let states = explore(cluster, 100_000).expect("these clusters are small");
-    states.into_iter().map(|(state, _)| state).collect()
+    explore(cluster, 100_000).expect("these clusters are small")
 }
 
 /// Whether the client's write has been acknowledged.

@@ -69,12 +69,10 @@ fn session_orders_exist(facts: &[Fact<'_>], order: &Relation) -> bool {
 /// Adds to `order` what the observations of one session demand, until nothing is missing.
 fn an_order_exists(facts: &[Fact<'_>], mut order: Relation, own: &[&Explanation]) -> bool {
     for explanation in own {
-        if let Some(base) = explanation.base {
-            for addition in explanation.additions.iter() {
-                if !order.add_closed(base, addition) {
-                    return false;
-                }
-            }
+        if let Some(base) = explanation.base
+            && !explanation.additions.iter().all(|addition| order.add_closed(base, addition))
+        {
+            return false;
         }
     }
     loop {
