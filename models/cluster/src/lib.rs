@@ -111,3 +111,5 @@ impl<P: Protocol> Cluster<P> {
         (0..self.protocol.replicas()).map(ReplicaId)
     }
 }
+
+pub mod workloads;

@@ -7,7 +7,6 @@ const fn down(replicas: &[u8]) -> Environment {
     ONCE.with_down(replicas)
 }
 
-const WRITE: &[Client] = &[client(&[write("z", "1", 0)])];
 const READ: &[Client] = &[client(&[read("z", 0)])];
 
 /// The first replica on one side, all others on the other.
@@ -30,13 +29,13 @@ const STANDING_IN: Leaderless =
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
     "write-with-one-of-three-down" [C31]
         "Does a write with w = 2 complete while one of three homes is down?"
-        quorums(2, 2, 3), down(&[2]), WRITE;
+        quorums(2, 2, 3), down(&[2]), WRITE_Z;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "write-with-two-of-three-down" [C31]
         "Does a write with w = 2 complete while two of three homes are down?"
-        quorums(2, 2, 3), down(&[1, 2]), WRITE;
+        quorums(2, 2, 3), down(&[1, 2]), WRITE_Z;
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
@@ -56,7 +55,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
 
     "write-to-all-with-one-down" [C31]
         "Does a write with w = 3 complete while one of three homes is down?"
-        quorums(3, 1, 3), down(&[2]), WRITE;
+        quorums(3, 1, 3), down(&[2]), WRITE_Z;
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
@@ -69,20 +68,20 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
 
     "write-to-three-of-five-with-two-down" [C31]
         "Does a write with w = 3 complete while two of five homes are down?"
-        quorums(3, 3, 5), down(&[3, 4]), WRITE;
+        quorums(3, 3, 5), down(&[3, 4]), WRITE_Z;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "write-to-three-of-five-with-three-down" [C31]
         "Does a write with w = 3 complete while three of five homes are down?"
-        quorums(3, 3, 5), down(&[2, 3, 4]), WRITE;
+        quorums(3, 3, 5), down(&[2, 3, 4]), WRITE_Z;
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "read-that-writes-back-with-homes-down" [C31]
         "Does a read with r = 1 complete while one home is down, if it writes back to all three?"
-        Leaderless { write_back: WriteBack::WriteQuorum, ..quorums(3, 1, 3) }, down(&[2]),
+        repairing(3, 1, 3, WriteBack::WriteQuorum), down(&[2]),
         &[client(&[write("z", "1", 0)]), client(&[read("z", 0)])];
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable A_READ_FINDS_A_VALUE;
@@ -91,14 +90,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
     "fallback-with-two-of-three-down" [C31]
         "Does a write with w = 2 complete while two homes are down, if hints count?"
         Leaderless { replicas: 4, fallback: Fallback::CountsForWrites, ..quorums(2, 2, 3) },
-        suspicions(1, &[0]).with_down(&[1, 2]), WRITE;
+        suspicions(1, &[0]).with_down(&[1, 2]), WRITE_Z;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "coordinator-stands-in" [C31]
         "Does a write complete while its only home is down, if the coordinator's own hint counts?"
         Leaderless { replicas: 2, fallback: Fallback::CountsForWrites, ..quorums(1, 1, 1) },
-        suspicions(1, &[0]).with_down(&[1]), &[client(&[write("x", "1", 0)])];
+        suspicions(1, &[0]).with_down(&[1]), ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED;
 
@@ -125,7 +124,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
 
     "smaller-side-waits" [D05]
         "Does a write with w = 2 complete on the smaller side of a partition?"
-        Leaderless { write_back: WriteBack::WriteQuorum, ..quorums(2, 2, 3) }, SPLIT, BOTH_SIDES;
+        repairing(2, 2, 3, WriteBack::WriteQuorum), SPLIT, BOTH_SIDES;
         reached A_READ_IS_ANSWERED;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -139,8 +138,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Availability";
 
     "partition-comes-and-goes" [D05]
         "Are reads linearizable if quorums wait until a partition heals?"
-        Leaderless { write_back: WriteBack::WriteQuorum, ..quorums(2, 2, 3) }, HEALING,
-        ONE_SIDE_THEN_THE_OTHER;
+        repairing(2, 2, 3, WriteBack::WriteQuorum), HEALING, ONE_SIDE_THEN_THE_OTHER;
         reached EVERY_CLIENT_IS_DONE, EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 };

@@ -1,19 +1,12 @@
 //! Competing proposers, and what they know of each other's ballots.
 
 use super::*;
-use crate::Agreement;
 
 /// Replicas agree on every operation on a register whose home is the second of two.
-const ONE_COPY: Leaderless =
-    Leaderless { replicas: 2, agreement: Agreement::Everything, ..Leaderless::majority(1) };
+const ONE_COPY: Leaderless = Leaderless { replicas: 2, ..agreeing(1) };
 
 /// One promise is enough where both of two have to accept (Howard et al. 2016, Flexible Paxos).
-const FLEXIBLE: Leaderless = Leaderless {
-    write_quorum: 2,
-    read_quorum: 1,
-    agreement: Agreement::Everything,
-    ..Leaderless::majority(2)
-};
+const FLEXIBLE: Leaderless = Leaderless { write_quorum: 2, read_quorum: 1, ..agreeing(2) };
 
 /// The greater author is first, at the first replica; the lesser follows at the second.
 const IN_TURN: &[Client] = &[
@@ -44,7 +37,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
 
     "additions-agree-in-turn" [C34]
         "Does a second addition survive if the first one's author wins ties?"
-        Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(3) }, ONCE, IN_TURN;
+        agreeing(3), ONCE, IN_TURN;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds NO_ACKNOWLEDGED_UPDATE_IS_LOST, REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -71,8 +64,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
 
     "plain-write-beside-a-read" [C36]
         "Does a plain write survive if replicas agree on a read at the same time?"
-        Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE,
-        &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
+        Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE, WRITE_AND_READ_TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 16, LINEARIZABLE 17;
@@ -89,8 +81,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
 
     "proposers-compete" [C34]
         "Is a client answered after another proposal preempted its own?"
-        Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(2) },
-        Environment::CALM.repeating(),
+        agreeing(2), Environment::CALM.repeating(),
         &[
             client(&[compare_and_set("x", None, "1", 0)]),
             client(&[compare_and_set("x", None, "2", 1)]),

@@ -28,18 +28,15 @@ const TWO_ROWS: &[Client] = &[
     client(&[write("x", "2", 0), write("y", "1", 0)]),
 ];
 
-pub(super) const fn clocked(
-    write_quorum: u8,
-    read_quorum: u8,
-    copies: u8,
-    versions: Versions,
-) -> Leaderless {
-    Leaderless { versions, ..quorums(write_quorum, read_quorum, copies) }
-}
-
 /// One home, and another replica that coordinates too.
 pub(super) const ONE_COPY: Leaderless =
     Leaderless { replicas: 2, ..clocked(1, 1, 1, Versions::WallClock) };
+
+/// Commit wait for clocks that agree, and reads that write back.
+const WAITING_AND_WRITING_BACK: Leaderless = Leaderless {
+    write_back: WriteBack::WriteQuorum,
+    ..clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 })
+};
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
     "skewed-clocks" [C12]
@@ -99,10 +96,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
 
     "commit-wait-and-write-back" [C15]
         "Are reads linearizable with commit wait and write-back?"
-        Leaderless {
-            write_back: WriteBack::WriteQuorum,
-            ..clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 })
-        }, AGREEING, TWO_WRITERS;
+        WAITING_AND_WRITING_BACK, AGREEING, TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -160,10 +154,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
 
     "commit-wait-of-a-read" [C15]
         "Does a write that replaces a value just read survive with commit wait?"
-        Leaderless {
-            write_back: WriteBack::WriteQuorum,
-            ..clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 })
-        }, AGREEING,
+        WAITING_AND_WRITING_BACK, AGREEING,
         &[client(&[read("x", 1), write("x", "2", 1), read("x", 1)]), client(&[write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;

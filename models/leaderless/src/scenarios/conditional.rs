@@ -1,11 +1,9 @@
 //! Additions and compare-and-sets: by reading and then writing, or by agreement.
 
 use super::*;
-use crate::Agreement;
 
 /// Replicas agree on every operation.
-const AGREEING: Leaderless =
-    Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(3) };
+const AGREEING: Leaderless = agreeing(3);
 
 /// They read and then write.
 const READING: Leaderless = Leaderless::majority(3);
@@ -162,8 +160,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
 
     "one-agreement-after-the-other"
         "Does a client see the result of each of its operations if replicas agree on them?"
-        Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(1) }, ONCE,
-        EVERYTHING;
+        agreeing(1), ONCE, EVERYTHING;
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_REFUSED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 };

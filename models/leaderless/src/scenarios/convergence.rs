@@ -2,7 +2,7 @@
 
 use super::membership::{add_home, changing};
 use super::*;
-use crate::{Agreement, AntiEntropy, TieBreak};
+use crate::{AntiEntropy, TieBreak};
 
 /// A network that loses this many messages for good; timers that repeat lost messages fire without end.
 const fn losing(losses: u8) -> Environment {
@@ -17,21 +17,19 @@ const LAZY: Leaderless = quorums(1, 1, 2);
 
 const COMPARING: Leaderless = Leaderless { anti_entropy: AntiEntropy::Ranges, ..LAZY };
 
-const WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
-
 const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)])];
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Convergence";
     "lost-write-is-not-repaired" [C25]
         "Do homes converge after a lost message without reads or anti-entropy?"
-        LAZY, losing(1), WRITE;
+        LAZY, losing(1), ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED;
         violated HOMES_CONVERGE 5;
 
     "homes-compare" [C25]
         "Do homes converge after a lost message with anti-entropy?"
-        COMPARING, losing(1), WRITE;
+        COMPARING, losing(1), ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_HOMES_ARE_QUIET;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN, VERSIONS_NEVER_DECREASE,
             HOMES_CONVERGE;
@@ -71,15 +69,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Convergence";
 
     "repair-is-lost" [C06]
         "Is every request answered if a read waits for a repair that is lost?"
-        Leaderless { write_back: WriteBack::Contacted, ..quorums(1, 2, 2) }, INSISTING,
+        repairing(1, 2, 2, WriteBack::Contacted), INSISTING,
         &[client(&[write("x", "1", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
     "proposal-is-lost" [C34]
         "Is every request answered if homes agree by ballot and a message is lost?"
-        Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(2) }, INSISTING,
-        &[client(&[compare_and_set("x", None, "1", 0)])];
+        agreeing(2), INSISTING, &[client(&[compare_and_set("x", None, "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN, EVERY_REQUEST_IS_ANSWERED;
 
@@ -91,29 +88,28 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Convergence";
 
     "two-homes-are-out-of-reach" [C31]
         "Is every request answered if its coordinator is cut off from both other homes?"
-        quorums(2, 2, 3), losing(0).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]),
-        &[client(&[write("x", "1", 0)])];
+        quorums(2, 2, 3), losing(0).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]), ONE_WRITE;
         reached AN_UPDATE_IS_UNDER_WAY;
         holds REGISTERS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 
     "read-repairs" [C25]
         "Do homes converge through a read that repairs in the background?"
-        Leaderless { write_back: WriteBack::Asynchronous, ..quorums(1, 2, 2) }, losing(1),
+        repairing(1, 2, 2, WriteBack::Asynchronous), losing(1),
         &[client(&[write("x", "1", 0), read("x", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, HOMES_CONVERGE;
 
     "read-repairs-another-home" [C25]
         "Does a read repair another home that is behind?"
-        Leaderless { write_back: WriteBack::Asynchronous, ..quorums(1, 2, 2) }, losing(1),
+        repairing(1, 2, 2, WriteBack::Asynchronous), losing(1),
         &[client(&[write("x", "1", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, HOMES_CONVERGE;
 
     "read-repairs-a-deletion" [C25 C28]
         "Does a read repair another home that still holds a deleted value?"
-        Leaderless { write_back: WriteBack::Asynchronous, ..quorums(1, 2, 2) }, losing(1),
+        repairing(1, 2, 2, WriteBack::Asynchronous), losing(1),
         &[client(&[write("x", "1", 0), delete("x", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, HOMES_CONVERGE;

@@ -19,8 +19,6 @@ const ONE_HOME: Leaderless =
 
 const Z_AND_READ: &[Client] = &[client(&[write("z", "1", 0)]), client(&[read("z", 1)])];
 
-const WRITE_Z: &[Client] = &[client(&[write("z", "1", 0)])];
-
 /// A network that loses messages for good; timers that repeat lost messages fire without end.
 const fn losing(losses: u8, suspicions: u8) -> Environment {
     Environment::CALM.with_losses(losses).with_suspicions(suspicions).suspected_by(&[0]).repeating()
@@ -68,7 +66,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "home-that-nobody-waited-for" [C22]
         "Is a hint kept for a silent home after the client was answered?"
         Leaderless { replicas: 3, fallback: Fallback::KeepsHints, ..quorums(1, 1, 2) },
-        losing(1, 1), &[client(&[write("x", "1", 0)])];
+        losing(1, 1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, HINTS_ARE_KEPT_UNTIL_HANDED_OVER, HINTS_CAN_BE_HANDED_OVER;
 
@@ -118,7 +116,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
 
     "stand-in-restarts" [C22]
         "Does a hint reach its home if the replica that keeps it restarts?"
-        ONE_HOME, losing(0, 1).with_crashes(1), &[client(&[write("x", "1", 0)])];
+        ONE_HOME, losing(0, 1).with_crashes(1), ONE_WRITE;
         reached A_HINT_IS_KEPT;
         holds REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED,
             HINTS_ARE_KEPT_UNTIL_HANDED_OVER, HINTS_CAN_BE_HANDED_OVER;

@@ -1,6 +1,6 @@
 //! Versions from clocks that are set back.
 
-use super::clocks::{ONE_COPY, clocked};
+use super::clocks::ONE_COPY;
 use super::*;
 
 /// Clocks that agree and tick once, until one of them is set back.

@@ -21,13 +21,14 @@ mod siblings;
 mod write_back;
 mod writers;
 
-use super::{Leaderless, Safeguard, Versions, WriteBack};
+use super::{Agreement, Leaderless, Safeguard, Versions, WriteBack};
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{
     add, add_anywhere, client, client_with_context, client_with_token, compare_and_set, delete,
     read, read_anywhere, take, write, write_anywhere,
 };
+use holdfast_cluster::workloads::{ONE_WRITE, WRITE_AND_READ_TWICE};
 use holdfast_cluster::{
     Ask, At, Client, Environment, Property, Section, Session, Step, claims, scenarios,
 };
@@ -73,6 +74,26 @@ const fn quorums(write_quorum: u8, read_quorum: u8, copies: u8) -> Leaderless {
     }
 }
 
+/// The same, where reads write back.
+const fn repairing(
+    write_quorum: u8,
+    read_quorum: u8,
+    copies: u8,
+    write_back: WriteBack,
+) -> Leaderless {
+    Leaderless { write_back, ..quorums(write_quorum, read_quorum, copies) }
+}
+
+/// Quorums of w and r, with another source of versions.
+const fn clocked(write_quorum: u8, read_quorum: u8, copies: u8, versions: Versions) -> Leaderless {
+    Leaderless { versions, ..quorums(write_quorum, read_quorum, copies) }
+}
+
+/// Majorities of so many copies, which agree on every operation.
+const fn agreeing(copies: u8) -> Leaderless {
+    Leaderless { agreement: Agreement::Everything, ..Leaderless::majority(copies) }
+}
+
 /// The same without a safeguard.
 const fn without(safeguard: Safeguard, protocol: Leaderless) -> Leaderless {
     Leaderless { safeguards: protocol.safeguards.without(safeguard), ..protocol }
@@ -94,9 +115,8 @@ const fn suspicions(suspicions: u8, by: &[u8]) -> Environment {
 /// A writer at the first replica, and a reader at the second.
 const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 0)]), client(&[read("x", 1)])];
 
-/// A writer at the first replica, and a reader that moves to another replica after its first answer.
-const WRITE_AND_READ_TWICE: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
+/// One write of `z`, whose homes are the first three of four replicas.
+const WRITE_Z: &[Client] = &[client(&[write("z", "1", 0)])];
 
 /// Two writers at different replicas, one of which reads.
 const TWO_WRITERS: &[Client] =

@@ -23,8 +23,6 @@ const PATIENT: Leaderless = Leaderless {
     ..partial(PartialWrite::Indeterminate, WriteBack::Nobody)
 };
 
-const WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
-
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
     "partial-write-is-called-failed" [C17]
         "Can a reader see a write after its client was told that it failed?"
@@ -49,8 +47,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
 
     "write-back-is-given-up" [C19]
         "Can a reader see an indeterminate write and then miss it, if a write-back times out?"
-        Leaderless { write_back: WriteBack::WriteQuorum, ..quorums(2, 1, 2) }, GIVING_UP,
-        WRITE_AND_READ_TWICE;
+        repairing(2, 1, 2, WriteBack::WriteQuorum), GIVING_UP, WRITE_AND_READ_TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
@@ -63,14 +60,15 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
 
     "timer-of-another-request"
         "Does a coordinator's shared timer end a request that has just begun?"
-        PATIENT, GIVING_UP.with_down(&[1, 2]), WRITE;
+        PATIENT, GIVING_UP.with_down(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_UNDER_WAY;
         unreachable AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
 
     "timer-after-time-has-passed"
         "Does a coordinator end a request after its own deadline?"
-        PATIENT, ONCE.with_suspicions(1).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]), WRITE;
+        PATIENT, ONCE.with_suspicions(1).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]),
+        ONE_WRITE;
         reached AN_UPDATE_IS_UNDER_WAY, AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED;
 
@@ -81,8 +79,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
             fallback: Fallback::CountsForWrites,
             patience: Some(Patience { fallback: 1, deadline: 2 }),
             ..quorums(2, 2, 3)
-        }, ONCE.with_suspicions(2).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]),
-        &[client(&[write("z", "1", 0)])];
+        }, ONCE.with_suspicions(2).with_ticks(1).suspected_by(&[0]).with_down(&[1, 2]), WRITE_Z;
         reached A_HINT_IS_KEPT, EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_INDETERMINATE;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
@@ -97,7 +94,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
     "one-more-home-stores" [C22]
         "Does a coordinator remember which homes may lack an acknowledged write?"
         Leaderless { replicas: 4, fallback: Fallback::KeepsHints, ..quorums(1, 1, 3) }, ONCE,
-        &[client(&[write("z", "1", 0)])];
+        WRITE_Z;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, HOMES_THAT_LACK_UPDATES_ARE_REMEMBERED;
 };

@@ -117,8 +117,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
 
     "promises-are-recovered"
         "Does at most one of two compare-and-sets succeed if a home forgets the ballot that it promised?"
-        Leaderless { agreement: crate::Agreement::Everything, ..Leaderless::majority(3) },
-        SECOND_FORGETS,
+        agreeing(3), SECOND_FORGETS,
         &[
             client(&[compare_and_set("x", None, "1", 0)]),
             client(&[compare_and_set("x", None, "2", 2)]),

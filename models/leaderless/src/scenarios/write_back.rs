@@ -2,16 +2,6 @@
 
 use super::*;
 
-/// One writer, and a reader that asks one replica and then another.
-const fn repairing(
-    write_quorum: u8,
-    read_quorum: u8,
-    copies: u8,
-    write_back: WriteBack,
-) -> Leaderless {
-    Leaderless { write_back, ..quorums(write_quorum, read_quorum, copies) }
-}
-
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Write-back";
     "write-back-to-two-of-three" [C05]
         "Are reads linearizable if they write back to two of three replicas before they answer?"

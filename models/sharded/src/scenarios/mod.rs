@@ -11,6 +11,7 @@ use super::{CommitRule, ReadRule, Safeguard, Sharded};
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{client, read, transact, write};
+use holdfast_cluster::workloads::ON_CALL;
 use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 

@@ -2,12 +2,6 @@
 
 use super::*;
 
-/// Two doctors are on call. Each goes off if the other stays on: write skew.
-const ON_CALL: &[Client] = &[
-    client(&[transact(&["x", "y"], &[("x", "off")], 0)]),
-    client(&[transact(&["x", "y"], &[("y", "off")], 1)]),
-];
-
 pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
     "shards-commit-at-one-time"
         "Does a reader see both writes of a transaction over two shards or neither?"

@@ -22,16 +22,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "asynchronous-leader-restarts" [A02]
         "Does an acknowledged write survive a restart of the asynchronous leader, without a failover?"
-        SingleLeader { election: Election::Never, ..ASYNCHRONOUS }, failures(2, 0),
-        &[client(&[write("x", "1", 0), read("x", 0)])];
+        LED, failures(2, 0), OWN_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds NO_ACKNOWLEDGED_UPDATE_IS_LOST, DISKS_HOLD_WHAT_WAS_SAID,
             ACKNOWLEDGED_UPDATES_ARE_ON_DISK, REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "asynchronous-lazy-disk" [A03]
         "Does an acknowledged write survive a power failure of the leader if its disk is synced later?"
-        SingleLeader { election: Election::Never, persistence: Persistence::Lazy, ..ASYNCHRONOUS },
-        CALM.with_unclean_crashes(1), ONE_WRITE;
+        SingleLeader { persistence: Persistence::Lazy, ..LED }, CALM.with_unclean_crashes(1),
+        ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
@@ -54,7 +53,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "reads-carry-a-token" [A07]
         "Are a session's reads monotonic if they carry a token and replicas that are behind refuse?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
+        TOKEN_READS, CALM,
         &[
             client_with_token(&[write("x", "1", 0), read_anywhere("x"), read_anywhere("x")]),
             client(&[write("x", "2", 0)]),
@@ -64,7 +63,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
 
     "reading-session-carries-a-token" [A07]
         "Does a token serve a session that only reads?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
+        TOKEN_READS, CALM,
         &[
             client(&[write("x", "1", 0)]),
             client_with_token(&[read_anywhere("x"), read_anywhere("x")]),

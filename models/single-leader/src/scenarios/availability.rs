@@ -29,18 +29,17 @@ pub(super) const NO_WRITES: &[(Property<SingleLeader>, Verdict)] = claims! {
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
     "one-of-one-followers-down" [A17]
         "Does a write complete while the only follower that must acknowledge is down?"
-        SingleLeader { ack: AckRule::Followers(1), ..ASYNCHRONOUS }, down(&[1], 0), ONE_WRITE;
+        ONE_FOLLOWER, down(&[1], 0), ONE_WRITE;
         claims NO_WRITES;
 
     "one-of-two-followers-down" [A17]
         "Does a write that needs one acknowledgement complete while one of two followers is down?"
-        SingleLeader { ack: AckRule::Followers(1), ..SingleLeader::majority(3) }, down(&[1], 0),
-        ONE_WRITE;
+        SingleLeader { ack: AckRule::Followers(1), ..MAJORITY }, down(&[1], 0), ONE_WRITE;
         claims WRITES;
 
     "synchronous-with-a-follower-down" [A26]
         "Does a write complete while a follower is down, if all must acknowledge?"
-        SingleLeader { ack: AckRule::All, ..SingleLeader::majority(3) }, down(&[2], 0), ONE_WRITE;
+        SingleLeader { ack: AckRule::All, ..MAJORITY }, down(&[2], 0), ONE_WRITE;
         claims NO_WRITES;
 
     "asynchronous-with-all-followers-down" [A26]
@@ -50,26 +49,26 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
 
     "majority-with-the-leader-down" [A67]
         "Do a write and a read complete while the leader of three is down?"
-        SingleLeader::majority(3), down(&[0], 1), &[client(&[write("x", "1", 1), read("x", 1)])];
+        MAJORITY, down(&[0], 1), &[client(&[write("x", "1", 1), read("x", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "majority-down" [A67]
         "Does a write complete while a majority is down?"
-        SingleLeader::majority(3), down(&[1, 2], 1).alike(&[1, 2]), ONE_WRITE;
+        MAJORITY, down(&[1, 2], 1).alike(&[1, 2]), ONE_WRITE;
         claims NO_WRITES;
 
     "majority-down-read" [A67]
         "Does a linearizable read complete while a majority is down?"
-        SingleLeader::majority(3), down(&[1, 2], 1).alike(&[1, 2]), READ;
+        MAJORITY, down(&[1, 2], 1).alike(&[1, 2]), READ;
         reached A_READ_WAITS;
         unreachable A_READ_IS_ANSWERED;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "majority-down-weak-read" [A67]
         "Does a read at any replica complete while a majority is down?"
-        SingleLeader { read: ReadRule::FollowerLocal, ..SingleLeader::majority(3) },
-        down(&[0, 1], 1), &[client(&[read("x", 2)])];
+        SingleLeader { read: ReadRule::FollowerLocal, ..MAJORITY }, down(&[0, 1], 1),
+        &[client(&[read("x", 2)])];
         reached A_READ_IS_ANSWERED;
         holds REPLICAS_ARE_WELL_FORMED;
 
@@ -82,21 +81,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
 
     "isolated-leader" [A67]
         "Does a write complete at a leader that is cut off?"
-        SingleLeader::majority(3), suspicions(1).cutting(ISOLATED).alike(&[1, 2]), ONE_WRITE;
+        MAJORITY, suspicions(1).cutting(ISOLATED).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_APPENDED, TWO_REPLICAS_LEAD_AT_ONCE;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "majority-side" [A67]
         "Does a write complete on the majority side of a partition?"
-        SingleLeader::majority(3), suspicions(1).cutting(ISOLATED),
+        MAJORITY, suspicions(1).cutting(ISOLATED),
         &[client(&[write("x", "1", 1), read("x", 1)]), client(&[read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "partition-heals" [A67]
         "Are writes and reads linearizable while a partition appears and heals?"
-        SingleLeader::majority(3),
+        MAJORITY,
         CALM.with_partitions(1).with_suspicions(1).splitting(ISOLATED).repeating().alike(&[1, 2]),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
@@ -104,6 +103,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
 
     "deaf-leader" [A68]
         "Does a write complete at a leader whose messages arrive but which receives none?"
-        SingleLeader::majority(3), CALM.cutting(DEAF).repeating().alike(&[1, 2]), ONE_WRITE;
+        MAJORITY, CALM.cutting(DEAF).repeating().alike(&[1, 2]), ONE_WRITE;
         claims NO_WRITES;
 };

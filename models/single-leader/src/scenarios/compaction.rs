@@ -9,30 +9,28 @@ const COMPACTING: SingleLeader = SingleLeader {
     ack: AckRule::Majority,
     read: ReadRule::FollowerLocal,
     compact_after: Some(1),
-    ..SingleLeader::majority(3)
+    ..MAJORITY
 };
+
+/// One message is lost for good, and senders repeat theirs without end.
+const ONE_IS_LOST: Environment = CALM.with_losses(1).repeating().alike(&[1, 2]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-the-compacted-log" [A64]
         "Does a follower catch up if the leader has compacted its next entries?"
-        COMPACTING, CALM.with_losses(1).repeating().alike(&[1, 2]),
-        &[client(&[add("n", 1, 0), add("n", 10, 0)])];
+        COMPACTING, ONE_IS_LOST, ADD_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
 
     "follower-behind-a-log-that-keeps-its-end" [A64]
         "Does a follower catch up if the leader compacts its log but keeps the last entry?"
-        SingleLeader { compact_keeping: 1, ..COMPACTING },
-        CALM.with_losses(1).repeating().alike(&[1, 2]),
-        &[client(&[add("n", 1, 0), add("n", 10, 0)])];
+        SingleLeader { compact_keeping: 1, ..COMPACTING }, ONE_IS_LOST, ADD_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
 
     "no-snapshot-for-what-was-compacted" [A64]
         "Does a follower catch up if the leader sends its remaining entries instead of a snapshot?"
-        without(Safeguard::SnapshotForPurged, COMPACTING),
-        CALM.with_losses(1).repeating().alike(&[1, 2]),
-        &[client(&[add("n", 1, 0), add("n", 10, 0)])];
+        without(Safeguard::SnapshotForPurged, COMPACTING), ONE_IS_LOST, ADD_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated QUIET_MEANS_CONVERGED 14;
@@ -54,7 +52,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
 
     "voters-have-compacted-their-logs" [A34 A64]
         "Does an acknowledged write survive an election by replicas that have compacted it?"
-        SingleLeader { compact_after: Some(1), ..SingleLeader::majority(3) },
+        SingleLeader { compact_after: Some(1), ..MAJORITY },
         suspicions(1).with_repeats(1).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, A_LATER_LEADER_ACKNOWLEDGES,
             A_DEPOSED_LEADER_FOLLOWS;
@@ -64,13 +62,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
 
     "shown-entries-are-not-compacted" [A64]
         "Can a replica that compacts visible entries still follow a new leader?"
-        SingleLeader {
-            ack: AckRule::Followers(1),
-            visibility: Visibility::Appended,
-            compact_after: Some(2),
-            ..ASYNCHRONOUS
-        }, suspicions(1).with_clients_alike(),
-        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+        SingleLeader { visibility: Visibility::Appended, compact_after: Some(2), ..ONE_FOLLOWER },
+        suspicions(1).with_clients_alike(), TWO_WRITERS;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
 
@@ -88,11 +81,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
 
     "next-leader-holds-something-else" [A64]
         "Does a deposed leader converge if its successor holds other entries where it has compacted its own?"
-        SingleLeader {
-            ack: AckRule::Followers(1),
-            compact_after: Some(1),
-            ..of_three(ASYNCHRONOUS)
-        }, suspicions(1).suspected_by(&[1]).repeating().cutting(&[(1, 2), (2, 1)]), ONE_WRITE;
+        SingleLeader { compact_after: Some(1), ..of_three(ONE_FOLLOWER) },
+        suspicions(1).suspected_by(&[1]).repeating().cutting(&[(1, 2), (2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
@@ -111,12 +101,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
 
     "follower-has-compacted-more-than-a-message" [A64]
         "Does a leader continue with a follower that has compacted more than one message carries?"
-        SingleLeader {
-            ack: AckRule::Followers(1),
-            compact_after: Some(2),
-            batch: 1,
-            ..ASYNCHRONOUS
-        }, suspicions(2).with_losses(1).repeating(), ONE_WRITE;
+        SingleLeader { compact_after: Some(2), batch: 1, ..ONE_FOLLOWER },
+        suspicions(2).with_losses(1).repeating(), ONE_WRITE;
         claims COMES_ROUND;
 };
 

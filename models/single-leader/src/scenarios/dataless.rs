@@ -1,7 +1,6 @@
 //! Members without data: witnesses acknowledge and vote, arbiters only vote.
 
 use super::availability::{NO_WRITES, WRITES, down};
-use super::majority::MAJORITY;
 use super::*;
 use crate::Persistence;
 

@@ -1,6 +1,5 @@
 //! Disks that forget part of what was synced: the end of a log is missing, or an older copy is in its place.
 
-use super::majority::MAJORITY;
 use super::*;
 use crate::{Notice, Rejoin};
 

@@ -3,9 +3,6 @@
 use super::*;
 use crate::Truncation;
 
-/// Two replicas: both acknowledge, and either may take over.
-const BOTH: SingleLeader = SingleLeader { ack: AckRule::All, ..ASYNCHRONOUS };
-
 const fn truncating(truncation: Truncation, protocol: SingleLeader) -> SingleLeader {
     SingleLeader { truncation, ..protocol }
 }
@@ -13,33 +10,30 @@ const fn truncating(truncation: Truncation, protocol: SingleLeader) -> SingleLea
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
     "old-leader-keeps-its-tail" [A20]
         "Do logs agree if a deposed leader returns and keeps entries that no other replica has?"
-        SingleLeader { ack: AckRule::Followers(1), ..truncating(Truncation::Never, ASYNCHRONOUS) },
-        suspicions(1), &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)])];
+        truncating(Truncation::Never, ONE_FOLLOWER), suspicions(1),
+        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         violated LOGS_MATCH 6, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 5;
 
     "majority-without-truncation" [A45]
         "Do logs agree if followers of a majority protocol keep conflicting entries?"
-        truncating(Truncation::Never, SingleLeader::majority(3)),
-        suspicions(1).at_most_once().alike(&[1, 2]), TWO_WRITES;
+        truncating(Truncation::Never, MAJORITY), suspicions(1).at_most_once().alike(&[1, 2]),
+        TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LOGS_MATCH 8, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 7;
 
     "restarted-leader-truncates" [A21]
         "Does an acknowledged write survive if a restarted leader truncates to its commit index?"
-        SingleLeader {
-            ack: AckRule::Followers(1),
-            election: Election::Never,
-            ..truncating(Truncation::HighWatermark, ASYNCHRONOUS)
-        }, failures(1, 0), ONE_WRITE;
+        SingleLeader { ack: AckRule::Followers(1), ..truncating(Truncation::HighWatermark, LED) },
+        failures(1, 0), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
 
     "truncation-to-the-high-watermark" [A46]
         "Does an acknowledged write survive if a restarted follower truncates to its high watermark and takes over?"
-        SingleLeader { election: Election::Fenced, ..truncating(Truncation::HighWatermark, BOTH) },
+        SingleLeader { election: Election::Fenced, ..truncating(Truncation::HighWatermark, ALL) },
         failures(1, 1).with_repeats(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -47,15 +41,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
 
     "truncation-by-epoch-and-position" [A47]
         "Does an acknowledged write survive if followers truncate only entries that conflict with the leader's log?"
-        BOTH, failures(1, 2), ONE_WRITE;
+        ALL, failures(1, 2), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_CAN_KEEP_DIFFERENCES, LOGS_MATCH,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "truncation-by-snapshot" [A47]
         "Does an acknowledged write survive if a diverged follower replaces its log by the leader's?"
-        truncating(Truncation::Snapshot, SingleLeader::majority(3)),
-        suspicions(1).at_most_once().alike(&[1, 2]), TWO_WRITES;
+        truncating(Truncation::Snapshot, MAJORITY), suspicions(1).at_most_once().alike(&[1, 2]),
+        TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, LOGS_MATCH,
             ACKNOWLEDGED_LOGS_AGREE, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
@@ -63,31 +57,28 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
 
     "message-proves-a-part-of-the-log" [A47]
         "Does a follower commit only the part of its log that a message has verified?"
-        SingleLeader { batch: 1, ..SingleLeader::majority(3) },
+        SingleLeader { batch: 1, ..MAJORITY },
         suspicions(1).with_repeats(1).cutting(&[(0, 2), (2, 0)]).suspected_by(&[1]).at_most_once()
-            .with_clients_alike(),
-        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+            .with_clients_alike(), TWO_WRITERS;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "logs-converge" [A45]
         "Do all logs become equal once nothing more happens?"
-        SingleLeader::majority(3), suspicions(1).repeating().alike(&[1, 2]), ONE_WRITE;
+        MAJORITY, suspicions(1).repeating().alike(&[1, 2]), ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
 
     "lost-messages-are-repeated" [A45]
         "Do all logs become equal if a message is lost?"
-        SingleLeader { election: Election::Never, ..ASYNCHRONOUS },
-        CALM.with_losses(1).repeating().with_clients_alike(),
-        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+        LED, CALM.with_losses(1).repeating().with_clients_alike(), TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG, QUIET_MEANS_CONVERGED;
 
     "truncation-by-epoch-and-position-at-length" [A47] thorough
         "Do acknowledged writes survive two failovers of three replicas whose logs diverge?"
-        of_three(BOTH), failures(1, 2).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        of_three(ALL), failures(1, 2).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 };

@@ -7,9 +7,6 @@ const EXACTLY_ONCE: Property<SingleLeader> = Property::guarantee(Guarantee::Exac
 /// Adds one and reads the result.
 const COUNT: &[Client] = &[client(&[add("n", 1, 0), read("n", 0)])];
 
-/// Adds one at any leader, and retries at other replicas if need be.
-const COUNT_ANYWHERE: &[Client] = &[client(&[add_anywhere("n", 1)])];
-
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
     "request-arrives-twice" [A61]
         "Is a write applied twice if its request arrives twice and the leader keeps no client table?"
@@ -35,8 +32,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
 
     "duplicate-reaches-the-next-leader" [A62]
         "Does the next leader recognise a retried write?"
-        SingleLeader::majority(3), suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]),
-        COUNT_ANYWHERE;
+        MAJORITY, suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]), ADD_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_INHERITED_UPDATE_IS_AWAITED,
             A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
@@ -44,30 +40,28 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
 
     "duplicate-of-what-the-next-leader-has-shown" [A62]
         "Does a new leader recognise a retry of a write that it showed to readers as a follower?"
-        ASYNCHRONOUS, suspicions(1).with_retries(1).at_most_once(), COUNT_ANYWHERE;
+        ASYNCHRONOUS, suspicions(1).with_retries(1).at_most_once(), ADD_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE;
 
     "duplicate-after-a-later-update" [A62]
         "Does a restarted leader answer a retry with the result of the right write?"
-        SingleLeader { ack: AckRule::Followers(1), election: Election::Never, ..ASYNCHRONOUS },
-        failures(1, 0).sparing(&[1]).with_clients_alike(),
-        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+        SingleLeader { ack: AckRule::Followers(1), ..LED },
+        failures(1, 0).sparing(&[1]).with_clients_alike(), TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE,
             ACKNOWLEDGED_UPDATES_ARE_ON_DISK;
 
     "next-leader-starts-an-empty-table" [A62]
         "Is a retried write applied twice if the next leader does not inherit the client table?"
-        without(Safeguard::ClientTableInherited, SingleLeader::majority(3)),
-        suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]), COUNT_ANYWHERE;
+        without(Safeguard::ClientTableInherited, MAJORITY),
+        suspicions(1).with_retries(1).at_most_once().alike(&[1, 2]), ADD_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         violated REQUESTS_ARE_APPENDED_ONCE 8;
 
     "duplicate-reaches-later-leaders" [A62] thorough
         "Do two later leaders recognise a retried write?"
-        SingleLeader::majority(3), suspicions(2).with_retries(1).at_most_once().alike(&[1, 2]),
-        COUNT_ANYWHERE;
+        MAJORITY, suspicions(2).with_retries(1).at_most_once().alike(&[1, 2]), ADD_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, EXACTLY_ONCE,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;

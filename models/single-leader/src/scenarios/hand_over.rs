@@ -1,6 +1,5 @@
 //! Leadership transfer: a leader that is about to stop asks a follower to take over.
 
-use super::majority::MAJORITY;
 use super::*;
 use crate::Leaving;
 

@@ -27,6 +27,10 @@ pub(super) const fn controlled(replicas: u8) -> Environment {
 /// The leader evicts a follower, and restarts. Links keep their order, which leaves less to explore.
 const REJOINING: Environment = failures(1, 1).suspected_by(&[0]).in_order().sparing(&[1, 2, 3]);
 
+/// The leader of three suspects its followers, twice.
+const TWO_EVICTIONS: Environment =
+    controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]);
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
     "leader-is-appointed-from-the-in-sync-set" [A28]
         "Does an acknowledged write survive if followers leave the in-sync set only through the registry?"
@@ -105,9 +109,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
 
     "eligible-while-nothing-is-acknowledged" [A33]
         "Can a replica become leader that left the in-sync set when it was too small to acknowledge writes?"
-        in_sync(3, 2),
-        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        in_sync(3, 2), TWO_EVICTIONS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_FOLLOWER_IS_EVICTED,
             A_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
@@ -115,17 +117,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
 
     "eligible-for-too-long" [A33]
         "Is a future leader complete if it stays eligible after others could acknowledge without it?"
-        without(Safeguard::EligibleCleared, in_sync(3, 2)),
-        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
-        ONE_WRITE;
+        without(Safeguard::EligibleCleared, in_sync(3, 2)), TWO_EVICTIONS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 12, WHOEVER_MAY_LEAD_IS_COMPLETE 13;
 
     "everybody-is-eligible" [A33]
         "Can any replica become leader if several left the in-sync set while no write could be acknowledged?"
-        in_sync(3, 3),
-        controlled(3).with_suspicions(2).suspected_by(&[0]).at_most_once().alike(&[1, 2]), &[];
+        in_sync(3, 3), TWO_EVICTIONS, &[];
         reached EVERY_FOLLOWER_IS_ELIGIBLE;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 

@@ -1,6 +1,6 @@
 //! Joint consensus: two members change at the same time.
 
-use super::growth::NEW_ONES_HEAR_ONLY_ZERO;
+use super::growth::{NEW_ONES_ANSWER, TWO_JOIN};
 use super::membership::{MEMBERSHIP_HOLDS, ZERO_REACHES_ONE, add_replica, remove};
 use super::*;
 use crate::Changing;
@@ -9,7 +9,7 @@ const fn jointly(protocol: SingleLeader) -> SingleLeader {
     SingleLeader { changing: Changing::Jointly, ..protocol }
 }
 
-const THREE: SingleLeader = jointly(SingleLeader::majority(3));
+const THREE: SingleLeader = jointly(MAJORITY);
 
 /// Three members, and two replicas that join them.
 const FIVE: SingleLeader =
@@ -23,10 +23,7 @@ const fn once_committed(protocol: SingleLeader) -> SingleLeader {
 const GROWS: SingleLeader =
     jointly(SingleLeader { members: MEMBERS_3, batch: 1, ..SingleLeader::majority(4) });
 
-/// Replicas 0 and 2 reach each other through 1 alone.
-const ONE_BETWEEN: Environment = ONE_SUSPECTS.cutting(&[(0, 2), (2, 0)]);
-
-/// The same, and replica 1 restarts.
+/// Replicas 0 and 2 reach each other through 1 alone, which restarts.
 const ONE_BETWEEN_RESTARTS: Environment = ONE_BETWEEN.with_crashes(1).sparing(&[0, 2]);
 
 /// The leader does not reach replica 2, and replica 1 may restart: then it misses what is on its way. The client does
@@ -36,8 +33,6 @@ const ONE_MISSES_ENTRIES: Environment =
 
 /// The leader does not reach replica 2.
 const TWO_HEARS_NOTHING: Environment = CALM.cutting(&[(0, 2), (2, 0)]);
-
-const NEW_ONES_ANSWER: Environment = ONE_SUSPECTS.cutting(NEW_ONES_HEAR_ONLY_ZERO);
 
 /// Two operators who do not wait for each other, and a writer.
 const TWO_LEAVE: &[Client] =
@@ -65,8 +60,6 @@ const CHANGES_HOLD: &[(Property<SingleLeader>, Verdict)] = claims! {
     holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, LOGS_MATCH,
         LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 };
-
-const TWO_JOIN: &[Client] = &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus";
     "two-leave-jointly"

@@ -14,7 +14,7 @@ const ONLY_THE_LEARNER_HEARS: Environment =
 
 /// Two members, and a third replica that is added to them.
 const fn growing(joining: Joining) -> SingleLeader {
-    SingleLeader { members: ReplicaSet::first(2), joining, ..SingleLeader::majority(3) }
+    SingleLeader { members: ReplicaSet::first(2), joining, ..MAJORITY }
 }
 
 /// The addition is repeated, as clients do while it is refused.

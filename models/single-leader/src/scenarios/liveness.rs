@@ -5,8 +5,7 @@ use super::*;
 use crate::{Eviction, Truncation};
 
 /// An asynchronous leader that compacts its log after every applied entry.
-const COMPACTING: SingleLeader =
-    SingleLeader { election: Election::Never, compact_after: Some(1), ..ASYNCHRONOUS };
+const COMPACTING: SingleLeader = SingleLeader { compact_after: Some(1), ..LED };
 
 /// A network that loses messages for good. Every message that may be lost is repeated without end.
 const fn losing(losses: u8) -> Environment {
@@ -16,7 +15,8 @@ const fn losing(losses: u8) -> Environment {
 /// The first leader has died. Faults end, and the others miss it.
 const LEADER_IS_DEAD: Environment = CALM.with_down(&[0]).repeating().retrying().stabilizing(0, 2);
 
-const ADD_TWICE: &[Client] = &[client(&[add("n", 1, 0), add("n", 10, 0)])];
+/// One suspicion. Replicas repeat their messages and clients retry, without end.
+const FAILOVER: Environment = suspicions(1).repeating().retrying();
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
     "purged-entries-arrive-as-a-snapshot" [A64]
@@ -34,13 +34,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "client-asks-until-it-is-answered"
         "Is a client that retries answered eventually if a message is lost?"
-        SingleLeader::majority(3), losing(1).retrying(), ADD_TWICE;
+        MAJORITY, losing(1).retrying(), ADD_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, CONVERGES;
 
     "client-asks-once"
         "Is a client that never retries answered eventually if a message is lost?"
-        SingleLeader::majority(3), losing(1), ADD_TWICE;
+        MAJORITY, losing(1), ADD_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 3;
@@ -54,8 +54,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "read-waits-for-a-new-leader" [A51]
         "Is a read answered eventually that arrives before a new leader knows its commit index?"
-        SingleLeader { ack: AckRule::Followers(1), ..ASYNCHRONOUS },
-        suspicions(1).repeating().retrying(), &[client(&[read_anywhere("x")])];
+        ONE_FOLLOWER, FAILOVER, &[client(&[read_anywhere("x")])];
         reached ANOTHER_REPLICA_LEADS, A_READ_WAITS;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
@@ -68,35 +67,26 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "leader-restarts-alone" [A02]
         "Is a client answered eventually by a restarted leader that no follower can reach?"
-        SingleLeader { election: Election::Never, ..ASYNCHRONOUS },
-        failures(1, 0).with_down(&[1]).repeating().retrying(),
-        &[client(&[write("x", "1", 0), read("x", 0)])];
+        LED, failures(1, 0).with_down(&[1]).repeating().retrying(), OWN_WRITE;
         reached A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, LINEARIZABLE;
 
     "leader-refuses-what-is-new" [D08]
         "Is a retried write answered eventually by a leader that refuses new writes?"
-        SingleLeader { election: Election::Never, lag_limit: Some(1), ..ASYNCHRONOUS },
-        losing(1).with_down(&[1]).retrying(), ONE_WRITE;
+        SingleLeader { lag_limit: Some(1), ..LED }, losing(1).with_down(&[1]).retrying(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, DUPLICATES_HEAR_THE_SAME, EVERY_REQUEST_IS_ANSWERED;
 
     "deaf-leader-is-asked-again" [A68]
         "Is a client answered eventually by a leader whose messages arrive but which receives none?"
-        SingleLeader::majority(3), losing(0).retrying().cutting(&[(1, 0), (2, 0)]), ONE_WRITE;
+        MAJORITY, losing(0).retrying().cutting(&[(1, 0), (2, 0)]), ONE_WRITE;
         reached AN_UPDATE_IS_APPENDED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 4;
 
     "removed-replica-is-not-waited-for" [A60]
         "Are writes acknowledged eventually if a removed replica still answers?"
-        SingleLeader {
-            ack: AckRule::All,
-            election: Election::Anyone,
-            read: ReadRule::LeaderLocal,
-            eviction: Eviction::Deposed,
-            ..SingleLeader::majority(3)
-        }, losing(0).retrying(),
+        SingleLeader { eviction: Eviction::Deposed, ..of_three(ALL) }, losing(0).retrying(),
         &[
             client(&[write("x", "1", 0)]),
             client(&[Step::Ask(Ask::RemoveReplica(2), At::Replica(0))]),
@@ -106,40 +96,36 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "old-leader-comes-round" [A47]
         "Can a cluster always recover from a failover that leaves two diverging logs?"
-        SingleLeader { ack: AckRule::Followers(1), ..ASYNCHRONOUS },
-        suspicions(1).repeating().retrying(), WRITE_ANYWHERE;
+        ONE_FOLLOWER, FAILOVER, WRITE_ANYWHERE;
         reached A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, CONVERGES, CAN_ALWAYS_RECOVER;
 
     "old-leader-never-comes-round" [A20]
         "Can a cluster always recover if a deposed leader keeps its conflicting entries?"
-        SingleLeader { ack: AckRule::Followers(1), truncation: Truncation::Never, ..ASYNCHRONOUS },
-        suspicions(1).repeating().retrying(), WRITE_ANYWHERE;
+        SingleLeader { truncation: Truncation::Never, ..ONE_FOLLOWER }, FAILOVER, WRITE_ANYWHERE;
         reached A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated CONVERGES 10, CAN_ALWAYS_RECOVER 6;
 
     "replaced-leader-is-waited-for-again" [A24]
         "Does a leader wait for the deposed leader again once that has caught up?"
-        SingleLeader { ack: AckRule::All, eviction: Eviction::Deposed, ..ASYNCHRONOUS },
-        suspicions(1).repeating().retrying(), WRITE_ANYWHERE;
+        SingleLeader { eviction: Eviction::Deposed, ..ALL }, FAILOVER, WRITE_ANYWHERE;
         claims IS_WAITED_FOR_AGAIN;
 
     "silent-follower-is-waited-for-again" [A27]
         "Does a leader wait for a dropped follower again once that has caught up?"
-        SingleLeader { ack: AckRule::All, eviction: Eviction::Local, ..ASYNCHRONOUS },
-        suspicions(1).repeating().retrying(), WRITE_ANYWHERE;
+        SingleLeader { eviction: Eviction::Local, ..ALL }, FAILOVER, WRITE_ANYWHERE;
         claims IS_WAITED_FOR_AGAIN;
 
     "replaced-leader-is-ignored" [A45]
         "Do logs converge if a deposed leader's messages arrive again and again?"
-        SingleLeader::majority(3), suspicions(1).suspected_by(&[1]).repeating(), ONE_WRITE;
+        MAJORITY, suspicions(1).suspected_by(&[1]).repeating(), ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, CONVERGES;
 
     "replaced-leader-is-believed" [A45]
         "Do logs converge if followers ignore the epoch of messages?"
-        without(Safeguard::StaleEpochsRejected, SingleLeader::majority(3)),
+        without(Safeguard::StaleEpochsRejected, MAJORITY),
         suspicions(1).suspected_by(&[1]).repeating(), ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -165,13 +151,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
 
     "timeouts-exceed-an-election"
         "Is a client answered eventually after the leader has died, if timeouts are longer than an election takes?"
-        SingleLeader::majority(3), LEADER_IS_DEAD, WRITE_ANYWHERE;
+        MAJORITY, LEADER_IS_DEAD, WRITE_ANYWHERE;
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
     "timeouts-interrupt-elections"
         "Is a client answered eventually after the leader has died, if timeouts are shorter than an election takes?"
-        SingleLeader::majority(3), LEADER_IS_DEAD.hasty(), WRITE_ANYWHERE;
+        MAJORITY, LEADER_IS_DEAD.hasty(), WRITE_ANYWHERE;
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 8;

@@ -3,8 +3,6 @@
 use super::*;
 use crate::Persistence;
 
-pub(super) const MAJORITY: SingleLeader = SingleLeader::majority(3);
-
 const fn persisting(persistence: Persistence) -> SingleLeader {
     SingleLeader { persistence, ..MAJORITY }
 }

@@ -1,6 +1,6 @@
 //! Majority replication with the largest bounds that still finish in acceptable time.
 
-use super::majority::{MAJORITY, MAJORITY_HOLDS};
+use super::majority::MAJORITY_HOLDS;
 use super::*;
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority, at length";

@@ -12,12 +12,7 @@ pub(super) const fn add_replica(added: u8, replica: u8) -> Step {
 }
 
 /// All members acknowledge, and any follower may take over.
-const ALL_OF_THREE: SingleLeader = SingleLeader {
-    ack: AckRule::All,
-    election: Election::Anyone,
-    read: ReadRule::LeaderLocal,
-    ..SingleLeader::majority(3)
-};
+const ALL_OF_THREE: SingleLeader = of_three(ALL);
 
 /// Two operators, each with a change of their own.
 const TWO_REMOVALS: &[Client] = &[client(&[remove(1, 0)]), client(&[remove(2, 0)])];
@@ -28,14 +23,13 @@ pub(super) const ZERO_REACHES_ONE: &[(u8, u8)] = &[(0, 2), (0, 3), (3, 0)];
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
     "one-change-at-a-time" [A60]
         "Do members change without losing an acknowledged write?"
-        SingleLeader::majority(3), suspicions(1).at_most_once().alike(&[1, 2]).with_clients_alike(),
-        TWO_REMOVALS;
+        MAJORITY, suspicions(1).at_most_once().alike(&[1, 2]).with_clients_alike(), TWO_REMOVALS;
         claims MEMBERSHIP_HOLDS;
 
     "replica-joins" [A60]
         "Can a new replica vote and acknowledge as soon as it is added?"
-        SingleLeader { members: ReplicaSet::first(2), ..SingleLeader::majority(3) },
-        suspicions(1).at_most_once(), &[client(&[write("x", "1", 0), add_replica(2, 0)])];
+        SingleLeader { members: ReplicaSet::first(2), ..MAJORITY }, suspicions(1).at_most_once(),
+        &[client(&[write("x", "1", 0), add_replica(2, 0)])];
         claims MEMBERSHIP_HOLDS;
 
     "leader-removes-itself" [A60]
@@ -83,7 +77,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
 
     "removed-replica-stands" [A60]
         "Can a removed replica become leader if it has not heard of its removal?"
-        SingleLeader::majority(3),
+        MAJORITY,
         suspicions(1).suspected_by(&[2]).at_most_once().cutting(&[(0, 2), (2, 0)]),
         // The removal that comes second has to wait for the first, even if a write came into
         // the log after that.
@@ -96,35 +90,34 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
 
     "leader-that-waits-for-nobody-leaves" [A60]
         "Do followers learn that an asynchronous leader has removed itself?"
-        SingleLeader { ack: AckRule::Asynchronous, ..SingleLeader::majority(3) },
-        CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
+        SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY }, CALM.alike(&[1, 2]),
+        &[client(&[remove(0, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "leader-that-shows-what-is-appended-leaves" [A60]
         "Does a leader finish its own removal if readers see appended entries at once?"
-        SingleLeader { visibility: Visibility::Appended, ..SingleLeader::majority(3) },
-        CALM.alike(&[1, 2]), &[client(&[remove(0, 0)])];
+        SingleLeader { visibility: Visibility::Appended, ..MAJORITY }, CALM.alike(&[1, 2]),
+        &[client(&[remove(0, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE, A_LEADER_STEPS_DOWN;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "one-change-after-another" [A60]
         "Can all members but one leave, one after another?"
-        SingleLeader::majority(3), CALM,
-        &[client(&[remove(1, 0), remove(2, 0), remove(0, 0), write("x", "1", 0)])];
+        MAJORITY, CALM, &[client(&[remove(1, 0), remove(2, 0), remove(0, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_LEADER_IS_ALONE;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, QUIET_MEANS_CONVERGED;
 
     "whoever-joins-gets-everything" [A60]
         "Does a new member receive the whole log if a message carries one entry?"
-        SingleLeader { members: ReplicaSet::first(2), batch: 1, ..SingleLeader::majority(3) },
-        CALM.at_most_once(), &[client(&[write("x", "1", 0), add_replica(2, 0)])];
+        SingleLeader { members: ReplicaSet::first(2), batch: 1, ..MAJORITY }, CALM.at_most_once(),
+        &[client(&[write("x", "1", 0), add_replica(2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG;
 
     "leader-restarts-while-it-leaves" [A60]
         "Does a leader that restarts during its own removal stand for election to finish it?"
-        SingleLeader::majority(3), failures(1, 1).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
+        MAJORITY, failures(1, 1).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
         &[client(&[remove(0, 0)])];
         reached MEMBERS_CHANGE, A_REMOVED_REPLICA_STANDS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE,
@@ -141,7 +134,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
 
     "two-changes-at-once" [A60]
         "Does an acknowledged write survive if two members leave at the same time?"
-        without(Safeguard::OneChangeAtATime, SingleLeader::majority(3)), ONE_SUSPECTS,
+        without(Safeguard::OneChangeAtATime, MAJORITY), ONE_SUSPECTS,
         &[client(&[remove(1, 0)]), client(&[remove(2, 0)]), client(&[write("x", "1", 0)])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -39,9 +39,10 @@ use super::{AckRule, Election, ReadRule, Safeguard, SingleLeader};
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{
-    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, read_anywhere,
-    take, transact, write, write_anywhere,
+    add, client, client_with_token, compare_and_set, delete, read, read_anywhere, take, transact,
+    write, write_anywhere,
 };
+use holdfast_cluster::workloads::{ADD_ANYWHERE, ONE_WRITE};
 use holdfast_cluster::{
     Ask, At, Client, Environment, Property, Section, Step, Verdict, claims, scenarios,
 };
@@ -107,6 +108,18 @@ const ASYNCHRONOUS: SingleLeader = SingleLeader {
     ..SingleLeader::majority(2)
 };
 
+/// One asynchronous leader, known from the start.
+const LED: SingleLeader = SingleLeader { election: Election::Never, ..ASYNCHRONOUS };
+
+/// One follower acknowledges; any follower may take over.
+const ONE_FOLLOWER: SingleLeader = SingleLeader { ack: AckRule::Followers(1), ..ASYNCHRONOUS };
+
+/// Two replicas: both acknowledge, the previous leader included, and either may take over.
+const ALL: SingleLeader = SingleLeader { ack: AckRule::All, ..ASYNCHRONOUS };
+
+/// Three replicas: a majority acknowledges, a majority elects.
+const MAJORITY: SingleLeader = SingleLeader::majority(3);
+
 const MEMBERS_3: ReplicaSet = ReplicaSet::first(3);
 
 const LINEARIZABLE: Property<SingleLeader> = Property::guarantee(Guarantee::Linearizable);
@@ -138,14 +151,20 @@ const fn failures(crashes: u8, suspicions: u8) -> Environment {
     CALM.with_crashes(crashes).with_suspicions(suspicions)
 }
 
-/// One client, one update at the first leader.
-const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
-
 /// One update at the first leader, one at any replica.
 const TWO_WRITES: &[Client] = &[client(&[write("x", "1", 0)]), client(&[write_anywhere("x", "2")])];
 
 /// Two updates at the first leader, one after the other.
 const WRITE_TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+
+/// Two additions at the first leader, one after the other.
+const ADD_TWICE: &[Client] = &[client(&[add("n", 1, 0), add("n", 10, 0)])];
+
+/// One client writes at the first leader, and reads there.
+const OWN_WRITE: &[Client] = &[client(&[write("x", "1", 0), read("x", 0)])];
+
+/// Two clients, each with one update at the first leader.
+const TWO_WRITERS: &[Client] = &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
 
 /// One update at a later leader, one read at the first.
 const WRITE_AND_READ: &[Client] = &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
@@ -161,8 +180,14 @@ const ALONE: SingleLeader = SingleLeader {
 };
 
 /// The leader never changes, and every replica answers reads.
-const FOLLOWER_READS: SingleLeader =
-    SingleLeader { election: Election::Never, read: ReadRule::FollowerLocal, ..ASYNCHRONOUS };
+const FOLLOWER_READS: SingleLeader = SingleLeader { read: ReadRule::FollowerLocal, ..LED };
+
+/// The same, once it has applied what the session has seen.
+const TOKEN_READS: SingleLeader =
+    SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS };
 
 /// Replica 1 suspects the leader.
 const ONE_SUSPECTS: Environment = suspicions(1).suspected_by(&[1]).at_most_once();
+
+/// The same, and replicas 0 and 2 reach each other through 1 alone.
+const ONE_BETWEEN: Environment = ONE_SUSPECTS.cutting(&[(0, 2), (2, 0)]);

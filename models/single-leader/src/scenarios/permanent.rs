@@ -9,14 +9,13 @@ const FOLLOWER_NEVER_RETURNS: Environment =
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Crashes for good";
     "follower-never-returns"
         "Is every request answered eventually if one of two followers crashes for good?"
-        SingleLeader::majority(3), FOLLOWER_NEVER_RETURNS, ONE_WRITE;
+        MAJORITY, FOLLOWER_NEVER_RETURNS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, CONVERGES;
 
     "all-wait-for-a-follower"
         "Is every request answered eventually if a follower that has to acknowledge crashes for good?"
-        SingleLeader { ack: AckRule::All, ..SingleLeader::majority(3) }, FOLLOWER_NEVER_RETURNS,
-        ONE_WRITE;
+        SingleLeader { ack: AckRule::All, ..MAJORITY }, FOLLOWER_NEVER_RETURNS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EVERY_REQUEST_IS_ANSWERED 6;

@@ -1,6 +1,5 @@
 //! Pre-vote and check-quorum: which leaders stay, and which make way.
 
-use super::majority::MAJORITY;
 use super::*;
 
 const PRE_VOTE: SingleLeader = SingleLeader { election: Election::PreVote, ..MAJORITY };

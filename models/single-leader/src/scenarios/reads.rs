@@ -4,7 +4,7 @@ use super::*;
 use crate::Visibility;
 
 pub(super) const fn reading(read: ReadRule) -> SingleLeader {
-    SingleLeader { read, ..SingleLeader::majority(3) }
+    SingleLeader { read, ..MAJORITY }
 }
 
 /// The leader relies on a promise for one tick.
@@ -121,7 +121,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 
     "readers-see-old-entries-with-a-new-one" [A55]
         "Can a read show an entry of an earlier epoch before the new leader's own entry is committed?"
-        SingleLeader { batch: 1, visibility: Visibility::Committed, ..SingleLeader::majority(3) },
+        SingleLeader { batch: 1, visibility: Visibility::Committed, ..MAJORITY },
         suspicions(3).suspected_by(&[0, 1]).at_most_once(), ONE_WRITE;
         reached ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX;
@@ -140,7 +140,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 
     "follower-refuses-a-read"
         "Does a follower answer a read that only the leader may serve, by refusing it?"
-        SingleLeader::majority(3), CALM, &[client(&[read("x", 1)])];
+        MAJORITY, CALM, &[client(&[read("x", 1)])];
         reached A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CLIENTS_ARE_SENT_ON;
 };

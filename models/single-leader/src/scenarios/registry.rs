@@ -33,7 +33,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
 
     "elected-leader-has-nothing-to-say" [A34]
         "Does an idle leader's heartbeat prevent its followers from starting an election?"
-        SingleLeader::majority(3), suspicions(1).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        MAJORITY, suspicions(1).at_most_once().alike(&[1, 2]), ONE_WRITE;
         claims IS_HEARD;
 
     "client-removes-a-registered-replica" [A28]

@@ -4,17 +4,11 @@ use super::*;
 use crate::{AckMeans, Persistence};
 use holdfast_cluster::CrashPoints;
 
-/// One leader, known from the start.
-const LED: SingleLeader = SingleLeader { election: Election::Never, ..ASYNCHRONOUS };
-
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
     "candidate-that-asked-in-vain-restarts" [A11]
         "Can a candidate become leader by restarting without a vote?"
-        SingleLeader {
-            ack: AckRule::Followers(1),
-            election: Election::BestReachable,
-            ..of_three(ASYNCHRONOUS)
-        }, failures(1, 1).suspected_by(&[1]).sparing(&[0, 2]).cutting(&[(2, 1)]), ONE_WRITE;
+        SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) },
+        failures(1, 1).suspected_by(&[1]).sparing(&[0, 2]).cutting(&[(2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_STANDS;
         unreachable ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -45,8 +39,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
 
     "compacted-log-restarts" [A64]
         "Does a replica remember its compacted entries after a restart?"
-        SingleLeader { compact_after: Some(1), ..LED }, failures(1, 0),
-        &[client(&[write("x", "1", 0), read("x", 0)])];
+        SingleLeader { compact_after: Some(1), ..LED }, failures(1, 0), OWN_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, A_FOLLOWER_HAS_A_SNAPSHOT;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
             LINEARIZABLE;

@@ -1,13 +1,11 @@
 //! Saving in parts: a crash between the snapshot, its position and the log that it replaces.
 
-use super::majority::MAJORITY;
 use super::*;
 use crate::Notice;
 use holdfast_cluster::CrashPoints;
 
 /// A leader and a follower that replace two entries at a time by a snapshot.
-const SAVING: SingleLeader =
-    SingleLeader { election: Election::Never, compact_after: Some(2), ..ASYNCHRONOUS };
+const SAVING: SingleLeader = SingleLeader { compact_after: Some(2), ..LED };
 
 const ONE_CRASH: Environment =
     Environment { crash_points: CrashPoints::BetweenEffects, ..failures(1, 0) }.at_most_once();

@@ -3,10 +3,6 @@
 use super::*;
 use crate::AckMeans;
 
-/// One follower acknowledges; any follower may take over.
-pub(super) const ONE_FOLLOWER: SingleLeader =
-    SingleLeader { ack: AckRule::Followers(1), ..ASYNCHRONOUS };
-
 /// One follower acknowledges; a majority elects.
 const fn elected(replicas: u8) -> SingleLeader {
     SingleLeader {

@@ -51,8 +51,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
 
     "red-packet-with-token" [D03]
         "Does a reader at a follower see a write if the writer passes its session token on?"
-        SingleLeader { read: ReadRule::FollowerWithToken, ..FOLLOWER_READS }, CALM,
-        RED_PACKET_WITH_TOKEN;
+        TOKEN_READS, CALM, RED_PACKET_WITH_TOKEN;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;
 
@@ -71,8 +70,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
 
     "restarted-leader-shows-less"
         "Does a client find its write at a restarted leader that answers reads before it knows the commit index?"
-        SingleLeader { ack: AckRule::All, ..FOLLOWER_READS }, failures(1, 0),
-        &[client(&[write("x", "1", 0), read("x", 0)])];
+        SingleLeader { ack: AckRule::All, ..FOLLOWER_READS }, failures(1, 0), OWN_WRITE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated READ_YOUR_WRITES 10;
@@ -80,22 +78,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
     "restarted-leader-shows-its-log"
         "Does a client find its write at a restarted leader that shows its whole log, as PostgreSQL does?"
         SingleLeader { ack: AckRule::All, ack_timeout: AckTimeout::Expose, ..FOLLOWER_READS },
-        failures(1, 0), &[client(&[write("x", "1", 0), read("x", 0)])];
+        failures(1, 0), OWN_WRITE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, READ_YOUR_WRITES;
 
     "red-packet-at-the-leader" [D03]
         "Does a reader at the leader see a write that the writer told it about?"
-        SingleLeader::majority(3), CALM.alike(&[1, 2]), RED_PACKET_AT_THE_LEADER;
+        MAJORITY, CALM.alike(&[1, 2]), RED_PACKET_AT_THE_LEADER;
         claims RED_PACKET_HOLDS;
 
     "red-packet-before-a-majority-has-it" [D03]
         "Does a reader with the writer's token see a write at a leader that shows only committed entries?"
-        SingleLeader {
-            read: ReadRule::FollowerWithToken,
-            visibility: Visibility::Committed,
-            ..FOLLOWER_READS
-        }, CALM, RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
+        SingleLeader { visibility: Visibility::Committed, ..TOKEN_READS }, CALM,
+        RED_PACKET_AT_THE_LEADER_WITH_TOKEN;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;
 

@@ -3,9 +3,6 @@
 use super::*;
 use crate::{AckMeans, Eviction};
 
-/// Every follower acknowledges, the previous leader included.
-const ALL: SingleLeader = SingleLeader { ack: AckRule::All, ..ASYNCHRONOUS };
-
 /// Every follower acknowledges but the previous leader.
 const ALL_BUT_DEPOSED: SingleLeader = SingleLeader { eviction: Eviction::Deposed, ..ALL };
 

@@ -27,7 +27,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "two-clients-take"
         "Does only one of two clients take a value if the leader changes?"
-        SingleLeader::majority(3), ONE_SUSPECTS,
+        MAJORITY, ONE_SUSPECTS,
         &[client(&[write("x", "1", 0), take("x", 0)]), client(&[take("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE, LINEARIZABLE,
@@ -81,8 +81,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "store-is-cleared"
         "Does a cleared store stay empty under the next leader?"
-        SingleLeader::majority(3), ONE_SUSPECTS,
-        &[client(&[write("x", "1", 0), CLEAR]), client(&[read("x", 1)])];
+        MAJORITY, ONE_SUSPECTS, &[client(&[write("x", "1", 0), CLEAR]), client(&[read("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 

@@ -1,6 +1,5 @@
 //! Waiting for a follower: what clients are told and readers see meanwhile.
 
-use super::semi_synchronous::ONE_FOLLOWER;
 use super::*;
 use crate::{AckTimeout, Notice, Visibility};
 
@@ -27,8 +26,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
     "client-asks-again-for-an-indeterminate-update" [A16]
         "Does a client that retries an indeterminate write get an answer after others have written?"
         SingleLeader { ack_timeout: AckTimeout::Indeterminate, ..ONE_FOLLOWER },
-        suspicions(1).with_down(&[1]).with_clients_alike(),
-        &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+        suspicions(1).with_down(&[1]).with_clients_alike(), TWO_WRITERS;
         reached AN_UPDATE_IS_INDETERMINATE;
         holds REPLICAS_ARE_WELL_FORMED;
 

@@ -2,13 +2,7 @@
 
 use super::*;
 
-/// Two doctors are on call. Each goes off if the other stays on: write skew.
-const ON_CALL: &[Client] = &[
-    client(&[transact(&["x", "y"], &[("x", "off")], 0)]),
-    client(&[transact(&["x", "y"], &[("y", "off")], 1)]),
-];
-
-/// The same, and each transaction requires that the other doctor's register is unchanged.
+/// Two doctors are on call, and each transaction requires that the other doctor's register is unchanged.
 const ON_CALL_AND_WATCHING: &[Client] = &[
     client(&[Step::Ask(Ask::TransactUnlessWritten(&["y"], &[("x", "off")]), At::Replica(0))]),
     client(&[Step::Ask(Ask::TransactUnlessWritten(&["x"], &[("y", "off")]), At::Replica(1))]),
@@ -30,17 +24,11 @@ const CREATE_ANYWHERE: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
-const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
-
 /// A client that finds no name on a packet writes its own there.
 const TWO_OPEN: &[Client] = &[
     client(&[compare_and_set("packet", None, "0", 0)]),
     client(&[compare_and_set("packet", None, "1", 1)]),
 ];
-
-/// One addition at each of three replicas.
-const THREE_COUNT: &[Client] =
-    &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)]), client(&[add("n", 4, 2)])];
 
 /// Two replicas over a log that appends duplicates too.
 const fn forgetful() -> Certification {
@@ -127,13 +115,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
 
     "certified-addition-asked-again"
         "Is an addition counted once if its client retries at any replica?"
-        write_sets(2), ASKED_AGAIN, ONE_ADDITION;
+        write_sets(2), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "certified-addition-repeated"
         "Is an addition counted once if its client retries and the log does not recognise requests?"
-        forgetful(), ASKED_AGAIN, ONE_ADDITION;
+        forgetful(), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 4;
 

@@ -4,20 +4,15 @@ use super::*;
 use holdfast_cluster::CrashPoints;
 use holdfast_single_leader::{Persistence, Rejoin};
 
-const ONE_WRITER: &[Client] = &[client(&[add("n", 1, 1)])];
-
 /// Two replicas that acknowledge entries that both have on disk.
 const fn flushed() -> Certification {
-    let usual = write_sets(2);
-    Certification { log: SingleLeader { ack: AckRule::All, ..usual.log }, ..usual }
+    Certification::over(SingleLeader { ack: AckRule::All, ..write_sets(2).log })
 }
 
 /// Two replicas that acknowledge entries that both have, on disk or not.
 const fn unflushed() -> Certification {
-    let usual = flushed();
-    let persistence = Persistence::Lazy;
-    let log = SingleLeader { ack_means: AckMeans::Received, persistence, ..usual.log };
-    Certification { log, ..usual }
+    let (ack_means, persistence) = (AckMeans::Received, Persistence::Lazy);
+    Certification::over(SingleLeader { ack_means, persistence, ..flushed().log })
 }
 
 /// Two replicas whose leader confirms that it still leads, and then executes all requests that waited for
@@ -34,8 +29,7 @@ const fn unclean(unclean_crashes: u8, repeats: u8) -> Environment {
 
 /// Three replicas, and how far a restarted one trusts its disk.
 const fn rejoining(rejoin: Rejoin) -> Certification {
-    let usual = Certification::write_sets(3);
-    Certification { log: SingleLeader { rejoin, ..usual.log }, ..usual }
+    Certification::over(SingleLeader { rejoin, ..SingleLeader::majority(3) })
 }
 
 /// The disk of replica 2 returns to an older copy, and replica 1 does not hear the leader.
@@ -49,8 +43,7 @@ const A_VOTER_FORGETS: Environment = Environment::CALM
 
 /// Two replicas that replace two entries at a time by a snapshot.
 const fn saving(safeguards: single_leader::Safeguards) -> Certification {
-    let usual = write_sets(2);
-    Certification { log: SingleLeader { compact_after: Some(2), safeguards, ..usual.log }, ..usual }
+    Certification::over(SingleLeader { compact_after: Some(2), safeguards, ..write_sets(2).log })
 }
 
 const A_CRASH_INTERRUPTS_SAVING: Environment = Environment {

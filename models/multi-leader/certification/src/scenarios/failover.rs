@@ -20,9 +20,8 @@ const fn behind_a_barrier(read: ReadRule) -> Certification {
 
 /// Three replicas whose leader sends entries while it syncs them.
 const fn sending_first() -> Certification {
-    let usual = Certification::write_sets(3);
-    let log = SingleLeader { persistence: Persistence::WhileSending, ..usual.log };
-    Certification { log, ..usual }
+    let persistence = Persistence::WhileSending;
+    Certification::over(SingleLeader { persistence, ..SingleLeader::majority(3) })
 }
 
 /// Two replicas, and a controller that appoints the leader.
@@ -34,9 +33,6 @@ const fn appointed() -> Certification {
         ..SingleLeader::majority(2)
     })
 }
-
-/// A client writes at the replica that takes over, and reads at the one that it replaces.
-const WRITE_AND_ASK_THE_FIRST: &[Client] = &[client(&[write("x", "1", 1), read("x", 0)])];
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
     "another-makes-the-order"
@@ -57,22 +53,21 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
 
     "leader-crashes-and-another-one-goes-on"
         "Is a transaction lost if the leader crashes and another replica takes over?"
-        Certification::write_sets(3), suspected(1, 1).with_crashes(1), &[client(&[add("n", 1, 1)])];
+        Certification::write_sets(3), suspected(1, 1).with_crashes(1), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "leader-orders-while-it-syncs"
         "Is a transaction lost if the leader sends entries before they are on its own disk, and its machine crashes?"
-        sending_first(), suspected(1, 1).with_unclean_crashes(1), &[client(&[add("n", 1, 1)])];
+        sending_first(), suspected(1, 1).with_unclean_crashes(1), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "another-is-appointed-to-make-the-order"
         "Do transactions commit after a controller has replaced a failed leader?"
-        appointed(), suspected(1, 1).suspected_by(&[2]).with_down(&[0]),
-        &[client(&[add("n", 1, 1)])];
+        appointed(), suspected(1, 1).suspected_by(&[2]).with_down(&[0]), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
@@ -85,22 +80,20 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
 
     "barrier-asks-whether-the-leader-leads" [B08]
         "Does a barrier cover every acknowledged write at a deposed leader that confirms its leadership?"
-        behind_a_barrier(ReadRule::ReadIndex), suspected(1, 1), WRITE_AND_ASK_THE_FIRST;
+        behind_a_barrier(ReadRule::ReadIndex), suspected(1, 1), RETURNING_WRITER;
         reached ANOTHER_LEADS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE, PARTS_FIT_TOGETHER;
 
     "barrier-believes-the-leader" [B08]
         "Does a barrier cover every acknowledged write at a deposed leader that does not confirm its leadership?"
-        behind_a_barrier(ReadRule::LeaderLocal), suspected(1, 1), WRITE_AND_ASK_THE_FIRST;
+        behind_a_barrier(ReadRule::LeaderLocal), suspected(1, 1), RETURNING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 14;
 
     "leader-has-waited-for-nobody"
         "Do replicas decide alike after a failover if the log is replicated asynchronously?"
-        Certification {
-            log: SingleLeader { election: Election::Anyone, ..write_sets(2).log },
-            ..write_sets(2)
-        }, suspected(1, 1), TWO_COUNT;
+        Certification::over(SingleLeader { election: Election::Anyone, ..write_sets(2).log }),
+        suspected(1, 1), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         violated ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED 5, SNAPSHOT_ISOLATION 7,
             DECISIONS_AGREE 5;

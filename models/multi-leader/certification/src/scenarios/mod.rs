@@ -15,8 +15,10 @@ use super::{Certificate, Certification, Safeguard, SnapshotRule};
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{
-    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, take, transact,
-    write,
+    add, client, client_with_token, compare_and_set, delete, read, take, transact, write,
+};
+use holdfast_cluster::workloads::{
+    ADD_ANYWHERE, ON_CALL, PACKET, THREE_COUNT, TWO_COUNT, WRITE_AND_READ_TWICE,
 };
 use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
@@ -66,15 +68,13 @@ const fn barrier() -> Certification {
 
 /// Two replicas that acknowledge what both have applied.
 const fn applied_everywhere() -> Certification {
-    let usual = write_sets(2);
-    let log = SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..usual.log };
-    Certification { log, ..usual }
+    let log = SingleLeader { ack: AckRule::All, ack_means: AckMeans::Applied, ..write_sets(2).log };
+    Certification::over(log)
 }
 
 /// Two replicas that compact each part of the log at once.
 const fn compacting() -> Certification {
-    let usual = write_sets(2);
-    Certification { log: SingleLeader { compact_after: Some(1), ..usual.log }, ..usual }
+    Certification::over(SingleLeader { compact_after: Some(1), ..write_sets(2).log })
 }
 
 /// The same without a safeguard.
@@ -85,5 +85,8 @@ const fn without(safeguard: Safeguard, protocol: Certification) -> Certification
 /// Messages arrive once and in order, and nothing else goes wrong.
 const QUIET: Environment = Environment::CALM.in_order();
 
-/// One addition at each of two replicas.
-const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
+/// One addition at a follower.
+const ONE_WRITER: &[Client] = &[client(&[add("n", 1, 1)])];
+
+/// A client writes at the second replica, and reads at the first leader.
+const RETURNING_WRITER: &[Client] = &[client(&[write("x", "1", 1), read("x", 0)])];

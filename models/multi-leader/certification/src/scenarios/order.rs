@@ -10,8 +10,6 @@ const TWO_WRITE_TWO_LOOK: &[Client] = &[
     client(&[transact(&["x", "y"], &[], 1)]),
 ];
 
-const ONE_ADDITION: &[Client] = &[client(&[add("n", 1, 1)])];
-
 /// Any one message is lost for good, and every replica repeats its messages.
 const ONE_IS_LOST: Environment = Environment::CALM.with_losses(1).retrying().repeating();
 
@@ -50,14 +48,14 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
 
     "order-loses-a-message"
         "Are all clients answered and do replicas converge if a message is lost?"
-        write_sets(2), ONE_IS_LOST, ONE_ADDITION;
+        write_sets(2), ONE_IS_LOST, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, DECISIONS_AGREE, REPLICAS_AGREE_IN_THE_END,
             EVERY_REQUEST_IS_ANSWERED;
 
     "order-is-compacted"
         "Are all clients answered if a message is lost and the log is compacted?"
-        compacting(), ONE_IS_LOST, ONE_ADDITION;
+        compacting(), ONE_IS_LOST, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, THE_LOG_IS_COMPACTED;
         holds STEPS_ARE_PROVED, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
             ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, DECISIONS_AGREE, PARTS_FIT_TOGETHER,
@@ -72,7 +70,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
 
     "lost-message-is-not-repeated"
         "Are all clients answered if a message is lost and never sent again?"
-        write_sets(2), Environment::CALM.with_losses(1), ONE_ADDITION;
+        write_sets(2), Environment::CALM.with_losses(1), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DECISIONS_AGREE;
         violated QUIET_MEANS_AGREED 4, REPLICAS_AGREE_IN_THE_END 4, QUIET_MEANS_REMEMBERED 2,

@@ -1,7 +1,6 @@
 //! Reads of one replica, with and without waiting for the log.
 
 use super::*;
-use crate::properties::EVERY_REQUEST_IS_ANSWERED;
 
 const READ_YOUR_WRITES: Property<Certification> = Property::guarantee(Guarantee::ReadYourWrites);
 const MONOTONIC_READS: Property<Certification> = Property::guarantee(Guarantee::MonotonicReads);
@@ -11,27 +10,14 @@ const SEQUENTIAL: Property<Certification> = Property::guarantee(Guarantee::Seque
 /// A client writes at one replica, and reads at the other.
 const MOVING_WRITER: &[Client] = &[client(&[write("x", "1", 0), read("x", 1)])];
 
-/// A client writes at a follower, and reads at the leader.
-const RETURNING_WRITER: &[Client] = &[client(&[write("x", "1", 1), read("x", 0)])];
-
 /// Messages arrive once, and in any order.
 const UNORDERED: Environment = QUIET.arriving_once();
 
-/// One client writes, another reads at both replicas.
-const MOVING_READER: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
-
-/// The same, with the last read at the leader.
+/// One client writes, another reads at both replicas, with the last read at the leader.
 const RETURNING_READER: &[Client] =
     &[client(&[write("x", "1", 0)]), client(&[read("x", 1), read("x", 0)])];
 
-/// One client sends a packet and tells a friend, who looks for it at the other replica.
-const PACKET: &[Client] = &[
-    client(&[write("packet", "1", 0), Step::Tell(1)]),
-    client(&[Step::HearFrom(0), read("packet", 1)]),
-];
-
-/// The same, and the message to the friend carries the token of what was seen.
+/// As [`PACKET`], and the message to the friend carries the token of what was seen.
 const PACKET_WITH_TOKEN: &[Client] = &[
     client_with_token(&[write("packet", "1", 0), Step::Tell(1)]),
     client_with_token(&[Step::HearFrom(0), read("packet", 1)]),
@@ -85,7 +71,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
 
     "reader-moves-behind-a-barrier" [B08]
         "Can a reader see a write and then miss it at another replica if reads wait behind a barrier?"
-        barrier(), QUIET, MOVING_READER;
+        barrier(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 

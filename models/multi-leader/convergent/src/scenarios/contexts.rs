@@ -9,6 +9,9 @@ use holdfast_cluster::script::{erase, insert};
 const LOOKS: &[Step] = &[read_anywhere("x"), write("x", "3", 1), read_anywhere("x")];
 const WRITES: &[Step] = &[write("x", "1", 0), write_anywhere("x", "2")];
 
+/// Both, and each sends its causal context.
+const WITH_CONTEXTS: &[Client] = &[client_with_context(LOOKS), client_with_context(WRITES)];
+
 /// One client takes the value and reads again, the other writes one.
 const TAKES: &[Step] = &[take("x", 0), read("x", 0)];
 const PUTS: &[Step] = &[write("x", "1", 0)];
@@ -31,8 +34,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
 
     "clients-say-what-they-know" [B41]
         "Does a write replace only versions that its client saw, if clients send their causal context?"
-        Convergent::keeping_all(2), CALM,
-        &[client_with_context(LOOKS), client_with_context(WRITES)];
+        Convergent::keeping_all(2), CALM, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_VERSIONS_ARE_KEPT,
             A_READ_FINDS_SIBLINGS;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
@@ -41,23 +43,20 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
 
     "versions-are-replaced-all-or-none" [B40]
         "Does a write replace only versions that its client saw, if the context covers all versions or none?"
-        without(Safeguard::VersionsToldApart, Convergent::keeping_all(2)), CALM,
-        &[client_with_context(LOOKS), client_with_context(WRITES)];
+        without(Safeguard::VersionsToldApart, Convergent::keeping_all(2)), CALM, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_WRITE_GIVES_WAY_UNSHOWN;
         violated SIBLINGS_ARE_CONCURRENT 11;
 
     "client-ahead-is-refused"
         "Does a replica refuse a client that has seen writes the replica lacks?"
-        Convergent::keeping_all(2), ONCE,
-        &[client_with_context(LOOKS), client_with_context(WRITES)];
+        Convergent::keeping_all(2), ONCE, WITH_CONTEXTS;
         reached A_CLIENT_IS_AHEAD, EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSHOWN, SIBLINGS_ARE_CONCURRENT;
 
     "client-ahead-is-taken"
         "Are siblings concurrent if a replica accepts writes from clients that have seen more than it has?"
-        without(Safeguard::ClientsAheadRefused, Convergent::keeping_all(2)), ONCE,
-        &[client_with_context(LOOKS), client_with_context(WRITES)];
+        without(Safeguard::ClientsAheadRefused, Convergent::keeping_all(2)), ONCE, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated NO_WRITE_GIVES_WAY_UNSHOWN 11, SIBLINGS_ARE_CONCURRENT 6;

@@ -67,7 +67,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "request-asked-again-elsewhere" [B25]
         "Is an addition counted once if its client retries at another replica?"
-        counting(CounterRule::PerReplica), ONCE.with_retries(1), &[client(&[add_anywhere("n", 1)])];
+        counting(CounterRule::PerReplica), ONCE.with_retries(1), ADD_ANYWHERE;
         reached EVERY_CLIENT_IS_DONE;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 5;
         holds NOTHING_KNOWN_IS_DONE_AGAIN;
@@ -93,22 +93,19 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "counter-forgets-itself" [B30]
         "Does a counter include every addition if a replica returns with an empty disk under its old id?"
-        counting(CounterRule::PerReplica), ONCE.with_amnesias(1),
-        &[client(&[add("n", 1, 0), add("n", 1, 0)])];
+        counting(CounterRule::PerReplica), ONCE.with_amnesias(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 8, QUIET_MEANS_COUNTED 10, NOTHING_APPLIED_IS_FORGOTTEN 3;
 
     "counter-returns-to-an-older-copy"
         "Does a counter include every addition if a disk returns to an older copy?"
-        counting(CounterRule::PerReplica), ONCE.with_forgets(1),
-        &[client(&[add("n", 1, 0), add("n", 1, 0)])];
+        counting(CounterRule::PerReplica), ONCE.with_forgets(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
 
     "state-tells-whose-requests" [B25]
         "Does a replica recognise a retried request that it knows from another replica's state?"
-        by_states(CounterRule::PerReplica), ONCE.with_retries(1),
-        &[client(&[add_anywhere("n", 1)])];
+        by_states(CounterRule::PerReplica), ONCE.with_retries(1), ADD_ANYWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
         holds REQUESTS_ARE_KNOWN_WITH_THEIR_UPDATES;
 

@@ -21,9 +21,10 @@ use super::{Clock, Convergent, CounterRule, Delivery, RegisterRule, Safeguard, T
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{
-    add, add_anywhere, client, client_with_context, compare_and_set, delete, read, read_anywhere,
-    take, write, write_anywhere,
+    add, client, client_with_context, compare_and_set, delete, read, read_anywhere, take, write,
+    write_anywhere,
 };
+use holdfast_cluster::workloads::{ADD_ANYWHERE, ONE_WRITE, PACKET};
 use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 

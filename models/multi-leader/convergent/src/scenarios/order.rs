@@ -83,8 +83,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "nothing-goes-round-for-ever"
         "Does an update on a ring come to rest if replicas do not recognise duplicates?"
-        without(Safeguard::EventsAppliedOnce, around(Topology::Ring)), ONCE,
-        &[client(&[write("x", "1", 0)])];
+        without(Safeguard::EventsAppliedOnce, around(Topology::Ring)), ONCE, ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
 
@@ -111,14 +110,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "two-others-lack-an-update"
         "Do replicas of a star converge if a message to one of two others is lost?"
-        Convergent { topology: Topology::Star, ..Convergent::keeping_all(3) },
-        CALM.with_losses(1).repeating(), &[client(&[write("x", "1", 0)])];
+        around(Topology::Star), CALM.with_losses(1).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "ring-that-loses-a-message"
         "Do replicas on a ring converge if a message is lost?"
-        around(Topology::Ring), CALM.with_losses(1).repeating(), &[client(&[write("x", "1", 0)])];
+        around(Topology::Ring), CALM.with_losses(1).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
@@ -144,15 +142,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
 
     "ring-of-four" [B54]
         "Does an update travel all the way round a ring of four?"
-        Convergent { replicas: 4, ..around(Topology::Ring) }, ONCE,
-        &[client(&[write("x", "1", 0)])];
+        Convergent { replicas: 4, ..around(Topology::Ring) }, ONCE, ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "maker-cannot-be-heard" [B53]
         "Does a replica receive an update through others if it cannot reach the one that made it?"
-        Convergent::keeping_all(3), CALM.cutting(&[(0, 2)]).repeating(),
-        &[client(&[write("x", "1", 0)])];
+        Convergent::keeping_all(3), CALM.cutting(&[(0, 2)]).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
 };

@@ -13,6 +13,13 @@ const WRITES_FOLLOW_READS: Property<Convergent> = Property::guarantee(Guarantee:
 /// Messages arrive once and in order.
 const ORDERED: Environment = CALM.in_order();
 
+/// A question, an answer by a client that has read it, and a reader that reads the answer first.
+const QUESTION_AND_ANSWER: &[Client] = &[
+    client(&[write("x", "1", 0)]),
+    client(&[read("x", 1), write("y", "2", 1)]),
+    client(&[read("y", 2), read("x", 2)]),
+];
+
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
     "one-client-one-replica"
         "Does a replica answer its only client like a single store?"
@@ -95,32 +102,19 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
     "answer-before-the-question" [D07]
         "Can a third replica show a reply without what its author had read?"
         Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(3) }, ONCE,
-        &[
-            client(&[write("x", "1", 0)]),
-            client(&[read("x", 1), write("y", "2", 1)]),
-            client(&[read("y", 2), read("x", 2)]),
-        ];
+        QUESTION_AND_ANSWER;
         reached A_READ_FINDS_A_VALUE;
         violated WRITES_FOLLOW_READS 15;
 
     "question-before-the-answer" [D07]
         "Can a third replica show a reply without what its author had read, with causal delivery?"
-        Convergent::keeping_all(3), ONCE,
-        &[
-            client(&[write("x", "1", 0)]),
-            client(&[read("x", 1), write("y", "2", 1)]),
-            client(&[read("y", 2), read("x", 2)]),
-        ];
+        Convergent::keeping_all(3), ONCE, QUESTION_AND_ANSWER;
         reached A_READ_FINDS_A_VALUE;
         holds WRITES_FOLLOW_READS, CAUSAL;
 
     "red-packet-at-another-leader" [D01]
         "Does a reader at another leader see a write that the writer told it about?"
-        Convergent::keeping_all(2), ONCE,
-        &[
-            client(&[write("packet", "1", 0), Step::Tell(1)]),
-            client(&[Step::HearFrom(0), read("packet", 1)]),
-        ];
+        Convergent::keeping_all(2), ONCE, PACKET;
         reached A_READ_FINDS_A_VALUE;
         holds CAUSAL;
         violated NOTIFIED 7;

@@ -3,6 +3,10 @@
 use super::*;
 use crate::Propagation;
 
+/// One write at each of three replicas.
+const THREE_WRITERS: &[Client] =
+    &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)]), client(&[write("x", "3", 2)])];
+
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
     "last-arrival-wins" [B18]
         "Do replicas converge if each keeps the write that arrived last?"
@@ -65,12 +69,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "only-the-winner-is-kept" [B24]
         "Do replicas converge if they keep only the winner by version vector, and on a tie by replica id?"
-        ruled(RegisterRule::KeepWinner, 3), ONCE,
-        &[
-            client(&[write("x", "1", 0)]),
-            client(&[write("x", "2", 1)]),
-            client(&[write("x", "3", 2)]),
-        ];
+        ruled(RegisterRule::KeepWinner, 3), ONCE, THREE_WRITERS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds PARTS_FIT_TOGETHER;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 10;
@@ -85,12 +84,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "all-versions-are-kept-by-three" [B24c]
         "Is a concurrent write lost if three replicas keep all concurrent versions?"
-        ruled(RegisterRule::KeepAll, 3), ONCE,
-        &[
-            client(&[write("x", "1", 0)]),
-            client(&[write("x", "2", 1)]),
-            client(&[write("x", "3", 2)]),
-        ];
+        ruled(RegisterRule::KeepAll, 3), ONCE, THREE_WRITERS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_VERSIONS_ARE_KEPT;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, LATER_WRITES_WIN,
             NO_WRITE_GIVES_WAY_UNSEEN;
@@ -122,8 +116,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
 
     "crashed-replica-catches-up"
         "Does a replica catch up after it was down?"
-        ruled(RegisterRule::KeepAll, 2), CALM.with_crashes(1).with_losses(1).repeating(),
-        &[client(&[write("x", "1", 0)])];
+        ruled(RegisterRule::KeepAll, 2), CALM.with_crashes(1).with_losses(1).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, DISKS_HOLD_WHAT_IS_APPLIED, NOTHING_APPLIED_IS_FORGOTTEN,
             QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;

@@ -51,11 +51,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
 
     "additions-removed-in-the-order-of-each-replica" [B35]
         "Do sets converge if one replica removes what another added, and only each link keeps its order?"
-        Convergent {
-            set: SetRule::Additions,
-            delivery: Delivery::Fifo,
-            ..Convergent::keeping_all(3)
-        }, CALM, OUT_ELSEWHERE;
+        Convergent { replicas: 3, delivery: Delivery::Fifo, ..sets(SetRule::Additions) }, CALM,
+        OUT_ELSEWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 

@@ -5,8 +5,6 @@ use super::*;
 /// A request that may be retried once, at any region.
 const ASKED_AGAIN: Environment = ONCE.with_retries(1);
 
-const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
-
 const WRITE_TWICE_AND_READ: &[Client] =
     &[client(&[write("x", "1", 1), write("x", "2", 1)]), client(&[read("x", 1)])];
 
@@ -42,13 +40,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "addition-asked-again-in-another-region"
         "Is an addition counted once if its client retries in any region?"
-        HomeRegion::fixed(2), ASKED_AGAIN, ONE_ADDITION;
+        HomeRegion::fixed(2), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "addition-repeated"
         "Is an addition counted once if its client retries and homes do not recognise requests?"
-        without(Safeguard::RequestsRecognised, HomeRegion::fixed(2)), ASKED_AGAIN, ONE_ADDITION;
+        without(Safeguard::RequestsRecognised, HomeRegion::fixed(2)), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 4;
 
@@ -111,7 +109,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "home-never-returns"
         "Is every request answered eventually if the home of its key crashes for good?"
-        HomeRegion::fixed(2), CALM.with_permanent_crashes(1).retrying().repeating(), ONE_ADDITION;
+        HomeRegion::fixed(2), CALM.with_permanent_crashes(1).retrying().repeating(), ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
 

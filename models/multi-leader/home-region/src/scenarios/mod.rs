@@ -17,8 +17,9 @@ use super::{Disaster, HomeRegion, Homing, ReadRule, Safeguard};
 use crate::properties::*;
 use crate::witnesses::*;
 use holdfast_cluster::script::{
-    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, take, write,
+    add, add_anywhere, client, client_with_token, compare_and_set, delete, read, write,
 };
+use holdfast_cluster::workloads::{ADD_ANYWHERE, ALL_SORTS};
 use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
 use holdfast_contract::consistency::Guarantee;
 

@@ -1,7 +1,6 @@
 //! Consistency of reads.
 
 use super::*;
-use crate::properties::{SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT};
 
 const NOTIFIED: Property<HomeRegion> = Property::guarantee(Guarantee::CausalAcrossNotification);
 pub(super) const CAUSAL: Property<HomeRegion> = Property::guarantee(Guarantee::Causal);
@@ -39,23 +38,6 @@ const WRITER_OF_TWO_KEYS: &[Client] = &[
     client_with_token(&[write("y", "1", 1), write("y", "2", 1), write("x", "3", 2)]),
     client(&[read("x", 0), read("y", 0)]),
 ];
-
-/// Every operation on one key, one after the other.
-const ALL_SORTS: &[Client] = &[client(&[
-    write("x", "1", 0),
-    compare_and_set("x", Some("1"), "2", 0),
-    compare_and_set("x", Some("1"), "3", 0),
-    read("x", 0),
-    take("x", 0),
-    read("x", 0),
-    add("x", 1, 0),
-    add("x", 2, 0),
-    delete("x", 0),
-    read("x", 0),
-    write("x", "a", 0),
-    add("x", 1, 0),
-    read("x", 0),
-])];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
     "red-packet-in-another-region" [D01]

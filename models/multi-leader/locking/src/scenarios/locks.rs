@@ -26,8 +26,6 @@ const ASKED_AGAIN: Environment = QUIET.with_retries(1);
 const DIFFERENT_KEYS: &[Client] =
     &[client(&[add("n", 1, 0), add("n", 2, 0), add("n", 4, 0)]), client(&[add("m", 1, 1)])];
 
-const ONE_ADDITION: &[Client] = &[client(&[add_anywhere("n", 1)])];
-
 pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
     "locked-everywhere" [B01]
         "Is every acknowledged write held by all replicas if keys are locked everywhere first?"
@@ -90,24 +88,20 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
 
     "lock-expires" [B04]
         "Is a write lost if a lock expires without its holder noticing?"
-        Locking { conflict: Conflict::Die, life: LockLife::Ticks(1), ..Locking::wait_die(2) },
-        ticks(2), TWO_COUNT;
+        expiring(Conflict::Die), ticks(2), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, ONE_PROMISE_A_KEY;
 
     "lock-expires-at-its-coordinator"
         "Can a transaction be prepared without its lock if the coordinator does not check its own?"
-        without(
-            Safeguard::OwnLockChecked,
-            Locking { conflict: Conflict::Die, life: LockLife::Ticks(1), ..Locking::wait_die(2) },
-        ), ticks(2), TWO_COUNT;
+        without(Safeguard::OwnLockChecked, expiring(Conflict::Die)), ticks(2), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated ONE_PROMISE_A_KEY 12;
 
     "lock-expires-while-others-wait"
         "Is a waiting transaction granted an expired lock once?"
-        Locking { life: LockLife::Ticks(1), ..deciding(Conflict::Wait) }, EXPIRING, TWO_COUNT;
+        expiring(Conflict::Wait), EXPIRING, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_WAIT_FOR_EACH_OTHER;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
             PARTS_FIT_TOGETHER;
@@ -126,19 +120,19 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
 
     "locked-addition-asked-again"
         "Is an addition counted once if its client retries at any replica?"
-        Locking::wait_die(2), ASKED_AGAIN, ONE_ADDITION;
+        Locking::wait_die(2), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "locked-addition-repeated"
         "Is an addition counted once if its client retries and replicas do not recognise requests?"
-        without(Safeguard::RequestsRecognised, Locking::wait_die(2)), ASKED_AGAIN, ONE_ADDITION;
+        without(Safeguard::RequestsRecognised, Locking::wait_die(2)), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 13;
 
     "locked-addition-waits-for-itself"
         "Is an addition counted once if its retry waits for the first request's lock?"
-        deciding(Conflict::Wait), ASKED_AGAIN, ONE_ADDITION;
+        deciding(Conflict::Wait), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 

@@ -14,10 +14,11 @@ mod reads;
 use super::{Conflict, LockLife, Locking, ReadRule, Safeguard};
 use crate::properties::*;
 use crate::witnesses::*;
-use holdfast_cluster::script::{
-    add, add_anywhere, client, compare_and_set, delete, read, take, write,
+use holdfast_cluster::script::{add, add_anywhere, client, compare_and_set, delete, read, write};
+use holdfast_cluster::workloads::{
+    ADD_ANYWHERE, ALL_SORTS, PACKET, THREE_COUNT, TWO_COUNT, WRITE_AND_READ_TWICE,
 };
-use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
+use holdfast_cluster::{Client, Environment, Property, Section, scenarios};
 use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
@@ -40,6 +41,11 @@ const fn deciding(conflict: Conflict) -> Locking {
     Locking { conflict, ..Locking::wait_die(2) }
 }
 
+/// The same, where locks expire after one tick.
+const fn expiring(conflict: Conflict) -> Locking {
+    Locking { life: LockLife::Ticks(1), ..deciding(conflict) }
+}
+
 /// The same without a safeguard.
 const fn without(safeguard: Safeguard, protocol: Locking) -> Locking {
     Locking { safeguards: protocol.safeguards.without(safeguard), ..protocol }
@@ -47,6 +53,3 @@ const fn without(safeguard: Safeguard, protocol: Locking) -> Locking {
 
 /// Messages arrive at most once, and nothing else goes wrong.
 const QUIET: Environment = Environment::CALM.arriving_once();
-
-/// One addition at each of two replicas.
-const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];

@@ -2,10 +2,6 @@
 
 use super::*;
 
-/// Three clients count, each at another replica.
-const THREE_COUNT: &[Client] =
-    &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)]), client(&[add("n", 4, 2)])];
-
 /// Three clients count at one replica, one of them twice.
 const THREE_AT_ONE: &[Client] = &[
     client(&[add("n", 1, 0)]),

@@ -10,33 +10,6 @@ const fn heedless() -> Locking {
     Locking { read: ReadRule::Heedless, ..Locking::wait_die(2) }
 }
 
-/// One client writes, another reads at both replicas.
-const MOVING_READER: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
-
-/// One client sends a packet and tells a friend, who looks for it at the other replica.
-const PACKET: &[Client] = &[
-    client(&[write("packet", "1", 0), Step::Tell(1)]),
-    client(&[Step::HearFrom(0), read("packet", 1)]),
-];
-
-/// Every operation on one key, one after the other.
-const ALL_SORTS: &[Client] = &[client(&[
-    write("x", "1", 0),
-    compare_and_set("x", Some("1"), "2", 0),
-    compare_and_set("x", Some("1"), "3", 0),
-    read("x", 0),
-    take("x", 0),
-    read("x", 0),
-    add("x", 1, 0),
-    add("x", 2, 0),
-    delete("x", 0),
-    read("x", 0),
-    write("x", "a", 0),
-    add("x", 1, 0),
-    read("x", 0),
-])];
-
 pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
     "all-operations-under-locks"
         "Does a reader see the result of each type of operation under locks?"
@@ -46,13 +19,13 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
 
     "reads-keep-away-from-promises" [B01]
         "Are reads at one replica linearizable if it hides keys that are prepared to change?"
-        Locking::wait_die(2), QUIET, MOVING_READER;
+        Locking::wait_die(2), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds LINEARIZABLE;
 
     "reads-do-not-care-about-promises" [B03]
         "Are reads at one replica linearizable if it shows keys that are prepared to change?"
-        heedless(), QUIET, MOVING_READER;
+        heedless(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 12, SEQUENTIAL 12;
 
