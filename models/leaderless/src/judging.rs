@@ -17,7 +17,7 @@ pub(super) fn durable_of<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Dur
     remembered(view, id, |replica| &replica.durable)
 }
 
-fn durables<'a>(view: &Moment<'a>) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
+pub(super) fn durables<'a>(view: &Moment<'a>) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
     view.ids().filter_map(|id| Some((id, durable_of(view, id)?)))
 }
 

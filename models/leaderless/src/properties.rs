@@ -2,8 +2,8 @@
 
 use super::agreement::rank;
 use super::judging::{
-    TIMERS, are_equal_in_order, cells, durable_of, effective, have_converged, hints, holders,
-    holds_all, homes, is_by, is_deletion, is_older, is_replaced_knowingly, is_set_again,
+    TIMERS, are_equal_in_order, cells, durable_of, durables, effective, have_converged, hints,
+    holders, holds_all, homes, is_by, is_deletion, is_older, is_replaced_knowingly, is_set_again,
     is_set_at_start, is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners,
     registers, replicas_that_know, settled, writer,
 };
@@ -224,13 +224,10 @@ properties! { for Leaderless;
 
     /// A replica never promises a lower ballot than before.
     pub const PROMISES_NEVER_DECREASE = transition("promises-never-decrease", |before, after| {
-        before.ids().all(|id| {
-            let (was, is) = (durable_of(before, id), durable_of(after, id));
-            was.is_none_or(|was| {
-                was.promised.iter().all(|(key, promised)| {
-                    let now = is.and_then(|is| is.promised.get(key));
-                    now.is_some_and(|now| rank(*now) >= rank(*promised))
-                })
+        durables(before).all(|(id, was)| {
+            was.promised.iter().all(|(key, promised)| {
+                let now = durable_of(after, id).and_then(|is| is.promised.get(key));
+                now.is_some_and(|now| rank(*now) >= rank(*promised))
             })
         })
     });

@@ -11,7 +11,7 @@ use holdfast_contract::vocabulary::{
     Command, Epoch, LogMark, LogPosition, Operation, ReplicaId, StateMachine, majority,
 };
 
-type Moment<'a> = View<'a, SingleLeader>;
+pub(super) type Moment<'a> = View<'a, SingleLeader>;
 
 pub(super) fn replicas<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = (ReplicaId, &'a Replica)> {
     view.running().filter_map(|(id, participant)| Some((id, replica(participant)?)))
@@ -218,14 +218,10 @@ pub(super) fn agree_up_to(left: &Replica, right: &Replica, position: LogPosition
         return false;
     }
     let (left, right) = (&left.durable.log, &right.durable.log);
-    let mut next = base.next();
-    while next <= position {
-        if left.get(next) != right.get(next) || left.get(next).is_none() {
-            return false;
-        }
-        next = next.next();
-    }
-    left.last_position() >= position && right.last_position() >= position
+    let mut positions = (base.next().0..=position.0).map(LogPosition);
+    positions.all(|at| left.get(at).is_some() && left.get(at) == right.get(at))
+        && left.last_position() >= position
+        && right.last_position() >= position
 }
 
 /// Whether readers at `replica` see the store after some prefix of `leader`'s log. A prefix that the leader
@@ -249,16 +245,12 @@ pub(super) fn logs_match(left: &Replica, right: &Replica) -> bool {
 
 pub(super) fn requests_are_unique(replica: &Replica) -> bool {
     let requests = || {
-        replica.durable.log.iter().filter_map(|(position, entry)| match &entry.command {
+        replica.durable.log.iter().filter_map(|(_, entry)| match &entry.command {
             Command::NewEpoch => None,
-            Command::Update { client, request, .. } => Some((position, *client, *request)),
+            Command::Update { client, request, .. } => Some((*client, *request)),
         })
     };
-    requests().all(|(position, client, request)| {
-        requests().all(|(other, asked_by, asked)| {
-            other <= position || (asked_by, asked) != (client, request)
-        })
-    })
+    requests().enumerate().all(|(earlier, one)| requests().take(earlier).all(|other| other != one))
 }
 
 pub(super) fn replay(durable: &Durable, position: LogPosition) -> StateMachine {

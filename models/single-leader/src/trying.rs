@@ -1,13 +1,12 @@
 //! Trial steps for properties: a copy of a replica takes a step, and no other replica receives its messages.
 
-use super::judging::voter as voter_of;
+use super::judging::{Moment, replica_of, voter as voter_of};
 use super::transition::Turn;
 use super::{Election, Eviction, Message, Participant, Replica, Role, SingleLeader, Timer};
-use holdfast_cluster::View;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
     ClientId, Command, LogMark, LogPosition, Operation, Outcome, Refusal, ReplicaId, ReplicaSet,
-    Request, RequestId, Terms, Timestamp, Token,
+    Request, RequestId, Timestamp,
 };
 
 /// Whether a leader has acknowledged, answered and shown all that it may: doing so once more changes
@@ -30,7 +29,7 @@ pub(super) fn has_acknowledged_all(
 
 /// Whether a leader's empty heartbeat restarts the election timeout of every follower that accepts it, and
 /// their answers restart the leader's timeouts for them.
-pub(super) fn silence_is_counted_anew(view: &View<'_, SingleLeader>, leader: ReplicaId) -> bool {
+pub(super) fn silence_is_counted_anew(view: &Moment<'_>, leader: ReplicaId) -> bool {
     let policy = view.protocol();
     let said = Attempt::of(view, leader, [Input::Timeout(Timer::Heartbeat)]);
     let listeners = view.running().filter(|(id, _)| *id != leader);
@@ -57,11 +56,7 @@ pub(super) fn silence_is_counted_anew(view: &View<'_, SingleLeader>, leader: Rep
 }
 
 /// A replica after its next check-quorum timeout.
-pub(super) fn after_a_check(
-    view: &View<'_, SingleLeader>,
-    me: ReplicaId,
-    replica: &Replica,
-) -> Replica {
+pub(super) fn after_a_check(view: &Moment<'_>, me: ReplicaId, replica: &Replica) -> Replica {
     let (policy, mut checked, mut effects) = (view.protocol(), replica.clone(), Effects::none());
     Turn { policy, me, now: Timestamp(0), replica: &mut checked, effects: &mut effects }
         .on_check_quorum();
@@ -70,11 +65,7 @@ pub(super) fn after_a_check(
 
 /// Whether a leader that no majority has answered since the last check steps down at the next, and in any case at the
 /// second one if no replica answers in between.
-pub(super) fn leaves_unheard(
-    view: &View<'_, SingleLeader>,
-    me: ReplicaId,
-    replica: &Replica,
-) -> bool {
+pub(super) fn leaves_unheard(view: &Moment<'_>, me: ReplicaId, replica: &Replica) -> bool {
     let Role::Leader(leader) = &replica.role else { return true };
     let policy = view.protocol();
     let is_heard = policy.can_decide(replica, leader.heard.with(me));
@@ -86,7 +77,7 @@ pub(super) fn leaves_unheard(
 }
 
 /// Whether one of the running replicas would win an election without `leader`: enough of the others have no longer log.
-pub(super) fn can_do_without(view: &View<'_, SingleLeader>, leader: ReplicaId) -> bool {
+pub(super) fn can_do_without(view: &Moment<'_>, leader: ReplicaId) -> bool {
     let (policy, now) = (view.protocol(), Timestamp(0));
     let others = || view.running().filter(|(id, _)| *id != leader);
     others().any(|(me, participant)| {
@@ -102,8 +93,8 @@ pub(super) fn can_do_without(view: &View<'_, SingleLeader>, leader: ReplicaId) -
 }
 
 /// Whether `listener` takes `leader` for the leader, or would if it heard from it.
-fn obeys(view: &View<'_, SingleLeader>, listener: ReplicaId, leader: ReplicaId) -> bool {
-    let Some(Participant::Replica(replica)) = view.replica(leader) else { return false };
+fn obeys(view: &Moment<'_>, listener: ReplicaId, leader: ReplicaId) -> bool {
+    let Some(replica) = replica_of(view, leader) else { return false };
     let Role::Leader(leads) = &replica.role else { return false };
     match view.replica(listener) {
         Some(Participant::Replica(other) | Participant::Witness(other)) => {
@@ -119,18 +110,13 @@ fn obeys(view: &View<'_, SingleLeader>, listener: ReplicaId, leader: ReplicaId) 
 }
 
 /// Whether a client that repeats its request at a leader gets the first answer again, or none yet.
-pub(super) fn answers_alike(view: &View<'_, SingleLeader>, leader: ReplicaId) -> bool {
-    let Some(Participant::Replica(replica)) = view.replica(leader) else { return true };
+pub(super) fn answers_alike(view: &Moment<'_>, leader: ReplicaId) -> bool {
+    let Some(replica) = replica_of(view, leader) else { return true };
     let Role::Leader(leads) = &replica.role else { return true };
     replica.durable.log.iter().all(|(_, entry)| {
         let Command::Update { client, request, operation } = &entry.command else { return true };
         let Some(answered) = leads.tip.answered(*client) else { return true };
-        let again = Request {
-            id: *request,
-            token: Token::default(),
-            operation: operation.clone(),
-            terms: Terms::default(),
-        };
+        let again = Request::new(*request, operation.clone());
         let tried = Attempt::of(view, leader, [Input::Request { from: *client, request: again }]);
         answered.request != *request
             || tried.effects.reply.iter().all(|(_, reply)| reply.outcome == answered.outcome)
@@ -138,8 +124,8 @@ pub(super) fn answers_alike(view: &View<'_, SingleLeader>, leader: ReplicaId) ->
 }
 
 /// Whether no voter that would elect `candidate` has a log that is ahead of the candidate's.
-pub(super) fn is_elected_by_equals(view: &View<'_, SingleLeader>, candidate: ReplicaId) -> bool {
-    let Some(Participant::Replica(standing)) = view.replica(candidate) else { return true };
+pub(super) fn is_elected_by_equals(view: &Moment<'_>, candidate: ReplicaId) -> bool {
+    let Some(standing) = replica_of(view, candidate) else { return true };
     let last = standing.durable.log.last_mark();
     let voters = view.running().filter(|(id, _)| *id != candidate);
     voters.filter(|(id, _)| standing.members.contains(*id)).all(|(id, voter)| {
@@ -147,17 +133,15 @@ pub(super) fn is_elected_by_equals(view: &View<'_, SingleLeader>, candidate: Rep
         let epoch = voter.durable.epoch.next();
         let message = Message::RequestVote { epoch, last };
         let asked = Attempt::of(view, id, [Input::Message { from: candidate, message }]);
-        let agrees = asked
-            .effects
-            .send
-            .iter()
-            .any(|(_, message)| matches!(message, Message::Vote { granted: true, .. }));
+        let mut answers = asked.effects.send.iter();
+        let agrees =
+            answers.any(|(_, answer)| matches!(answer, Message::Vote { granted: true, .. }));
         !agrees || last >= voter.durable.log.last_mark()
     })
 }
 
 /// Whether a follower redirects clients to the leader that it knows.
-pub(super) fn sends_clients_on(view: &View<'_, SingleLeader>, id: ReplicaId) -> bool {
+pub(super) fn sends_clients_on(view: &Moment<'_>, id: ReplicaId) -> bool {
     let known = match view.replica(id) {
         Some(Participant::Replica(replica) | Participant::Witness(replica)) => match replica.role {
             Role::Follower | Role::Candidate(_) => replica.leader,
@@ -167,25 +151,15 @@ pub(super) fn sends_clients_on(view: &View<'_, SingleLeader>, id: ReplicaId) -> 
         Some(Participant::Monitor(monitor)) => monitor.seen.leader,
         None => return true,
     };
-    let request = Request {
-        id: RequestId(u64::MAX),
-        token: Token::default(),
-        operation: Operation::Clear,
-        terms: Terms::default(),
-    };
+    let request = Request::new(RequestId(u64::MAX), Operation::Clear);
     let asked = Attempt::of(view, id, [Input::Request { from: ClientId(0), request }]);
     let refusal = Outcome::Refused(Refusal::NotLeader { leader: known });
-    asked.effects.reply.len() == 1
-        && asked.effects.reply.iter().all(|(_, reply)| reply.outcome == refusal)
+    asked.effects.reply.iter().map(|(_, reply)| &reply.outcome).eq([&refusal])
 }
 
 /// Whether the messages of a leader carry the entries of its log, also where two messages are merged, and
 /// stay within their size.
-pub(super) fn copies_faithfully(
-    view: &View<'_, SingleLeader>,
-    id: ReplicaId,
-    replica: &Replica,
-) -> bool {
+pub(super) fn copies_faithfully(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
     let (policy, log) = (view.protocol(), &replica.durable.log);
     let is_copied = |message: &Message| {
         let Message::Append { previous, entries, .. } = message else { return true };
@@ -216,7 +190,7 @@ pub(super) fn copies_faithfully(
 
 /// Whether `input` at time `now` changes nothing at a replica but timers.
 pub(super) fn changes_nothing(
-    view: &View<'_, SingleLeader>,
+    view: &Moment<'_>,
     id: ReplicaId,
     now: Timestamp,
     input: Input<SingleLeader>,
@@ -235,7 +209,7 @@ struct Attempt {
 
 impl Attempt {
     fn of(
-        view: &View<'_, SingleLeader>,
+        view: &Moment<'_>,
         id: ReplicaId,
         inputs: impl IntoIterator<Item = Input<SingleLeader>>,
     ) -> Self {
@@ -244,7 +218,7 @@ impl Attempt {
 
     fn at(
         now: Timestamp,
-        view: &View<'_, SingleLeader>,
+        view: &Moment<'_>,
         id: ReplicaId,
         inputs: impl IntoIterator<Item = Input<SingleLeader>>,
     ) -> Self {

@@ -64,17 +64,16 @@ impl fmt::Display for NeverAcknowledged {
         let counted = |count: usize, noun: &str| {
             if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
         };
+        let there_are = |count: usize, noun: &str| {
+            format!("there {} {}", if count == 1 { "is" } else { "are" }, counted(count, noun))
+        };
         match *self {
             Self::TooFewFollowers { members } => {
-                let followers = members.saturating_sub(1);
-                let verb = if followers == 1 { "is" } else { "are" };
-                let (members, followers) =
-                    (counted(members, "member"), counted(followers, "follower"));
-                write!(f, "among {members} there {verb} {followers}")?;
+                let followers = there_are(members.saturating_sub(1), "follower");
+                write!(f, "among {} {followers}", counted(members, "member"))?;
             }
             Self::TooFewMembers { members } => {
-                let verb = if members == 1 { "is" } else { "are" };
-                write!(f, "there {verb} {}, the leader included", counted(members, "member"))?;
+                write!(f, "{}, the leader included", there_are(members, "member"))?;
             }
             Self::TooFewWithData { members } => {
                 write!(f, "among {} too few keep data", counted(members, "member"))?;

@@ -1,20 +1,16 @@
 //! Consistency of one participant's state, independent of the other participants.
 
-use super::judging::replay;
+use super::judging::{Moment, replay};
 use super::trying::has_acknowledged_all;
 use super::{
     AckTimeout, Candidate, Controller, Election, Eviction, Leader, Participant, Replica, Role,
     Safeguard, SingleLeader, Timer,
 };
-use holdfast_cluster::View;
 use holdfast_contract::vocabulary::{ReplicaId, StateMachine};
 
-pub(super) fn is_well_formed(
-    view: &View<'_, SingleLeader>,
-    id: ReplicaId,
-    participant: &Participant,
-) -> bool {
+pub(super) fn is_well_formed(view: &Moment<'_>, id: ReplicaId, participant: &Participant) -> bool {
     let (policy, timers) = (view.protocol(), view.timers(id));
+    let may_appoint = || policy.replica_ids().all(|id| timers.contains(&Timer::Appoint(id)));
     match participant {
         Participant::Replica(replica) => {
             positions_agree(replica)
@@ -23,14 +19,12 @@ pub(super) fn is_well_formed(
                 && has_acknowledged_all(policy, id, replica)
         }
         Participant::Witness(witness) => is_blank(witness),
-        Participant::Monitor(_) => {
-            policy.replica_ids().all(|replica| timers.contains(&Timer::Appoint(replica)))
-        }
+        Participant::Monitor(_) => may_appoint(),
         Participant::Controller(Controller { registry }) => {
             // A leader that was replaced may propose a set without the next, unless it is fenced off.
             let may_be_left_out = !policy.has(Safeguard::ProposalsFenced);
             let is_in_sync = |leader| registry.in_sync.contains(leader);
-            policy.replica_ids().all(|replica| timers.contains(&Timer::Appoint(replica)))
+            may_appoint()
                 && timers.contains(&Timer::Heartbeat)
                 && (may_be_left_out || registry.leader.is_none_or(is_in_sync))
         }
@@ -60,10 +54,9 @@ fn positions_agree(replica: &Replica) -> bool {
     durable.snapshot.applied == durable.log.base()
         && durable.log.base().position <= *commit_position
         && *commit_position <= last
-        && exposed.applied.position >= durable.log.base().position
         && exposed.applied.position <= last
         && *members == durable.members()
-        && *exposed == replay(durable, exposed.applied.position)
+        && is_shown(exposed)
         && compacts_to.as_ref().is_none_or(is_shown)
 }
 
