@@ -110,7 +110,7 @@ pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
             });
         }
         drop(tell);
-        show(jobs, &hear)
+        gather(jobs, &hear)
     })
 }
 
@@ -173,8 +173,8 @@ impl Round<'_> {
     }
 }
 
-/// Shows the progress until all threads have ended. Returns their results, in the order of the jobs.
-fn show(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
+/// The results of all threads, in the order of the jobs. Shows the progress meanwhile.
+fn gather(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
     let mut progress = Progress::new(jobs.len());
     let mut results = vec![None; jobs.len()];
     loop {
@@ -185,7 +185,8 @@ fn show(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
                 results[index] = Some(*judgement);
             }
             Err(RecvTimeoutError::Timeout) => progress.refresh(),
-            Err(RecvTimeoutError::Disconnected) => return results.into_iter().flatten().collect(),
+            Err(RecvTimeoutError::Disconnected) => break,
         }
     }
+    results.into_iter().map(|result| result.expect("every job has a result")).collect()
 }

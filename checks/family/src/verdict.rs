@@ -92,11 +92,15 @@ impl Finding {
             End::Exhausted | End::Panicked { trace: Some(_), .. } => true,
             End::Satisfied | End::Truncated(_) | End::Panicked { trace: None, .. } => false,
         };
+        let is_witness = match kind {
+            Kind::Witness => true,
+            Kind::Guarantee | Kind::Invariant | Kind::Foundation | Kind::Liveness => false,
+        };
         match steps {
-            Some(steps) if kind == Kind::Witness => Self::ReachedIn(steps),
+            Some(steps) if is_witness => Self::ReachedIn(steps),
             Some(steps) => Self::Decided(Verdict::Violated { steps }),
             None if !exhausted => Self::Undecided,
-            None if kind == Kind::Witness => Self::Decided(Verdict::Unreachable),
+            None if is_witness => Self::Decided(Verdict::Unreachable),
             None => Self::Decided(Verdict::Holds),
         }
     }

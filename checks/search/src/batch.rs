@@ -14,8 +14,9 @@ pub(crate) struct Expanded {
     pub(crate) has_panicked: bool,
     /// Whether all its steps are faults.
     pub(crate) is_quiescent: bool,
-    /// Whether faults have ended, and whether a step is due that does not wait for others.
+    /// Whether faults have ended.
     pub(crate) is_stable: bool,
+    /// Whether a step is due that does not wait for others.
     pub(crate) is_busy: bool,
 }
 

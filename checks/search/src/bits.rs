@@ -24,7 +24,12 @@ impl Bits {
     }
 
     pub(crate) fn get(&self, at: usize) -> bool {
-        self.words.get(at / 64).is_some_and(|word| word >> (at % 64) & 1 == 1)
+        self.words[at / 64] >> (at % 64) & 1 == 1
+    }
+
+    /// Whether there is a bit `at`, and it is set.
+    pub(crate) fn contains(&self, at: usize) -> bool {
+        at < self.len && self.get(at)
     }
 
     /// All bits in order.

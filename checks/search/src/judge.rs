@@ -98,9 +98,8 @@ impl<'a> Judges<'a> {
         self.properties[index as usize].name
     }
 
-    /// Judges the properties `still_open` with the `cache` of a thread: by places, history or front, and other
-    /// dependencies. It caches the result if these are all of `open`. A property that was decided at a state is not
-    /// needed at later ones.
+    /// Judges the properties `still_open`, with the `cache` of a thread. It caches the result if these are all of `open`:
+    /// a property that was decided at a state is not needed at later ones.
     pub(crate) fn judge_cached(
         &self,
         row: &[u32],

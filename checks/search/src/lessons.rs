@@ -77,7 +77,7 @@ impl Teller {
     /// The first number in `row` that the receiver does not know, with its column.
     pub(crate) fn untold(&self, row: &[u32]) -> Option<(usize, u32)> {
         let ids = row[..self.told.len()].iter().copied();
-        ids.enumerate().find(|(column, id)| !self.told[*column].get(*id as usize))
+        ids.enumerate().find(|(column, id)| !self.told[*column].contains(*id as usize))
     }
 
     /// The lesson about the successors of `row`. The receiver has to understand `row`.

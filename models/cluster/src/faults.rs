@@ -49,7 +49,7 @@ fault_budget! {
         amnesias => with_amnesias,
         /// Disks that return to an earlier synced state: an older copy, or a log whose end is missing, which
         /// has the same effect.
-        forgets => with_forgets,
+        forgets => with_older_copies,
         /// Crashes for good: the replica never restarts.
         permanent_crashes => with_permanent_crashes,
         /// Suspicions of a replica, right or wrong.

@@ -86,7 +86,19 @@ pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
 fn addition(operation: &Operation, key: &Key) -> i128 {
     match operation {
         Operation::Add { key: other, amount } if other == key => i128::from(*amount),
-        _ => 0,
+        Operation::Add { .. }
+        | Operation::Read { .. }
+        | Operation::Write { .. }
+        | Operation::Delete { .. }
+        | Operation::CompareAndSet { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_)
+        | Operation::Take { .. }
+        | Operation::Clear
+        | Operation::Edit { .. }
+        | Operation::Transact { .. }
+        | Operation::Certify(_)
+        | Operation::Custom(_) => 0,
     }
 }
 

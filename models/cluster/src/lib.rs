@@ -32,6 +32,7 @@ mod renaming;
 mod replica_step;
 mod scenario;
 pub mod script;
+pub mod workloads;
 mod shared;
 mod stability;
 mod state;
@@ -111,5 +112,3 @@ impl<P: Protocol> Cluster<P> {
         (0..self.protocol.replicas()).map(ReplicaId)
     }
 }
-
-pub mod workloads;

@@ -30,7 +30,9 @@ pub(super) fn judge(case: &mut Case<'_>) {
         }
         verdict
     });
-    if let [Answer { verdict: Verdict::Kept, .. }] = case.answers[..] {
+    if let [Answer { guarantee: Guarantee::Linearizable, verdict: Verdict::Kept }] =
+        case.answers[..]
+    {
         // Linearizability implies the others, also if the question does not include them.
         for &guarantee in &super::questions(case.data)[1..] {
             case.answers.push(Answer { guarantee, verdict: Verdict::Kept });

@@ -92,8 +92,23 @@ impl Record {
     /// another value, or nothing to take.
     #[must_use]
     pub fn changed_nothing(&self) -> bool {
-        matches!(self.outcome(), Some(Outcome::Swapped(false)))
-            || (matches!(self.outcome(), Some(Outcome::Found(None))) && self.operation.is_update())
+        match self.outcome() {
+            Some(Outcome::Swapped(false)) => true,
+            Some(Outcome::Found(None)) => self.operation.is_update(),
+            Some(
+                Outcome::Done
+                | Outcome::Found(Some(_))
+                | Outcome::Siblings(_)
+                | Outcome::Elements(_)
+                | Outcome::Counted(_)
+                | Outcome::Swapped(true)
+                | Outcome::Indeterminate
+                | Outcome::Refused(_)
+                | Outcome::Transacted(_)
+                | Outcome::Custom(_),
+            )
+            | None => false,
+        }
     }
 
     /// Whether the client was told that the operation did not and will not take effect.

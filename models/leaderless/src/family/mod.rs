@@ -111,9 +111,16 @@ impl Protocols for Leaderless {
 
     fn asked(self, _: &World) -> Question<Self> {
         let witnesses = Witnesses::new(A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET);
-        let has_tokens = self.versions == Versions::HybridClockWithToken;
         Question {
-            session: if has_tokens { Session::WithToken } else { Session::Plain },
+            session: match self.versions {
+                Versions::HybridClockWithToken => Session::WithToken,
+                Versions::SingleWriter
+                | Versions::Query
+                | Versions::WallClock
+                | Versions::CommitWait { .. }
+                | Versions::HybridClock
+                | Versions::Siblings => Session::Plain,
+            },
             invariants: INVARIANTS.to_vec(),
             about_acknowledged: ABOUT_ACKNOWLEDGED.to_vec(),
             about_reads: ABOUT_READS.to_vec(),

@@ -20,7 +20,7 @@ const MIDDLE_OF_A_STEP: Environment = Environment {
 };
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = ONCE.in_order().with_forgets(1);
+const FORGETFUL: Environment = ONCE.in_order().with_older_copies(1);
 
 /// Only the disk of the second replica does.
 const SECOND_FORGETS: Environment = FORGETFUL.sparing(&[0, 2]);
@@ -36,7 +36,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
 
     "quorums-with-an-older-copy"
         "Does a read from two of three replicas see an acknowledged write if one disk returns to an older copy?"
-        quorums(2, 2, 3), ONCE.with_forgets(1).unnoticed(), WRITE_AND_READ;
+        quorums(2, 2, 3), ONCE.with_older_copies(1).unnoticed(), WRITE_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_STORED 7, SAFE 13;
@@ -128,7 +128,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
     "recovery-of-ranges-ends"
         "Does a replica in doubt recover its last range of keys if a question or an answer is lost?"
         Leaderless { batch: 1, ..quorums(2, 1, 2) },
-        Environment::CALM.with_forgets(1).with_losses(1).sparing(&[0]).repeating(),
+        Environment::CALM.with_older_copies(1).with_losses(1).sparing(&[0]).repeating(),
         &[client(&[write("x", "1", 1), write("y", "1", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds DOUBTS_END;

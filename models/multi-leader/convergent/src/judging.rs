@@ -49,7 +49,16 @@ pub(super) fn applied_writes<'a>(
 
 /// Whether an update writes a register.
 const fn is_write(event: &Event) -> bool {
-    matches!(event.change, Change::Write(_) | Change::Replace { .. })
+    match event.change {
+        Change::Write(_) | Change::Replace { .. } => true,
+        Change::Add(_)
+        | Change::Bring(_)
+        | Change::Include(_)
+        | Change::Exclude { .. }
+        | Change::Insert { .. }
+        | Change::Erase(_)
+        | Change::Give { .. } => false,
+    }
 }
 
 /// The register that an operation writes.
@@ -59,7 +68,15 @@ const fn register_of(operation: &Operation) -> Option<&Key> {
         | Operation::Delete { key }
         | Operation::Take { key }
         | Operation::CompareAndSet { key, .. } => Some(key),
-        _ => None,
+        Operation::Read { .. }
+        | Operation::Add { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_)
+        | Operation::Clear
+        | Operation::Edit { .. }
+        | Operation::Transact { .. }
+        | Operation::Certify(_)
+        | Operation::Custom(_) => None,
     }
 }
 

@@ -189,7 +189,6 @@ impl Protocols for SingleLeader {
             ReadRule::FollowerLocal | ReadRule::FollowerWithToken => true,
             ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => false,
         };
-        let has_tokens = self.read == ReadRule::FollowerWithToken;
         let witnesses = Witnesses::new(A_READ_IS_ANSWERED, ALL_IS_QUIET);
         Question {
             followers_answer,
@@ -203,7 +202,13 @@ impl Protocols for SingleLeader {
                 moving: [1, 2],
                 told: "reads-at-a-deposed-leader",
             },
-            session: if has_tokens { Session::WithToken } else { Session::Plain },
+            session: match self.read {
+                ReadRule::FollowerWithToken => Session::WithToken,
+                ReadRule::LeaderLocal
+                | ReadRule::Lease { .. }
+                | ReadRule::ReadIndex
+                | ReadRule::FollowerLocal => Session::Plain,
+            },
             // The registry stands for a replicated service that does not fail.
             spared: self.controller().into_iter().chain(self.second_monitor()).collect(),
             invariants: applying(&self, INVARIANTS),

@@ -5,7 +5,7 @@ use crate::{Notice, Rejoin};
 
 /// The disk of replica 2 returns to an older copy, and replica 1 suspects the leader.
 const ONE_FORGETS: Environment =
-    CALM.with_forgets(1).with_suspicions(1).sparing(&[0, 1]).at_most_once().suspected_by(&[1]);
+    CALM.with_older_copies(1).with_suspicions(1).sparing(&[0, 1]).at_most_once().suspected_by(&[1]);
 
 /// The same where replica 1 is not heard by the leader, and hears it or not.
 const fn apart(cut: &'static [(u8, u8)]) -> Environment {
@@ -99,7 +99,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is in doubt and one is down?"
-        IN_DOUBT_LATER, CALM.with_forgets(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
+        IN_DOUBT_LATER, CALM.with_older_copies(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         unreachable A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -34,7 +34,7 @@ const fn rejoining(rejoin: Rejoin) -> Certification {
 
 /// The disk of replica 2 returns to an older copy, and replica 1 does not hear the leader.
 const A_VOTER_FORGETS: Environment = Environment::CALM
-    .with_forgets(1)
+    .with_older_copies(1)
     .with_suspicions(1)
     .sparing(&[0, 1])
     .cutting(&[(0, 1)])
@@ -96,7 +96,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
 
     "disk-of-the-leader-returns-to-an-older-copy"
         "Do replicas decide alike if the leader's disk returns to an older copy and it keeps leading?"
-        write_sets(2), QUIET.with_forgets(1).with_repeats(1),
+        write_sets(2), QUIET.with_older_copies(1).with_repeats(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 7;

@@ -12,7 +12,7 @@ pub(super) const fn by_states(counter: CounterRule) -> Convergent {
 }
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = CALM.with_forgets(1).in_order();
+const FORGETFUL: Environment = CALM.with_older_copies(1).in_order();
 
 const TWICE_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), add("n", 1, 0)])];
 
@@ -99,7 +99,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "counter-returns-to-an-older-copy"
         "Does a counter include every addition if a disk returns to an older copy?"
-        counting(CounterRule::PerReplica), ONCE.with_forgets(1), TWICE_AT_ONE;
+        counting(CounterRule::PerReplica), ONCE.with_older_copies(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
 
@@ -140,7 +140,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "counter-recovers-although-a-message-is-lost"
         "Does a convergent replica in doubt ask again if its question or the answer is lost?"
-        Convergent::keeping_all(2), CALM.with_forgets(1).with_losses(1).repeating(), &[];
+        Convergent::keeping_all(2), CALM.with_older_copies(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
 };

@@ -20,14 +20,14 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that forget"
 
     "home-forgets-twice"
         "Does a home take an answer about an earlier doubt for one about the latest?"
-        HomeRegion::fixed(2), FORGETFUL.with_forgets(2),
+        HomeRegion::fixed(2), FORGETFUL.with_older_copies(2),
         &[client(&[write("x", "1", 1), write("x", "2", 1)])];
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds HOMES_HAVE_THE_LATEST, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "doubt-ends-although-a-message-is-lost"
         "Does a region in doubt ask again if its question or the answer is lost?"
-        HomeRegion::fixed(2), CALM.with_forgets(1).with_losses(1).repeating(),
+        HomeRegion::fixed(2), CALM.with_older_copies(1).with_losses(1).repeating(),
         &[client(&[add("n", 1, 1)])];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;

@@ -67,7 +67,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
 
     "home-returns-to-an-older-copy"
         "Does a home have the latest value if its disk returns to an older copy?"
-        HomeRegion::fixed(2), CALM.with_forgets(1).unnoticed(), &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), CALM.with_older_copies(1).unnoticed(), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NOTHING_APPLIED_IS_FORGOTTEN 4, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 6,
             HOMES_HAVE_THE_LATEST 6;

@@ -65,4 +65,4 @@ const CALM: Environment = Environment::CALM;
 const ONCE: Environment = CALM.arriving_once();
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = CALM.in_order().with_forgets(1);
+const FORGETFUL: Environment = CALM.in_order().with_older_copies(1);

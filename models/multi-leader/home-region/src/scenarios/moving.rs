@@ -74,7 +74,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
 
     "old-home-forgets-the-move"
         "Does a key have one home if the disk of the old home returns to a copy from before the move?"
-        following(2), ONCE.with_forgets(1).unnoticed(),
+        following(2), ONCE.with_older_copies(1).unnoticed(),
         &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         violated ONE_HOME_AT_A_TIME 7;

@@ -85,13 +85,13 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
 
     "disk-of-a-participant-returns-to-an-older-copy"
         "Do all replicas hold every acknowledged write after one disk returned to an older copy?"
-        Locking::wait_die(2), QUIET.with_forgets(1).unnoticed(), ONE_WRITER;
+        Locking::wait_die(2), QUIET.with_older_copies(1).unnoticed(), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated GRANTS_ONLY_GROW 4, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9;
 
     "coordinator-returns-to-an-older-copy"
         "Do replicas converge if the disk of a coordinator returns to a copy from before its decision?"
-        Locking::wait_die(2), QUIET.with_forgets(1).with_repeats(1).unnoticed().sparing(&[1]),
+        Locking::wait_die(2), QUIET.with_older_copies(1).with_repeats(1).unnoticed().sparing(&[1]),
         ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_FREE_AT_REST;
         holds ONE_PROMISE_A_KEY;

@@ -4,10 +4,10 @@ use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;
 
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
-const FORGETFUL: Environment = QUIET.with_forgets(1).with_repeats(1).in_order();
+const FORGETFUL: Environment = QUIET.with_older_copies(1).with_repeats(1).in_order();
 
 /// The disk of the first replica does, and no message is repeated.
-const COORDINATOR_FORGETS: Environment = QUIET.in_order().with_forgets(1).sparing(&[1, 2]);
+const COORDINATOR_FORGETS: Environment = QUIET.in_order().with_older_copies(1).sparing(&[1, 2]);
 
 const EXPIRING: Locking = Locking { life: LockLife::Ticks(1), ..Locking::wait_die(2) };
 
@@ -78,7 +78,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
 
     "locks-recover-although-a-message-is-lost"
         "Does a locking replica in doubt ask again if its question or the answer is lost?"
-        Locking::wait_die(2), Environment::CALM.with_forgets(1).with_losses(1).repeating(), &[];
+        Locking::wait_die(2), Environment::CALM.with_older_copies(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
 };
