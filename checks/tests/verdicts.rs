@@ -5,7 +5,9 @@ use std::fmt::Write as _;
 use holdfast_check::explore::{End, Then};
 use holdfast_check::report::{Covered, Outcome, covered, status, steps};
 use holdfast_check::verdict::{Finding, Judged, Status, words};
-use holdfast_models::cluster::Verdict;
+use holdfast_models::cluster::{Action, Cluster, Verdict};
+use holdfast_models::single_leader::FIRST_LEADER;
+use holdfast_models::single_leader::scenarios::SECTIONS;
 
 use crate::support::quick::{FAMILIES, OUTCOMES};
 
@@ -156,4 +158,25 @@ fn every_message_timer_and_fault_occurs_in_a_scenario_or_is_excused() {
 
 const fn violated(steps: u16) -> Verdict {
     Verdict::Violated { steps }
+}
+
+/// Otherwise nothing would be explored that needs the leader's own acknowledgement after the last crash.
+#[test]
+fn a_disk_that_a_leader_waits_for_syncs_although_no_machine_can_crash_any_more() {
+    let mut scenarios = SECTIONS.iter().flat_map(|section| section.scenarios);
+    let scenario = scenarios.find(|scenario| scenario.name == "leader-awaits-its-own-disk");
+    let cluster = Cluster::new(scenario.expect("it is in the table"));
+    let mut state = cluster.initial_state();
+    state.budget.unclean_crashes = 0;
+    let mut actions = Vec::new();
+    // The client asks, and its request arrives.
+    for _ in 0..2 {
+        cluster.actions(&state, &mut actions);
+        let is_next =
+            |action: &Action<_>| matches!(action, Action::Ask { .. } | Action::Deliver(_));
+        let next = actions.drain(..).find(is_next).expect("the write goes on");
+        state = cluster.next_state(&state, &next).expect("it happens");
+    }
+    cluster.actions(&state, &mut actions);
+    assert!(actions.contains(&Action::Flush { replica: FIRST_LEADER }));
 }

@@ -1,6 +1,8 @@
 //! Enabled actions: the possible next steps.
 
-use super::{Action, Address, At, Cluster, Crash, CrashPoints, Envelope, State, Step, Stimulus};
+use super::{
+    Action, Address, At, Cluster, Crash, CrashPoints, Disk, Envelope, State, Step, Stimulus,
+};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Timestamp};
 
@@ -169,9 +171,12 @@ impl<P: Protocol> Cluster<P> {
     /// Whether flushing could matter: only a crash of a machine tells written from synced, unless the replica is told.
     fn can_flush(&self, state: &State<P>, replica: ReplicaId) -> bool {
         let disk = &state.place(replica).disk;
-        let is_told =
-            || disk.written.as_deref().is_some_and(|it| self.protocol.synced(it).is_some());
-        disk.written != disk.synced && (state.budget.unclean_crashes > 0 || is_told())
+        disk.written != disk.synced && (state.budget.unclean_crashes > 0 || self.is_told(disk))
+    }
+
+    /// Whether a replica is told when `disk` has synced what is written.
+    pub(super) fn is_told(&self, disk: &Disk<P::Durable>) -> bool {
+        disk.written.as_deref().is_some_and(|it| self.protocol.synced(it).is_some())
     }
 
     /// Whether a disk may return to what is now synced on it. One earlier state is enough: each of them

@@ -126,11 +126,14 @@ impl<P: Protocol> Cluster<P> {
         self.forget_obsolete_messages(state)
     }
 
-    /// Without machine crashes to come, synced and written data need not be distinguished.
+    /// Without machine crashes to come, synced and written data need not be distinguished, unless the replica waits for
+    /// its disk.
     fn forget_what_no_crash_can_tell_apart(&self, state: &mut State<P>) {
         if state.budget.unclean_crashes == 0 && self.environment.faults.unclean_crashes > 0 {
             for place in &mut state.places {
-                place.disk.synced = place.disk.written.clone();
+                if !self.is_told(&place.disk) {
+                    place.disk.synced = place.disk.written.clone();
+                }
             }
         }
     }
