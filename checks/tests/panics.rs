@@ -163,3 +163,15 @@ fn every_report_of_a_panic_says_so() {
         }
     }
 }
+
+#[test]
+fn a_walk_ends_at_a_panic_with_its_trace() {
+    for (place, steps) in
+        [(Where::SecondRequest, Some(3)), (Where::Start, Some(0)), (Where::Nowhere, None)]
+    {
+        let cluster =
+            cluster(place, vec![Property::invariant("all-is-well", "All is well.", |_| true)]);
+        let walked = supervised(|ticket| cluster.walk(0..200, 50, &[0], ticket));
+        assert_eq!(walked.panicked.map(|(_, trace)| trace.steps()), steps);
+    }
+}

@@ -1,6 +1,7 @@
 //! Random walks through several clusters in turn.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
@@ -65,10 +66,12 @@ pub struct Walks {
     pub kinds: BTreeSet<Kind>,
     /// The violated properties.
     pub found: BTreeMap<&'static str, Violation>,
+    /// The place and the seed of a walk in which a handler panicked, with its trace.
+    pub panicked: Option<(usize, u64, Trace)>,
 }
 
-/// Walks through `places` in turn until the ticket is stopped or all `sought` properties are violated. Only invariants
-/// and guarantees count: a walk cannot show that something never happens.
+/// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought` properties are
+/// violated. Only invariants and guarantees count: a walk cannot show that something never happens.
 #[must_use]
 pub fn walk(
     places: &[Place<'_>],
@@ -90,12 +93,13 @@ pub fn walk(
             let walked: Vec<_> = thread::scope(|scope| {
                 let parts: Vec<_> =
                     (0..gait.threads).map(|part| scope.spawn(move || walk(part))).collect();
-                parts.into_iter().filter_map(|part| part.join().ok()).collect()
+                let ended = parts.into_iter().map(|part| part.join());
+                ended.map(|ended| ended.unwrap_or_else(|panic| resume_unwind(panic))).collect()
             });
             walked.into_iter().for_each(|walked| walks.take(at, place.statements, walked));
         }
         seed += gait.threads * BATCH;
-        if walks.count == before {
+        if walks.count == before || walks.panicked.is_some() {
             break;
         }
     }
@@ -129,7 +133,8 @@ fn open(statements: &[Statement], sought: impl Fn(&Statement) -> bool) -> Vec<us
 impl Walks {
     /// Adds the result of walks at `place`.
     fn take(&mut self, place: usize, statements: &[Statement], walked: Walked) {
-        let Walked { walks, steps, kinds, violated } = walked;
+        let Walked { walks, steps, kinds, violated, panicked } = walked;
+        self.panicked = self.panicked.take().or(panicked.map(|(seed, trace)| (place, seed, trace)));
         self.count += walks;
         self.steps += steps;
         self.kinds.extend(kinds);

@@ -26,6 +26,8 @@ pub struct Walked {
     pub kinds: BTreeSet<Kind>,
     /// For each violated property its index, the seed of the walk, and a minimal trace.
     pub violated: Vec<(usize, u64, Trace)>,
+    /// The seed of a walk in which a handler panicked, and a minimal trace. No walk follows it.
+    pub panicked: Option<(u64, Trace)>,
 }
 
 /// Takes a walk of up to `longest` steps for each of `seeds`. Violations of the properties `sought` are reported
@@ -47,22 +49,33 @@ pub(crate) fn walk<P: Narrate>(
         walked.walks += 1;
         walked.steps += taken.steps.len() as u64;
         walked.kinds.extend(taken.steps.iter().map(Kind::of));
-        for property in taken.violated {
+        let trace = |ends: Ends<'_, P>, property| {
+            let path = replayed(cluster, &shortened(cluster, taken.steps.clone(), ends), ends)?;
+            told(cluster, &path, Then::Found, property)
+        };
+        if taken.has_panicked {
+            walked.panicked =
+                trace(&|state| state.panicked.is_some(), None).map(|trace| (seed, trace));
+            break;
+        }
+        for &property in &taken.violated {
             open.retain(|other| *other != property);
-            let shortest = shortened(cluster, taken.steps.clone(), property);
-            let path = replayed(cluster, &shortest, property);
-            let trace = path.and_then(|path| told(cluster, &path, Then::Found, Some(property)));
+            let trace = trace(&|state| !cluster.judge(property, state), Some(property));
             walked.violated.extend(trace.map(|trace| (property, seed, trace)));
         }
     }
     walked
 }
 
+/// Whether a trace ends in a state.
+type Ends<'a, P> = &'a dyn Fn(&State<P>) -> bool;
+
 /// The result of one walk.
 struct Taken<P: Narrate> {
     steps: Vec<Action<P>>,
     /// The properties that are violated at its end.
     violated: Vec<usize>,
+    has_panicked: bool,
 }
 
 /// Walks until one of the properties `open` is violated.
@@ -70,7 +83,7 @@ fn take<P: Narrate>(cluster: &Cluster<P>, seed: u64, longest: usize, open: &[usi
     let mut random = Random(seed);
     let tastes = Random(seed).next();
     let mut state = cluster.initial_state();
-    let mut taken = Taken { steps: Vec::new(), violated: Vec::new() };
+    let mut taken = Taken { steps: Vec::new(), violated: Vec::new(), has_panicked: false };
     while taken.steps.len() < longest && taken.violated.is_empty() {
         let Some((action, next)) = choose(cluster, &state, tastes, &mut random) else { break };
         taken.steps.push(action);
@@ -78,7 +91,7 @@ fn take<P: Narrate>(cluster: &Cluster<P>, seed: u64, longest: usize, open: &[usi
         let is_violated = |property: &&usize| !cluster.judge(**property, &state);
         taken.violated = open.iter().filter(is_violated).copied().collect();
     }
-    taken
+    Taken { has_panicked: state.panicked.is_some(), ..taken }
 }
 
 /// A random action that changes the state, weighted by the walk's preferences.
@@ -114,11 +127,11 @@ fn weight(kind: Kind, tastes: u64) -> u64 {
     [1, 64, 256, 1024][(digest % 4) as usize]
 }
 
-/// The steps without those that the violation of `property` does not need.
+/// The steps without those that a trace to where it `ends` does not need.
 fn shortened<P: Narrate>(
     cluster: &Cluster<P>,
     steps: Vec<Action<P>>,
-    property: usize,
+    ends: Ends<'_, P>,
 ) -> Vec<Action<P>> {
     let mut shortest = steps;
     let mut size = shortest.len().div_ceil(2).max(1);
@@ -128,7 +141,7 @@ fn shortened<P: Narrate>(
         while at < shortest.len() {
             let end = (at + size).min(shortest.len());
             let rest = [&shortest[..at], &shortest[end..]].concat();
-            match replayed(cluster, &rest, property) {
+            match replayed(cluster, &rest, ends) {
                 Some(path) => {
                     shortest = path.into_iter().filter_map(|(_, action)| action).collect();
                     is_shorter = true;
@@ -143,27 +156,24 @@ fn shortened<P: Narrate>(
     }
 }
 
-/// The path to the violation of `property`, if the possible ones among `steps` lead there.
+/// The path to where a trace `ends`, if the possible ones among `steps` lead there.
 fn replayed<P: Narrate>(
     cluster: &Cluster<P>,
     steps: &[Action<P>],
-    property: usize,
+    ends: Ends<'_, P>,
 ) -> Option<Path<P>> {
     let mut state = cluster.initial_state();
     let mut path = Vec::new();
-    for action in steps {
-        if !possible(cluster, &state).contains(action) {
-            continue;
-        }
-        let Some(next) = cluster.next_state(&state, action) else { continue };
-        path.push((state, Some(action.clone())));
-        state = next;
-        if !cluster.judge(property, &state) {
-            path.push((state, None));
-            return Some(path);
+    let mut steps = steps.iter();
+    while !ends(&state) {
+        let action = steps.next()?;
+        let is_possible = possible(cluster, &state).contains(action);
+        if let Some(next) = is_possible.then(|| cluster.next_state(&state, action)).flatten() {
+            path.push((std::mem::replace(&mut state, next), Some(action.clone())));
         }
     }
-    None
+    path.push((state, None));
+    Some(path)
 }
 
 /// A reproducible pseudo-random generator (SplitMix64: Steele, Lea and Flood, 2014).

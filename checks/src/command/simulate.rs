@@ -79,6 +79,12 @@ impl Simulate {
             Some(count) => walk_each(&places, gait.steps, count, is_sought),
             None => walk(&places, gait, is_sought, &ticket),
         };
+        if let Some((place, seed, trace)) = &walks.panicked {
+            let heading = format!("a handler panicked in {} steps", trace.steps());
+            writeln!(out, "{}  {}, seed {seed}", styled(Tone::Bad, &heading), worlds[*place].name)?;
+            writeln!(out, "\n{}", steps_to(trace, "✗ A handler panicked."))?;
+            return Ok(Status::Panicked);
+        }
         if let Some(name) = &self.save {
             let configuration = asked.ok_or_else(|| {
                 Failure::Usage("no flags choose the configuration of this scenario".to_owned())
@@ -88,7 +94,7 @@ impl Simulate {
             return Ok(Status::Differs);
         }
         tell(&walks, &worlds, out)?;
-        let Walks { count, steps, kinds, found } = &walks;
+        let Walks { count, steps, kinds, found, .. } = &walks;
         let result = match found.len() {
             0 => "no violation found, which proves nothing".to_owned(),
             violated => format!("{violated} properties violated"),

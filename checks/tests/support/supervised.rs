@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_check::explore::{Exploration, Supervisor, Ticket};
+use holdfast_check::explore::{Supervisor, Ticket};
 
 const MEMORY: u64 = 8 << 30;
 const TIME: Duration = Duration::from_mins(5);
 
 /// The result of `explore` under a supervisor that lives until it ends.
-pub(crate) fn supervised(explore: impl FnOnce(&Arc<Ticket>) -> Exploration) -> Exploration {
+pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
     let supervisor = Supervisor::new(MEMORY);
     explore(&supervisor.watch(TIME))
 }
