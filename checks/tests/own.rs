@@ -112,6 +112,10 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     let covered = run(&package, &["run", "does-not-wait", "--coverage"]);
     assert!(covered.out.contains("message: stored"), "{}", covered.out);
 
+    let product = run(&package, &["ask", "mongodb"]);
+    assert_eq!(product.code, 2, "{}{}", product.out, product.err);
+    assert!(product.err.contains("mongodb") && product.err.contains("mine"), "{}", product.err);
+
     let refused = run(&package, &["ask", "mine", "--acknowledge", "never"]);
     assert_eq!(refused.code, 2, "{}", refused.out);
     assert!(refused.err.contains("after-backups, at-once"), "{}", refused.err);

@@ -21,7 +21,7 @@ const SHADOWED: [&str; 4] = ["index.htm", "app.css", "app.js", "knockout-3.5.0.j
 pub struct Explore {
     /// The scenario.
     scenario: String,
-    /// The property [default: the first that is violated, else the first witness].
+    /// The property [default: the one that answers the scenario's question].
     property: Option<String>,
     /// The port, on this machine only. 0: any free port.
     #[arg(long, value_name = "PORT", default_value_t = 3000)]

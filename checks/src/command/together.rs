@@ -127,7 +127,7 @@ impl Joined<'_> {
         let Self { outcome, part, share } = self;
         if let Some(loss) = &share.loss {
             out.flush()?;
-            anstream::eprintln!("check: {loss}");
+            anstream::eprintln!("{}: {loss}", crate::catalog::program());
         }
         if self.reports() {
             return Ok(());

@@ -200,18 +200,18 @@ type Values = BTreeMap<&'static str, &'static str>;
 /// Whether `other` is the renamed `client`, if written values are renamed as `values` says. Adds the
 /// renamings of values that this needs.
 fn is_renamed(client: &Client, other: &Client, by: &Renaming, values: &mut Values) -> bool {
+    let renamed = |at: &At| match at {
+        At::Replica(old) => At::Replica(ReplicaId(*old).renamed(by).0),
+        At::Any => At::Any,
+    };
     client.session == other.session
         && client.script.len() == other.script.len()
         && client.script.iter().zip(other.script).all(|(step, other)| match (step, other) {
             (Step::Ask(ask, at), Step::Ask(other, whom)) => {
-                let renamed = match at {
-                    At::Replica(old) => At::Replica(ReplicaId(*old).renamed(by).0),
-                    At::Any => At::Any,
-                };
-                renamed == *whom && asks_the_same(*ask, *other, by, values)
+                renamed(at) == *whom && asks_the_same(*ask, *other, by, values)
             }
             // The names in such a request are unknown.
-            (Step::Next(next, at), Step::Next(same, whom)) => (next, at) == (same, whom),
+            (Step::Next(next, at), Step::Next(same, whom)) => next == same && renamed(at) == *whom,
             (Step::Tell(old), Step::Tell(new)) | (Step::HearFrom(old), Step::HearFrom(new)) => {
                 ClientId(u64::from(*old)).renamed(by) == ClientId(u64::from(*new))
             }

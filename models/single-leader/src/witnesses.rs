@@ -7,7 +7,7 @@ use super::judging::{
 use super::trying::after_a_check;
 use super::{FIRST_EPOCH, FIRST_LEADER, Participant, Replica, Role, SingleLeader};
 use holdfast_cluster::{common_properties, properties};
-use holdfast_contract::vocabulary::{ClientId, LogPosition, ReplicaSet};
+use holdfast_contract::vocabulary::{ClientId, LogPosition, Operation, ReplicaSet};
 
 common_properties! { for SingleLeader;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_INDETERMINATE
@@ -147,7 +147,8 @@ properties! { for SingleLeader;
 
     /// A change of members is committed.
     pub const MEMBERS_CHANGE = witness("members-change", |view| {
-        view.history().acknowledged_updates().any(|(_, record)| record.operation.key().is_none())
+        let mut acknowledged = view.history().acknowledged_updates().map(|(_, record)| &record.operation);
+        acknowledged.any(|it| matches!(it, Operation::AddReplica(_) | Operation::RemoveReplica(_)))
     });
 
     /// All clients are done, the cluster is at rest, and all members hold the same.

@@ -25,7 +25,7 @@ fn fields<P: Serialize>(protocol: &P) -> Fields {
 }
 
 /// The flags of every question.
-const LIMITS: [&str; 12] = [
+const LIMITS: [&str; 17] = [
     "threads",
     "memory",
     "time",
@@ -33,6 +33,11 @@ const LIMITS: [&str; 12] = [
     "property",
     "traces",
     "only-small",
+    "all",
+    "format",
+    "mermaid",
+    "save",
+    "svg",
     "help",
     // Those of `demo`.
     "port",

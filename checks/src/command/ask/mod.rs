@@ -24,7 +24,7 @@ use std::time::Duration;
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_products::{Chosen, Promise, find};
+use holdfast_products::{Chosen, Promise};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
@@ -98,7 +98,7 @@ impl FromArgMatches for Ask {
             matches.subcommand().ok_or_else(|| clap::Error::new(ErrorKind::MissingSubcommand))?;
         let (limits, options) = if [judge::NAME, page::NAME, ways::NAME].contains(&name) {
             (Limits::from_arg_matches(flags)?, Options::default())
-        } else if catalog::family(&families(), name).is_ok() || find(name).is_some() {
+        } else if catalog::family(&families(), name).is_ok() || product::called(name).is_some() {
             (Limits::from_arg_matches(flags)?, Options::from_arg_matches(flags)?)
         } else {
             // An unknown family has no flags; `execute` reports it.
@@ -122,7 +122,7 @@ impl Ask {
             ways::NAME => return ways::execute(&families, out),
             _ => interrupt::listen(),
         }
-        let Some(product) = find(&self.name) else {
+        let Some(product) = product::called(&self.name) else {
             let family = known(&families, &self.name)?;
             let configuration = (family.read)(&self.flags)?;
             let words = Words::of_family(family.name);

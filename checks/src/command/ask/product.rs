@@ -60,6 +60,11 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
     })
 }
 
+/// The product with this name. Products are translated to this project's protocols, so a catalog of one's own has none.
+pub(super) fn called(name: &str) -> Option<&'static Product> {
+    find(name).filter(|_| !catalog::is_own())
+}
+
 /// What to ask about instead of the unknown product `name`.
 pub(super) fn known(name: &str) -> String {
     if catalog::is_own() {

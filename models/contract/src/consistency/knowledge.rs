@@ -20,5 +20,6 @@ fn shows_siblings_of(history: &History, found: OperationId, id: OperationId) -> 
     let (Some(read), Some(update)) = (history.get(found), history.get(id)) else { return false };
     let Some(Outcome::Siblings(values)) = read.outcome() else { return false };
     let (_, effect) = unanswered(&update.operation);
-    values.iter().any(|value| effect == Effect::Put(Content::of(value)))
+    read.operation.key() == update.operation.key()
+        && values.iter().any(|value| effect == Effect::Put(Content::of(value)))
 }

@@ -65,17 +65,17 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "transaction-comes-too-late"
-        "Does a transaction commit after another client changed a key that it requires unchanged?"
+        "Does a transaction commit after a write to a key that it requires unchanged?"
         ALONE, CALM, &[client(&[write("x", "1", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-clearing"
-        "Does a transaction commit after another client cleared the store that it requires unchanged?"
+        "Does a transaction commit after the clearing of a store whose key it requires unchanged?"
         ALONE, CALM, &[client(&[CLEAR, UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-deleting"
-        "Does a transaction commit after another client deleted a key that it requires unchanged?"
+        "Does a transaction commit after the deletion of a key that it requires unchanged?"
         ALONE, CALM, &[client(&[delete("x", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
