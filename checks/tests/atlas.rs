@@ -122,11 +122,19 @@ fn recorded_multi_leader_lines_equal_explored_ones() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
     let others = ["registers of three replicas that all write", "locks"];
-    let has_tokens = |row: &Row| row.name().contains("--read copy --tokens");
-    let with_tokens = lines("home regions").into_iter().find(has_tokens).expect("a line");
-    let others = marked(others.into_iter().flat_map(lines).chain([with_tokens]).collect());
+    let others = marked(others.into_iter().flat_map(lines).collect());
     for (row, marks) in REGISTERS.iter().chain(&others) {
         assert_eq!(atlas.marks(row), Some(marks), "{}", row.name());
+    }
+}
+
+#[test]
+fn a_line_with_a_switch_is_explored_with_it() {
+    let mut rows = lines("home regions");
+    rows.retain(|row| row.name().contains("--homing fixed --disaster wait --read copy"));
+    for (row, marks) in marked(rows) {
+        let is_kept = marks.0["read-your-writes"] == Mark::Holds;
+        assert_eq!(is_kept, row.name().ends_with("--tokens"), "{}", row.name());
     }
 }
 

@@ -92,7 +92,13 @@ impl<P: Protocols> Asked for Of<P> {
                 setting.names.iter().map(|name| (*name).to_owned()).collect();
             if values.is_empty() {
                 let shown = shown.iter().filter(|shown| shown.flag == setting.name);
-                values = shown.map(|shown| shown.value.clone()).chain(value.clone()).collect();
+                // Scenarios do not show the usual value.
+                let usual = P::table().and_then(|table| table.default_of(setting));
+                values = shown
+                    .map(|shown| shown.value.clone())
+                    .chain(value.clone())
+                    .chain(usual)
+                    .collect();
             }
             let (name, about) = (setting.name, setting.about);
             Choice { name, about, value, values: values.into_iter().collect() }
