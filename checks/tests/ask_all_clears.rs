@@ -232,7 +232,13 @@ fn weaker_guarantees_are_answered_in_words_and_with_a_change_that_is_proved() {
     let bounded = ask("bounded-staleness");
     assert!(bounded.out.contains("can break the promise \"bounded-staleness\""), "{}", bounded.out);
     let regular = ask("regular");
-    assert!(regular.out.contains("To prevent it: --read read-index. Cost: a request waits for 5 more steps."), "{}", regular.out);
+    assert!(
+        regular
+            .out
+            .contains("To prevent it: --read read-index. Cost: a request waits for 5 more steps."),
+        "{}",
+        regular.out
+    );
 }
 
 /// Reads and writes in steps are no atomic additions, but a repeated addition still counts twice.
