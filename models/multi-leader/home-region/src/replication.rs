@@ -78,7 +78,7 @@ impl Turn<'_> {
         let before = self.replica.durable.applied(from);
         let may_be_more = entries.len() >= usize::from(self.policy.batch);
         for entry in entries {
-            let next = self.replica.durable.applied(from).saturating_add(1);
+            let Some(next) = self.replica.durable.applied(from).checked_add(1) else { break };
             if entry.number == next {
                 self.apply(from, &entry);
             } else if entry.number > next {

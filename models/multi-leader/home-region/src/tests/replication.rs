@@ -1,7 +1,7 @@
 //! Log replication between regions.
 
 use super::bench::{Bench, add, number, replicated};
-use crate::{Durable, HomeRegion, Message, Timer};
+use crate::{Durable, Entry, HomeRegion, Message, Timer};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
@@ -30,6 +30,17 @@ fn entries_are_applied_in_order_and_once() {
     assert!(copy.receive(0, replicated(&entries[..1])).is_empty());
     copy.receive(0, replicated(&entries));
     assert_eq!((number(&copy, "y"), copy.replica.durable.applied(ReplicaId(0))), (Some(3), 3));
+}
+
+#[test]
+fn the_entry_with_the_highest_number_is_applied_once() {
+    let mut copy = Bench::start(HomeRegion::fixed(2), 1);
+    copy.replica.durable.applied.insert(ReplicaId(0), u64::MAX - 1);
+    let last = |entry: &Entry| replicated(&[Entry { number: u64::MAX, ..entry.clone() }]);
+    let entries = home().made();
+    copy.receive(0, last(&entries[0]));
+    assert!(copy.receive(0, last(&entries[1])).is_empty());
+    assert_eq!(number(&copy, "y"), Some(1));
 }
 
 #[test]
