@@ -121,6 +121,7 @@ fn by_section<'a>(
     outcomes: &'a [Outcome<'a>],
 ) -> impl Iterator<Item = (String, &'a [Outcome<'a>])> {
     let heading = |of: &Outcome<'_>| format!("{}: {}", of.entry.family, of.entry.section);
-    let chunks = outcomes.chunk_by(move |one, other| heading(one) == heading(other));
+    let section = |of: &Outcome<'a>| (of.entry.family, of.entry.section);
+    let chunks = outcomes.chunk_by(move |one, other| section(one) == section(other));
     chunks.map(move |chunk| (heading(&chunk[0]), chunk))
 }

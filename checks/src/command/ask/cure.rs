@@ -88,7 +88,7 @@ impl Search<'_> {
         settings.iter().find_map(|setting| {
             let changes = neighbours.iter().filter(|(change, _)| change.flag == *setting);
             let mut changes: Vec<_> = changes
-                .filter(|(_, other)| !self.is_over() && !self.is_violated_again(other))
+                .filter(|(_, other)| self.may_keep(other))
                 .map(|(change, other)| (self.price(other), change, other))
                 .collect();
             changes.sort_by_key(|(price, ..)| *price);
@@ -137,7 +137,7 @@ impl Search<'_> {
 
     /// Whether `configuration` keeps the promise, as far as it can be decided in time.
     pub(super) fn keeps(&self, configuration: &Configuration) -> bool {
-        if self.is_over() || self.is_violated_again(configuration) {
+        if !self.may_keep(configuration) {
             return false;
         }
         let decision = Decision::about(self.family, configuration, &[self.property]);
@@ -147,8 +147,14 @@ impl Search<'_> {
         })
     }
 
-    fn is_over(&self) -> bool {
-        Instant::now() >= self.until
+    /// Whether `configuration` is worth deciding. A proof takes no time, so it counts after the time is over, too.
+    fn may_keep(&self, configuration: &Configuration) -> bool {
+        let has_time = Instant::now() < self.until;
+        self.is_proved(configuration) || has_time && !self.is_violated_again(configuration)
+    }
+
+    fn is_proved(&self, configuration: &Configuration) -> bool {
+        configuration.proved().iter().any(|(name, _)| *name == self.property)
     }
 
     /// Whether the promise is broken in the same world.
@@ -170,8 +176,8 @@ impl Search<'_> {
         let never_ends = |down| self.steps_to(Some(ACKNOWLEDGED), &down).is_none();
         Price {
             waits: last > 0 && while_down.is_none_or(never_ends),
-            steps: self.steps_to(None, configuration).unwrap_or(UNKNOWN),
-            is_unproved: configuration.proved().iter().all(|(name, _)| *name != self.property),
+            steps: self.steps_to(None, configuration).ok_or(Unanswered),
+            is_unproved: !self.is_proved(configuration),
         }
     }
 
@@ -189,8 +195,9 @@ impl Search<'_> {
     }
 }
 
-/// The steps of a request that is not answered in the world that is explored for it.
-const UNKNOWN: u16 = u16::MAX;
+/// A request is not answered in the world that is explored for it. That costs more than any number of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Unanswered;
 
 /// What a request takes. The cheapest comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -198,7 +205,7 @@ struct Price {
     /// Whether a write waits while a replica is down.
     waits: bool,
     /// The steps until it is answered.
-    steps: u16,
+    steps: Result<u16, Unanswered>,
     /// Of two changes that cost the same, the one with a proof is better.
     is_unproved: bool,
 }
@@ -206,12 +213,34 @@ struct Price {
 impl Price {
     /// The difference from a lower price, in words.
     fn above(self, other: Self) -> Option<String> {
-        let more = if self.steps == UNKNOWN { 0 } else { self.steps.saturating_sub(other.steps) };
+        let more = self.steps.and_then(|own| Ok(own.saturating_sub(other.steps?))).unwrap_or(0);
         match (self.waits && !other.waits, more) {
             (true, _) => Some("writes wait while a replica is down".to_owned()),
             (false, 0) => None,
             (false, 1) => Some("a request waits for 1 more step".to_owned()),
             (false, more) => Some(format!("a request waits for {more} more steps")),
         }
+    }
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use super::*;
+    use crate::catalog::{families, family};
+    use crate::command::Limits;
+
+    #[test]
+    fn a_proved_change_is_found_when_the_time_is_over() {
+        let families = families();
+        let family = family(&families, "single-leader").expect("it is compiled");
+        let flags = "ask --ack in-sync=2 --election appointed-unclean --eviction registered";
+        let flags = (family.flags)(clap::Command::new("ask")).get_matches_from(flags.split(' '));
+        let configuration = (family.read)(&flags).expect("the flags fit");
+        let property = "no-acknowledged-update-is-lost";
+        let worlds = configuration.own_worlds(&[property]).expect("it has worlds");
+        let (resources, until) = (&Limits::default().of_a_question(), Instant::now());
+        let search = Search { family, property, violated_in: &worlds[0], resources, until };
+        let cure = search.one_setting(&configuration).expect("clean elections are proved");
+        assert_eq!(cure.written, ["--election appointed"]);
     }
 }

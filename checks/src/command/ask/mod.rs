@@ -41,6 +41,10 @@ use words::Words;
 /// Default time limit. Most questions take a few seconds.
 const USUAL_TIME: Duration = Duration::from_mins(1);
 
+/// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
+const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
+const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_millis(500);
+
 /// The limit of a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
                         not atomic: two clients can take the same value.";
@@ -178,7 +182,10 @@ impl Ask {
             decision = decision.first(kept);
         }
         let resources = self.limits.of_a_question();
-        decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
+        let time = self.limits.time.unwrap_or(USUAL_TIME);
+        decision.run(time, &resources);
+        let for_a_cure =
+            if self.options.only_small { TIME_FOR_A_QUICK_CURE } else { TIME_FOR_A_CURE };
         let is_kept = asked.iter().all(|name| decision.holds(name));
         let is_own_choice = words.product.is_none() && !self.options.only_small;
         // Nothing is explored of what is proved.
@@ -201,6 +208,7 @@ impl Ask {
             notes,
             asked: &asked,
             cure,
+            time_for_a_cure: time.min(for_a_cure),
             resources: &resources,
             subjects: configuration.subjects(),
             idle,

@@ -75,14 +75,14 @@ pub(super) fn ways_of(entry: &Entry, properties: &[&'static str]) -> Vec<Way> {
 
 /// The ways that one scenario shows, each with its number of steps.
 fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
+    let guarantees: Vec<_> = properties.iter().filter_map(|name| Guarantee::called(name)).collect();
     let mut found = Vec::new();
     for (index, steps) in violated(entry) {
         let (statement, _) = entry.claims[index];
         let wanted = properties.iter().filter(|wanted| implies(wanted, statement.name));
         let wanted: Vec<_> = wanted.copied().collect();
         let may_be_stale = statement.name == Guarantee::Linearizable.name();
-        let weaker = properties.iter().filter_map(|name| Guarantee::called(name));
-        let weaker: Vec<_> = weaker.filter(|_| may_be_stale).collect();
+        let weaker = if may_be_stale { &guarantees[..] } else { &[] };
         if wanted.is_empty() && weaker.is_empty() {
             continue;
         }
@@ -95,7 +95,7 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
         let Some(stale) = StaleRead::of(clients) else { continue };
         for guarantee in weaker {
             let way = |clients| (steps, Way { clients, ..way(guarantee.name()) });
-            found.extend(stale.against(guarantee).map(way));
+            found.extend(stale.against(*guarantee).map(way));
         }
     }
     found

@@ -24,9 +24,6 @@ use crate::report::{Fitted, Tone, styled};
 use crate::schedule::Resources;
 use crate::verdict::{Kind, Statement, Status};
 
-/// Time limit for finding what to change.
-const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
-
 /// The results, with the options for their output.
 pub(super) struct Report<'a> {
     pub(super) decision: &'a Decision,
@@ -39,6 +36,7 @@ pub(super) struct Report<'a> {
     pub(super) asked: &'a [&'static str],
     /// Finds the change with which a property is kept that a world violates.
     pub(super) cure: &'a dyn Fn(Search<'_>) -> Option<Cure>,
+    pub(super) time_for_a_cure: Duration,
     pub(super) resources: &'a Resources,
     /// The properties with their subjects, most important first.
     pub(super) subjects: Subjects,
@@ -143,7 +141,7 @@ impl Report<'_> {
     fn cure(&self, property: &'static str) -> Option<Cure> {
         let Self { family, resources, .. } = *self;
         let violated_in = self.decision.violated_in(property)?;
-        let until = Instant::now() + TIME_FOR_A_CURE;
+        let until = Instant::now() + self.time_for_a_cure;
         (self.cure)(Search { family, property, violated_in, resources, until })
     }
 
