@@ -20,6 +20,8 @@ fn command(package: &Path, flags: &[&str]) -> Command {
     let target = program.ancestors().nth(2).expect("programs are in a folder of the target");
     let mut command = Command::new(env!("CARGO"));
     command.args(["run", "--quiet", "--offline"]).args(flags).current_dir(package);
+    // `faults` compiles a package once for each fault.
+    command.env_remove("CARGO_INCREMENTAL");
     command.env("CARGO_TARGET_DIR", target).env("NO_COLOR", "1").stdin(Stdio::null());
     command
 }
