@@ -10,7 +10,7 @@ pub(crate) fn by_key(places: &mut [usize], key: &dyn Fn(usize) -> (u64, u64)) {
     }
 }
 
-/// The start or the end of an operation.
+/// The start or the end of an operation. Moments sort by time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Moment {
     /// When.
@@ -37,15 +37,10 @@ impl Moment {
     }
 }
 
-/// Sorts moments by time.
-pub(crate) fn by_time(moments: &mut [Moment]) {
-    moments.sort_unstable();
-}
-
 /// Two operations whose positions contradict real time: the first returned before the second was called, but has a
 /// higher position.
 pub(crate) fn contradiction(mut moments: Vec<Moment>) -> Option<(Moment, Moment)> {
-    by_time(&mut moments);
+    moments.sort_unstable();
     let mut highest: Option<Moment> = None;
     for moment in moments {
         match highest {

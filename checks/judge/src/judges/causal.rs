@@ -6,18 +6,16 @@ use crate::budget::Budget;
 use crate::guarantee::Guarantee;
 use crate::history::History;
 use crate::judgement::{Evidence, Verdict};
-use crate::transactions::{End, Observed, Transaction, Version, Versions};
+use crate::transactions::{Closure, End, Graph, Observed, Transaction, Version, Versions};
 use crate::value::Value;
 
-/// A partial order of facts.
+/// A partial order of facts. Edges lead to earlier facts, so each row of the closure is a causal past.
 #[derive(Clone)]
-pub(super) struct Order {
-    after: Vec<Vec<usize>>,
-}
+pub(super) struct Order(Graph<()>);
 
 impl Order {
     fn new(count: usize) -> Self {
-        Self { after: vec![Vec::new(); count] }
+        Self(Graph::new(count))
     }
 
     /// The order of writes in each session.
@@ -67,58 +65,11 @@ impl Order {
     }
 
     pub(super) fn add(&mut self, first: usize, second: usize) {
-        self.after[first].push(second);
-    }
-
-    fn sorted(&self) -> Option<Vec<usize>> {
-        let mut missing = vec![0_usize; self.after.len()];
-        self.after.iter().flatten().for_each(|next| missing[*next] += 1);
-        let mut sorted: Vec<usize> = (0..missing.len()).filter(|one| missing[*one] == 0).collect();
-        let mut at = 0;
-        while let Some(one) = sorted.get(at).copied() {
-            at += 1;
-            for next in &self.after[one] {
-                missing[*next] -= 1;
-                if missing[*next] == 0 {
-                    sorted.push(*next);
-                }
-            }
-        }
-        (sorted.len() == missing.len()).then_some(sorted)
+        self.0.add(second as u32, first as u32, ());
     }
 
     pub(super) fn is_acyclic(&self) -> bool {
-        self.sorted().is_some()
-    }
-
-    /// For each fact, the set of earlier ones.
-    fn before(&self, sorted: &[usize], budget: &Budget) -> Option<Before> {
-        let words = self.after.len().div_ceil(64);
-        if words * self.after.len() * 8 > budget.memory {
-            return None;
-        }
-        let mut bits = vec![0_u64; words * self.after.len()];
-        let mut row = vec![0; words];
-        for one in sorted {
-            row.copy_from_slice(&bits[one * words..][..words]);
-            row[one / 64] |= 1 << (one % 64);
-            for next in &self.after[*one] {
-                let known = &mut bits[next * words..][..words];
-                known.iter_mut().zip(&row).for_each(|(known, word)| *known |= word);
-            }
-        }
-        Some(Before { words, bits })
-    }
-}
-
-struct Before {
-    words: usize,
-    bits: Vec<u64>,
-}
-
-impl Before {
-    fn contains(&self, first: usize, second: usize) -> bool {
-        self.bits[second * self.words + first / 64] >> (first % 64) & 1 == 1
+        self.0.sorted().is_some()
     }
 }
 
@@ -162,22 +113,24 @@ fn saturate(
     let mut last = None;
     let counts = |fact: &Fact| session.is_none_or(|session| fact.session == session);
     let writes = writes_by_key(facts);
+    // The time limit counts between rounds only.
+    let memory = Budget::new(None, budget.memory);
     loop {
-        let Some(sorted) = order.sorted() else { return broken(history, facts, last) };
-        let Some(before) = order.before(&sorted, budget).filter(|_| !budget.is_spent()) else {
-            return spent();
-        };
+        let Some(sorted) = order.0.sorted() else { return broken(history, facts, last) };
+        let past = Closure::new(&order.0, &sorted, &memory);
+        let Some(past) = past.filter(|_| !budget.is_spent()) else { return spent() };
+        let precedes = |first: usize, second: usize| past.leads(second as u32, first as u32);
         let mut grew = false;
         for (reader, fact) in facts.iter().enumerate().filter(|(_, fact)| counts(fact)) {
             let Some(source) = fact.read else { continue };
-            for &write in writes[fact.key].iter().filter(|write| before.contains(**write, reader)) {
+            for &write in writes[fact.key].iter().filter(|write| precedes(**write, reader)) {
                 match source {
                     Source::Initial => return broken(history, facts, Some((write, reader))),
-                    Source::Write(shown) if shown == write || before.contains(write, shown) => {}
+                    Source::Write(shown) if shown == write || precedes(write, shown) => {}
                     Source::Write(shown) => {
                         order.add(write, shown);
                         grew = true;
-                        if before.contains(shown, write) {
+                        if precedes(shown, write) {
                             last = Some((write, reader));
                         }
                     }
@@ -191,7 +144,7 @@ fn saturate(
 }
 
 /// The verdict if a write precedes the read, and follows the write that it returns.
-fn broken(history: &History, facts: &[Fact], conflict: Option<(usize, usize)>) -> Verdict {
+fn broken(history: &History, facts: &[Fact], conflict: Option<Required>) -> Verdict {
     let all = &history.operations;
     let Some((write, reader)) = conflict else { return cycle() };
     let mut operations = vec![facts[write].operation, facts[reader].operation];
@@ -211,9 +164,12 @@ fn cycle() -> Verdict {
     Evidence::new("causal cycle", Vec::new(), reason).into()
 }
 
+/// A write, and a read that must not miss it.
+pub(super) type Required = (usize, usize);
+
 /// For "writes follow reads": pairs of a write and a read that must not miss it, since the client has seen a write
 /// whose author had seen the first. Or the verdict, if it is clear without them.
-pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<(usize, usize)>, Verdict> {
+pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<Required>, Verdict> {
     // Each fact has two nodes: its effect, and the knowledge of its session at that time.
     let count = facts.len();
     let mut order = Order::new(2 * count);
@@ -231,20 +187,21 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<(usize, us
             }
         }
     }
-    let sorted = order.sorted().ok_or_else(cycle)?;
-    let before = order.before(&sorted, budget).ok_or_else(spent)?;
+    let sorted = order.0.sorted().ok_or_else(cycle)?;
+    // One pass is judged even after the time limit.
+    let memory = Budget::new(None, budget.memory);
+    let past = Closure::new(&order.0, &sorted, &memory).ok_or_else(spent)?;
     let writes = writes_by_key(facts);
     let mut required = Vec::new();
     // The causal past of the session.
-    let mut known = vec![0_u64; before.words];
+    let mut known = vec![0_u64; count.div_ceil(64)];
     for (index, fact) in facts.iter().enumerate() {
         if index > 0 && facts[index - 1].session != fact.session {
             known.fill(0);
         }
         let Some(source) = fact.read else { continue };
         if let Source::Write(write) = source {
-            let row = &before.bits[write * before.words..][..before.words];
-            known.iter_mut().zip(row).for_each(|(known, word)| *known |= word);
+            known.iter_mut().zip(past.row(write as u32)).for_each(|(known, word)| *known |= word);
         }
         let is_known = |write: &usize| known[write / 64] >> (write % 64) & 1 == 1;
         let missed = writes[fact.key].iter().copied().filter(is_known);

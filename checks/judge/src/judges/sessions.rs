@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use super::causal::{self, Order};
+use super::causal::{self, Order, Required};
 use super::facts::{Fact, Obstacle, Source, facts};
 use super::initial::Initial;
 use super::sequence::sequential;
@@ -65,65 +65,45 @@ fn judge_repeated(case: &mut Case<'_>, initial: &Initial, reason: &str) {
     case.answer(&[Guarantee::Sequential], &sequential);
 }
 
-/// A write that a read must not miss.
-#[derive(Clone, Copy)]
-struct Required {
-    write: usize,
-    reader: usize,
-}
-
 fn keeps(history: &History, facts: &[Fact], rule: Guarantee, budget: &Budget) -> Verdict {
-    let required = match rule {
+    let (required, order) = match rule {
         Guarantee::WritesFollowReads => match causal::followed(facts, budget) {
-            Ok(required) => required,
+            Ok(required) => (required, Order::of_followers(facts)),
             Err(verdict) => return verdict,
         },
-        _ => required(facts, rule),
+        _ => (required(facts, rule), Order::of_writes(facts)),
     };
-    let mut by_session: BTreeMap<usize, Vec<Required>> = BTreeMap::new();
-    for (write, reader) in required {
-        if facts[reader].read == Some(Source::Initial) {
-            return missed(history, facts, rule, Required { write, reader });
-        }
-        by_session.entry(facts[reader].session).or_default().push(Required { write, reader });
+    let reads_initial = |(_, reader): &&Required| facts[*reader].read == Some(Source::Initial);
+    if let Some(first) = required.iter().find(reads_initial) {
+        return missed(history, facts, rule, *first);
     }
-    let order = match rule {
-        Guarantee::WritesFollowReads => Order::of_followers(facts),
-        _ => Order::of_writes(facts),
-    };
-    if is_acyclic(&order, facts, by_session.values().flatten()) {
+    if is_acyclic(&order, facts, &required) {
         return Verdict::Kept;
     }
-    for own in by_session.values() {
-        if !is_acyclic(&order, facts, own.iter()) {
-            // The first read that creates a cycle.
-            let count = (1..=own.len()).collect::<Vec<_>>();
-            let at = count.partition_point(|count| is_acyclic(&order, facts, own[..*count].iter()));
-            return missed(history, facts, rule, own[at.min(own.len() - 1)]);
-        }
-    }
-    Verdict::Kept
+    let session = |(_, reader): &Required| facts[*reader].session;
+    let mut sessions = required.chunk_by(|one, next| session(one) == session(next));
+    let Some(own) = sessions.find(|own| !is_acyclic(&order, facts, own)) else {
+        return Verdict::Kept;
+    };
+    // The first read that creates a cycle.
+    let counts: Vec<usize> = (1..own.len()).collect();
+    let at = counts.partition_point(|count| is_acyclic(&order, facts, &own[..*count]));
+    missed(history, facts, rule, own[at])
 }
 
-/// The writes that each read must not miss under a guarantee. Those of a session are in order.
-fn required(facts: &[Fact], rule: Guarantee) -> Vec<(usize, usize)> {
-    /// The latest write that a session has written or seen for each key, and its knowledge of other sessions.
-    #[derive(Default)]
-    struct Known {
-        last: FxHashMap<usize, usize>,
-        seen: BTreeMap<usize, usize>,
-    }
+/// The writes that each read must not miss under a guarantee, in the order of the reads.
+fn required(facts: &[Fact], rule: Guarantee) -> Vec<Required> {
     let mut writes: FxHashMap<(usize, usize), Vec<usize>> = FxHashMap::default();
     for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
         writes.entry((fact.session, fact.key)).or_default().push(index);
     }
-    let mut known = Known::default();
-    let mut session = usize::MAX;
+    // The latest write that a session has written or seen for each key, and its knowledge of other sessions.
+    let mut last: FxHashMap<usize, usize> = FxHashMap::default();
+    let mut seen: BTreeMap<usize, usize> = BTreeMap::new();
     let mut required = Vec::new();
     for (index, fact) in facts.iter().enumerate() {
-        if fact.session != session {
-            session = fact.session;
-            known = Known::default();
+        if index > 0 && facts[index - 1].session != fact.session {
+            (last, seen) = Default::default();
         }
         let shown = match fact.read {
             Some(Source::Write(shown)) => Some(shown),
@@ -132,8 +112,8 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<(usize, usize)> {
         if rule == Guarantee::MonotonicWrites
             && let Some(shown) = shown
         {
-            let seen = known.seen.entry(facts[shown].session).or_insert(shown);
-            *seen = shown.max(*seen);
+            let latest = seen.entry(facts[shown].session).or_insert(shown);
+            *latest = shown.max(*latest);
         }
         if fact.read.is_some() {
             let mut add = |write: usize| {
@@ -141,35 +121,28 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<(usize, usize)> {
                     required.push((write, index));
                 }
             };
-            known.last.get(&fact.key).copied().into_iter().for_each(&mut add);
-            for (writer, until) in &known.seen {
+            last.get(&fact.key).copied().into_iter().for_each(&mut add);
+            for (writer, until) in &seen {
                 let earlier =
                     writes.get(&(*writer, fact.key)).map(Vec::as_slice).unwrap_or_default();
                 let count = earlier.partition_point(|write| write < until);
                 earlier[..count].last().copied().into_iter().for_each(&mut add);
             }
         }
-        match rule {
-            Guarantee::ReadYourWrites if fact.writes => {
-                known.last.insert(fact.key, index);
-            }
-            Guarantee::MonotonicReads => {
-                known.last.extend(shown.map(|shown| (fact.key, shown)));
-            }
-            _ => {}
-        }
+        let latest = match rule {
+            Guarantee::ReadYourWrites if fact.writes => Some(index),
+            Guarantee::MonotonicReads => shown,
+            _ => None,
+        };
+        last.extend(latest.map(|write| (fact.key, write)));
     }
     required
 }
 
 /// Whether `order` can be extended such that each required write precedes the one that was returned instead.
-fn is_acyclic<'r>(
-    order: &Order,
-    facts: &[Fact],
-    required: impl Iterator<Item = &'r Required>,
-) -> bool {
+fn is_acyclic(order: &Order, facts: &[Fact], required: &[Required]) -> bool {
     let mut graph = order.clone();
-    for Required { write, reader } in required {
+    for (write, reader) in required {
         if let Some(Source::Write(shown)) = facts[*reader].read {
             graph.add(*write, shown);
         }
@@ -178,7 +151,8 @@ fn is_acyclic<'r>(
 }
 
 fn missed(history: &History, facts: &[Fact], rule: Guarantee, required: Required) -> Verdict {
-    let [write, reader] = [required.write, required.reader].map(|fact| facts[fact].operation);
+    let (write, reader) = required;
+    let [write, reader] = [write, reader].map(|fact| facts[fact].operation);
     let why = match rule {
         Guarantee::ReadYourWrites => "the same client had written it before",
         Guarantee::MonotonicReads => "the same client had seen it before",

@@ -34,7 +34,7 @@ pub use store::{Access, Store};
 pub use text::{Text, TextValues};
 
 use crate::budget::Budget;
-use crate::order::{Moment, by_time};
+use crate::order::Moment;
 use configuration::Slots;
 
 /// The effect of an action on the state.
@@ -215,7 +215,7 @@ fn events(calls: &[Call]) -> Vec<Moment> {
     let all = calls.iter().enumerate();
     let mut events: Vec<Moment> =
         all.flat_map(|(index, call)| Moment::both((call.begin, call.end), 0, index)).collect();
-    by_time(&mut events);
+    events.sort_unstable();
     events
 }
 

@@ -1,13 +1,13 @@
 //! Consequences of known orders: reachability, and forced orders of writes.
 
 use super::frame::Moments;
-use super::graph::Why;
+use super::graph::{Graph, Why};
 use super::observed::Observed;
 use crate::budget::{Budget, Held};
 
 /// For each node, the set of nodes that it precedes.
 #[derive(Debug)]
-pub(super) struct Closure<'b> {
+pub(crate) struct Closure<'b> {
     words: usize,
     bits: Vec<u64>,
     _held: Held<'b>,
@@ -16,8 +16,12 @@ pub(super) struct Closure<'b> {
 impl<'b> Closure<'b> {
     /// The closure of an acyclic graph, given a topological order; nothing if it would exceed the memory limit.
     #[must_use]
-    pub(super) fn new(moments: &Moments, sorted: &[u32], budget: &'b Budget) -> Option<Self> {
-        let nodes = moments.graph.len();
+    pub(crate) fn new(
+        graph: &Graph<impl Clone>,
+        sorted: &[u32],
+        budget: &'b Budget,
+    ) -> Option<Self> {
+        let nodes = graph.len();
         let words = nodes.div_ceil(64);
         let _held = budget.hold(words * nodes * 8)?;
         let mut closure = Self { words, bits: vec![0; words * nodes], _held };
@@ -27,20 +31,24 @@ impl<'b> Closure<'b> {
                 return None;
             }
             row.fill(0);
-            for (next, _) in moments.graph.after(*node) {
-                let next = *next as usize;
-                row[next / 64] |= 1 << (next % 64);
-                let known = &closure.bits[next * words..][..words];
-                row.iter_mut().zip(known).for_each(|(word, known)| *word |= known);
+            for (next, _) in graph.after(*node) {
+                row[*next as usize / 64] |= 1 << (next % 64);
+                row.iter_mut().zip(closure.row(*next)).for_each(|(word, known)| *word |= known);
             }
             closure.bits[*node as usize * words..][..words].copy_from_slice(&row);
         }
         Some(closure)
     }
 
+    /// The nodes that a node precedes, one bit each.
+    #[must_use]
+    pub(crate) fn row(&self, node: u32) -> &[u64] {
+        &self.bits[node as usize * self.words..][..self.words]
+    }
+
     /// Whether one node precedes another.
     #[must_use]
-    pub(super) fn leads(&self, from: u32, to: u32) -> bool {
+    pub(crate) fn leads(&self, from: u32, to: u32) -> bool {
         self.bits[from as usize * self.words + to as usize / 64] >> (to % 64) & 1 == 1
     }
 }
@@ -90,45 +98,31 @@ pub(super) fn force(
                     return None;
                 }
                 // If each has to be first, the graph gets a cycle.
-                let first = reason(moments, closure, a, (b, &other.readers));
-                let second = reason(moments, closure, b, (a, &one.readers));
-                if let Some(reader) = first {
-                    let order = (a, one.readers.as_slice(), b);
-                    forced |= add_order(moments, closure, key, order, reader);
-                }
-                if let Some(reader) = second {
-                    let order = (b, other.readers.as_slice(), a);
-                    forced |= add_order(moments, closure, key, order, reader);
-                }
+                let (a, b) = ((a, &one.readers[..]), (b, &other.readers[..]));
+                forced |= force_order(moments, closure, key, a, b);
+                forced |= force_order(moments, closure, key, b, a);
             }
         }
     }
     Some(forced)
 }
 
-/// Why `first` has to write before `second`: that one starts too late, or a reader of `second`, which is named,
-/// follows `first`.
-fn reason(
-    moments: &Moments,
-    closure: &Closure<'_>,
-    first: u32,
-    (second, readers): (u32, &[u32]),
-) -> Option<Option<u32>> {
-    let comes_after = |reader: &&u32| {
-        **reader != first && closure.leads(moments.commit(first), moments.begin(**reader))
-    };
-    let reader = readers.iter().find(comes_after).copied();
-    let is_late = || closure.leads(moments.begin(first), moments.commit(second));
-    reader.map(Some).or_else(|| is_late().then_some(None))
-}
-
-fn add_order(
+/// Orders the write of `first` before that of `second`, if `first` begins before `second` commits, or precedes a reader
+/// of `second`. Returns whether an edge was added.
+fn force_order(
     moments: &mut Moments,
     closure: &Closure<'_>,
     key: u32,
-    (first, readers, second): (u32, &[u32], u32),
-    reader: Option<u32>,
+    (first, readers): (u32, &[u32]),
+    (second, later_readers): (u32, &[u32]),
 ) -> bool {
+    let comes_after = |reader: &&u32| {
+        **reader != first && closure.leads(moments.commit(first), moments.begin(**reader))
+    };
+    let reader = later_readers.iter().find(comes_after).copied();
+    if reader.is_none() && !closure.leads(moments.begin(first), moments.commit(second)) {
+        return false;
+    }
     let mut added = false;
     let (commit, begin) = (moments.commit(first), moments.begin(second));
     if !closure.leads(commit, begin) {

@@ -1,7 +1,7 @@
 //! Search for an order of writes that lets all transactions fit into one order.
 
 use super::closure::{Closure, force, is_open, open_pair};
-use super::frame::{Frame, Moments, moments};
+use super::frame::Moments;
 use super::graph::{Edge, Why};
 use super::observed::Observed;
 use super::schedule::{Schedule, schedule};
@@ -38,80 +38,64 @@ pub(super) fn acyclic(moments: &Moments, guessed: bool) -> Decision {
     edges.map_or(Decision::Kept, |edges| Decision::Cycle { edges, guessed })
 }
 
-/// Searches for an order of all transactions.
+/// Searches for an order of all transactions. `depth` is the number of guessed orders of writes in `moments`.
 #[must_use]
 pub(super) fn decide(
     history: &History,
     observed: &Observed,
-    frame: Frame,
+    mut moments: Moments,
     budget: &Budget,
+    depth: u32,
 ) -> Decision {
-    let start = moments(history, observed, frame);
-    Decider { history, observed, budget }.decide(start, 0)
-}
-
-struct Decider<'a> {
-    history: &'a History,
-    observed: &'a Observed,
-    budget: &'a Budget,
-}
-
-impl Decider<'_> {
-    fn decide(&self, mut moments: Moments, depth: u32) -> Decision {
-        let mut first = true;
-        loop {
-            let Some(_held) =
-                self.budget.hold(moments.graph.size()).filter(|_| !self.budget.is_over())
-            else {
-                return spent();
-            };
-            let Some(sorted) = moments.graph.sorted() else { return acyclic(&moments, depth > 0) };
-            let scheduled = || schedule(self.history, self.observed, &moments, self.budget);
-            if first && let Schedule::Complete = scheduled() {
-                return Decision::Kept;
-            }
-            first = false;
-            if self.budget.is_over() || depth == DEEPEST {
-                return spent();
-            }
-            let Some(closure) = Closure::new(&moments, &sorted, self.budget) else {
-                let transactions = self.observed.transactions.len();
-                let reason = format!("{transactions} transactions need more time or memory");
-                return Decision::Undecided(reason);
-            };
-            match force(&mut moments, self.observed, &closure, self.budget) {
-                Some(true) => continue,
-                Some(false) => {}
-                None => return spent(),
-            }
-            let stuck = match schedule(self.history, self.observed, &moments, self.budget) {
-                Schedule::Complete => return Decision::Kept,
-                Schedule::Stuck(stuck) => stuck,
-            };
-            let open = stuck.filter(|(_, a, b)| is_open(&moments, &closure, *a, *b));
-            let Some(pair) = open.or_else(|| open_pair(&moments, self.observed, &closure)) else {
-                return Decision::Undecided("no schedule was found".to_owned());
-            };
-            drop(closure);
-            return self.split(&moments, pair, depth);
+    let mut first = true;
+    loop {
+        let Some(_held) = budget.hold(moments.graph.size()).filter(|_| !budget.is_over()) else {
+            return spent();
+        };
+        let Some(sorted) = moments.graph.sorted() else { return acyclic(&moments, depth > 0) };
+        if first && let Schedule::Complete = schedule(history, observed, &moments, budget) {
+            return Decision::Kept;
         }
-    }
-
-    /// Tries both orders of two writes.
-    fn split(&self, moments: &Moments, (key, a, b): (u32, u32, u32), depth: u32) -> Decision {
-        let mut last = None;
-        for (first, second) in [(b, a), (a, b)] {
+        first = false;
+        if budget.is_over() || depth == DEEPEST {
+            return spent();
+        }
+        let Some(closure) = Closure::new(&moments.graph, &sorted, budget) else {
+            let transactions = observed.transactions.len();
+            return Decision::Undecided(format!(
+                "{transactions} transactions need more time or memory"
+            ));
+        };
+        match force(&mut moments, observed, &closure, budget) {
+            Some(true) => continue,
+            Some(false) => {}
+            None => return spent(),
+        }
+        let stuck = match schedule(history, observed, &moments, budget) {
+            Schedule::Complete => return Decision::Kept,
+            Schedule::Stuck(stuck) => stuck,
+        };
+        let open = stuck.filter(|(_, a, b)| is_open(&moments, &closure, *a, *b));
+        let Some((key, a, b)) = open.or_else(|| open_pair(&moments, observed, &closure)) else {
+            return Decision::Undecided("no schedule was found".to_owned());
+        };
+        drop(closure);
+        return either_order(b, a, &|first, second| {
             let mut moments = moments.clone();
-            let versions = &self.observed.keys[key as usize].all;
+            let versions = &observed.keys[key as usize].all;
             let version = versions.iter().find(|version| version.writer == Some(first));
             let readers = version.map(|version| version.readers.as_slice()).unwrap_or_default();
             moments.write_order(key, Some(first), readers, second);
-            match self.decide(moments, depth + 1) {
-                cycle @ Decision::Cycle { .. } => last = Some(cycle),
-                decided => return decided,
-            }
-        }
-        last.unwrap_or(Decision::Kept)
+            decide(history, observed, moments, budget, depth + 1)
+        });
+    }
+}
+
+/// Tries one order of two writers, and the other one if that closes a cycle.
+pub(super) fn either_order(a: u32, b: u32, decide: &dyn Fn(u32, u32) -> Decision) -> Decision {
+    match decide(a, b) {
+        Decision::Cycle { .. } => decide(b, a),
+        decided => decided,
     }
 }
 

@@ -2,8 +2,8 @@
 
 use super::graph::{Edge, Graph, Why};
 use super::observed::Observed;
-use crate::history::History;
-use crate::order::{Moment, by_time};
+use crate::history::{History, Operation};
+use crate::order::Moment;
 
 /// The constraints of an isolation level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,10 +50,6 @@ impl Moments {
             node if self.split => Some(node / 2),
             node => Some(node),
         }
-    }
-
-    fn helper(&mut self) -> u32 {
-        self.graph.grow()
     }
 
     /// Adds that `first` writes the key before `second`, and that the readers of its version miss that write.
@@ -110,11 +106,13 @@ pub(super) fn moments(history: &History, observed: &Observed, frame: Frame) -> M
     for key in 0..observed.keys.len() as u32 {
         add_key(&mut moments, observed, key);
     }
+    let effective = (0..count).filter(|one| observed.effective[*one as usize]);
+    let effective = effective.map(|one| (one, &history.operations[observed.operation(one)]));
     if frame.session {
-        add_sessions(&mut moments, history, observed);
+        add_sessions(&mut moments, effective.clone());
     }
     if frame.time {
-        add_time(&mut moments, history, observed);
+        add_time(&mut moments, effective);
     }
     moments
 }
@@ -129,15 +127,14 @@ fn add_key(moments: &mut Moments, observed: &Observed, key: u32) {
         }
     }
     let (ordered, unordered) = versions.all.split_at(versions.ordered);
-    for pair in ordered.windows(2) {
-        let [first, second] = pair else { continue };
+    for [first, second] in ordered.array_windows() {
         let Some(second) = second.writer else { continue };
         moments.write_order(key, first.writer, &first.readers, second);
     }
     let Some(last) = ordered.last().filter(|_| !unordered.is_empty()) else { return };
     // All others follow the last writer with a known position.
-    let written = moments.helper();
-    let missed = moments.helper();
+    let written = moments.graph.grow();
+    let missed = moments.graph.grow();
     if let Some(writer) = last.writer {
         moments.graph.add(moments.commit(writer), written, Why::Overwritten { key });
     }
@@ -157,29 +154,21 @@ fn add_key(moments: &mut Moments, observed: &Observed, key: u32) {
     }
 }
 
-fn add_sessions(moments: &mut Moments, history: &History, observed: &Observed) {
+fn add_sessions<'h>(moments: &mut Moments, effective: impl Iterator<Item = (u32, &'h Operation)>) {
     let mut last: rustc_hash::FxHashMap<usize, u32> = rustc_hash::FxHashMap::default();
-    for (index, transaction) in (0..).zip(&observed.transactions) {
-        if observed.effective[index as usize] {
-            let session = history.operations[transaction.operation].session;
-            if let Some(before) = last.insert(session, index) {
-                let (from, to) = (moments.commit(before), moments.begin(index));
-                moments.graph.add(from, to, Why::Session);
-            }
+    for (index, operation) in effective {
+        if let Some(before) = last.insert(operation.session, index) {
+            moments.graph.add(moments.commit(before), moments.begin(index), Why::Session);
         }
     }
 }
 
-fn add_time(moments: &mut Moments, history: &History, observed: &Observed) {
+fn add_time<'h>(moments: &mut Moments, effective: impl Iterator<Item = (u32, &'h Operation)>) {
     let mut events = Vec::new();
-    for (index, transaction) in (0..).zip(&observed.transactions) {
-        if observed.effective[index as usize] {
-            let operation = &history.operations[transaction.operation];
-            let interval = (operation.call, operation.returned);
-            events.extend(Moment::both(interval, 0, index as usize));
-        }
+    for (index, operation) in effective {
+        events.extend(Moment::both((operation.call, operation.returned), 0, index as usize));
     }
-    by_time(&mut events);
+    events.sort_unstable();
     // A node for each time between a return and a later call.
     let mut barrier = None;
     let mut returned: Vec<u32> = Vec::new();
@@ -190,7 +179,7 @@ fn add_time(moments: &mut Moments, history: &History, observed: &Observed) {
             continue;
         }
         if !returned.is_empty() {
-            let next = moments.helper();
+            let next = moments.graph.grow();
             if let Some(before) = barrier.replace(next) {
                 moments.graph.add(before, next, Why::Time);
             }

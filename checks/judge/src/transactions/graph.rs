@@ -57,14 +57,14 @@ pub struct Edge {
     pub why: Why,
 }
 
-/// A directed graph.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Graph {
-    edges: Vec<Vec<(u32, Why)>>,
+/// A directed graph with a label on each edge.
+#[derive(Clone, Debug)]
+pub(crate) struct Graph<Label = Why> {
+    edges: Vec<Vec<(u32, Label)>>,
     count: usize,
 }
 
-impl Graph {
+impl<Label: Clone> Graph<Label> {
     /// A graph without edges.
     #[must_use]
     pub(crate) fn new(nodes: usize) -> Self {
@@ -72,10 +72,10 @@ impl Graph {
     }
 
     /// Adds an edge. Edges to the same node are ignored.
-    pub(crate) fn add(&mut self, from: u32, to: u32, why: Why) {
+    pub(crate) fn add(&mut self, from: u32, to: u32, label: Label) {
         if from != to {
             self.count += 1;
-            self.edges[from as usize].push((to, why));
+            self.edges[from as usize].push((to, label));
         }
     }
 
@@ -94,18 +94,19 @@ impl Graph {
     /// About so many bytes are in use. Lists of edges grow to twice what they need.
     #[must_use]
     pub(super) const fn size(&self) -> usize {
-        self.edges.len() * size_of::<Vec<(u32, Why)>>() + 2 * self.count * size_of::<(u32, Why)>()
+        self.edges.len() * size_of::<Vec<(u32, Label)>>()
+            + 2 * self.count * size_of::<(u32, Label)>()
     }
 
     /// The direct successors of a node.
     #[must_use]
-    pub(super) fn after(&self, node: u32) -> &[(u32, Why)] {
+    pub(super) fn after(&self, node: u32) -> &[(u32, Label)] {
         &self.edges[node as usize]
     }
 
     /// A topological order; nothing if there is a cycle.
     #[must_use]
-    pub(super) fn sorted(&self) -> Option<Vec<u32>> {
+    pub(crate) fn sorted(&self) -> Option<Vec<u32>> {
         let mut missing = vec![0_u32; self.len()];
         for (to, _) in self.edges.iter().flatten() {
             missing[*to as usize] += 1;
@@ -124,7 +125,9 @@ impl Graph {
         }
         (order.len() == self.len()).then_some(order)
     }
+}
 
+impl Graph {
     /// A short cycle, if there is one.
     #[must_use]
     pub(crate) fn cycle(&self) -> Option<Vec<Edge>> {
@@ -221,15 +224,8 @@ impl Graph {
 }
 
 fn trace(reached: &[Option<Edge>], from: u32, to: u32) -> Vec<Edge> {
-    let mut path = Vec::new();
-    let mut at = to;
-    while let Some(edge) = reached[at as usize] {
-        path.push(edge);
-        at = edge.from;
-        if at == from {
-            break;
-        }
-    }
+    let previous = |edge: &Edge| reached[edge.from as usize].filter(|_| edge.from != from);
+    let mut path: Vec<Edge> = std::iter::successors(reached[to as usize], previous).collect();
     path.reverse();
     path
 }

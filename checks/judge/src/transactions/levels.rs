@@ -3,7 +3,7 @@
 use super::closure::Closure;
 use super::decide::{Decision, acyclic, decide};
 use super::dependencies::{dependencies, missed};
-use super::frame::Frame;
+use super::frame::{Frame, moments};
 use super::graph::Why;
 use super::observed::Observed;
 use super::parallel::parallel;
@@ -20,20 +20,18 @@ pub fn level(
     guarantee: Guarantee,
     budget: &Budget,
 ) -> Decision {
-    let frame = |split, session, time| Frame { split, session, time };
-    let ordered = |frame| decide(history, observed, frame, budget);
+    let ordered = |split, session, time| {
+        let known = moments(history, observed, Frame { split, session, time });
+        decide(history, observed, known, budget, 0)
+    };
     let only =
         |counts: fn(&Why) -> bool| acyclic(&dependencies(history, observed, false, counts), false);
     match guarantee {
-        Guarantee::StrictSerializable | Guarantee::Linearizable => {
-            ordered(frame(false, true, true))
-        }
-        Guarantee::StrongSessionSerializable | Guarantee::Sequential => {
-            ordered(frame(false, true, false))
-        }
-        Guarantee::Serializable | Guarantee::RepeatableRead => ordered(frame(false, false, false)),
-        Guarantee::StrongSessionSnapshotIsolation => ordered(frame(true, true, false)),
-        Guarantee::SnapshotIsolation => ordered(frame(true, false, false)),
+        Guarantee::StrictSerializable | Guarantee::Linearizable => ordered(false, true, true),
+        Guarantee::StrongSessionSerializable | Guarantee::Sequential => ordered(false, true, false),
+        Guarantee::Serializable | Guarantee::RepeatableRead => ordered(false, false, false),
+        Guarantee::StrongSessionSnapshotIsolation => ordered(true, true, false),
+        Guarantee::SnapshotIsolation => ordered(true, false, false),
         Guarantee::ParallelSnapshotIsolation => parallel(history, observed, budget),
         Guarantee::CausalTransactions | Guarantee::Causal => {
             visible(history, observed, Sight::Causal, budget)
@@ -65,10 +63,12 @@ fn visible(history: &History, observed: &Observed, sight: Sight, budget: &Budget
     let seen = dependencies(history, observed, sessions, is_seen);
     let closure = match seen.graph.sorted() {
         None => return acyclic(&seen, false),
-        Some(sorted) if sight == Sight::Causal => match Closure::new(&seen, &sorted, budget) {
-            None => return Decision::Undecided("the memory limit was reached".to_owned()),
-            closure => closure,
-        },
+        Some(sorted) if sight == Sight::Causal => {
+            match Closure::new(&seen.graph, &sorted, budget) {
+                None => return Decision::Undecided("the memory limit was reached".to_owned()),
+                closure => closure,
+            }
+        }
         Some(_) => None,
     };
     let session = |one: u32| history.operations[observed.operation(one)].session;

@@ -22,13 +22,11 @@ struct Key<'t> {
 /// Determines the versions of each key.
 #[must_use]
 pub fn observe(transactions: Vec<Transaction>) -> Observed {
-    let mut observed = Observed {
-        effective: transactions.iter().map(|one| one.end == End::Committed).collect(),
-        ..Observed::default()
-    };
+    let mut observed = Observed::new(transactions);
+    let transactions = &observed.transactions;
     let mut numbers: FxHashMap<&Value, usize> = FxHashMap::default();
     let mut keys: Vec<Key<'_>> = Vec::new();
-    for (index, transaction) in (0..).zip(&transactions) {
+    for (index, transaction) in (0..).zip(transactions) {
         for step in &transaction.steps {
             let name = &step.key;
             let number = *numbers.entry(name).or_insert(keys.len());
@@ -53,7 +51,7 @@ pub fn observe(transactions: Vec<Transaction>) -> Observed {
     let mut longest = Vec::with_capacity(keys.len());
     for key in &keys {
         let list = key.longest(&mut observed.direct);
-        key.check_elements(&transactions, &mut observed.direct);
+        key.check_elements(transactions, &mut observed.direct);
         key.check_last(&mut observed.direct);
         for writer in list.iter().filter_map(|element| key.writers.get(element)) {
             observed.effective[*writer as usize] |=
@@ -65,13 +63,9 @@ pub fn observe(transactions: Vec<Transaction>) -> Observed {
     observed.keys = versions.collect();
     if observed.ambiguous.is_some() {
         // An element may occur twice, and the last one of a transaction may be another's.
-        observed.direct.retain(|direct| {
-            !["duplicate element", "G1b, intermediate read", "future read"]
-                .contains(&direct.anomaly)
-        });
+        let uncertain = ["duplicate element", "G1b, intermediate read", "future read"];
+        observed.direct.retain(|direct| !uncertain.contains(&direct.anomaly));
     }
-    drop((keys, numbers));
-    observed.transactions = transactions;
     observed
 }
 

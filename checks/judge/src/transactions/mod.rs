@@ -12,6 +12,7 @@ mod parallel;
 mod registers;
 mod schedule;
 
+pub(crate) use closure::Closure;
 pub(crate) use graph::Graph;
 
 pub use decide::{Decision, anomaly};

@@ -107,6 +107,12 @@ pub struct Observed {
 }
 
 impl Observed {
+    /// No observations yet. Committed transactions took effect.
+    pub(super) fn new(transactions: Vec<Transaction>) -> Self {
+        let effective = transactions.iter().map(|one| one.end == End::Committed).collect();
+        Self { transactions, effective, ..Self::default() }
+    }
+
     /// The operation of the history that a transaction is.
     pub(crate) fn operation(&self, transaction: u32) -> usize {
         self.transactions[transaction as usize].operation

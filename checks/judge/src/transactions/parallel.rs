@@ -2,7 +2,7 @@
 //! two reads of an older version (Cerone and Gotsman 2016).
 
 use super::closure::{Closure, force, open_pair};
-use super::decide::{DEEPEST, Decision, acyclic, spent};
+use super::decide::{DEEPEST, Decision, acyclic, either_order, spent};
 use super::dependencies::{dependencies, missed};
 use super::frame::Moments;
 use super::graph::{Edge, Why};
@@ -24,7 +24,7 @@ fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> 
     let guessed = depth > 0;
     loop {
         let Some(sorted) = moments.graph.sorted() else { return acyclic(&moments, guessed) };
-        let closure = Closure::new(&moments, &sorted, budget);
+        let closure = Closure::new(&moments.graph, &sorted, budget);
         let Some(closure) = closure.filter(|_| !budget.is_over() && depth < DEEPEST) else {
             return spent();
         };
@@ -53,16 +53,11 @@ fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> 
             return Decision::Kept;
         };
         drop(closure);
-        let mut last = Decision::Kept;
-        for (first, second) in [(a, b), (b, a)] {
+        return either_order(a, b, &|first, second| {
             let mut moments = moments.clone();
             moments.graph.add(first, second, Why::Overwritten { key });
-            last = decide(&moments, observed, budget, depth + 1);
-            if !matches!(last, Decision::Cycle { .. }) {
-                return last;
-            }
-        }
-        return last;
+            decide(&moments, observed, budget, depth + 1)
+        });
     }
 }
 
@@ -77,11 +72,8 @@ fn skew(
         let all = order(versions);
         for (place, version) in all.iter().enumerate() {
             // After the last write with a known position, any other may be next.
-            let next = match all.get(place + 1) {
-                Some(next) => std::slice::from_ref(next),
-                None if all.len() < versions.all.len() => &versions.all[all.len()..],
-                None => &[],
-            };
+            let unordered = &versions.all[all.len()..];
+            let next = all.get(place + 1).map_or(unordered, std::slice::from_ref);
             for writer in next.iter().filter_map(|next| next.writer) {
                 let sees = |reader: &&u32| **reader != writer && closure.leads(writer, **reader);
                 if let Some(reader) = version.readers.iter().find(sees) {
@@ -109,6 +101,6 @@ fn is_complete(
         }
     }
     let Some(sorted) = moments.graph.sorted() else { return false };
-    let closure = Closure::new(&moments, &sorted, budget);
+    let closure = Closure::new(&moments.graph, &sorted, budget);
     closure.is_some_and(|closure| skew(&moments, observed, &closure, order).is_none())
 }

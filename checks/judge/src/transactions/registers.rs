@@ -28,13 +28,11 @@ pub fn observe<'i>(
     transactions: Vec<Transaction>,
     initial: &dyn Fn(&Value) -> &'i Value,
 ) -> Observed {
-    let mut observed = Observed {
-        effective: transactions.iter().map(|one| one.end == End::Committed).collect(),
-        ..Observed::default()
-    };
+    let mut observed = Observed::new(transactions);
+    let transactions = &observed.transactions;
     let mut numbers: FxHashMap<&Value, usize> = FxHashMap::default();
     let mut keys: Vec<Key<'_>> = Vec::new();
-    for (index, transaction) in (0..).zip(&transactions) {
+    for (index, transaction) in (0..).zip(transactions) {
         for (place, step) in transaction.steps.iter().enumerate() {
             let number = *numbers.entry(&step.key).or_insert(keys.len());
             if number == keys.len() {
@@ -62,7 +60,7 @@ pub fn observe<'i>(
         }
     }
     let mut reads = Vec::new();
-    for (index, transaction) in (0..).zip(&transactions) {
+    for (index, transaction) in (0..).zip(transactions) {
         if transaction.end == End::Committed {
             read_steps(index, transaction, &numbers, &mut reads, &mut observed.direct);
         }
@@ -78,20 +76,17 @@ pub fn observe<'i>(
     }
     for (reader, key, value) in reads {
         let is_initial = value == initial(keys[key].name);
-        observed.direct.extend(keys[key].read(reader, value, is_initial, &transactions));
+        observed.direct.extend(keys[key].read(reader, value, is_initial, transactions));
     }
     if observed.ambiguous.is_some() {
         // The value may be another transaction's.
-        observed
-            .direct
-            .retain(|direct| !["G1b, intermediate read", "future read"].contains(&direct.anomaly));
+        let uncertain = ["G1b, intermediate read", "future read"];
+        observed.direct.retain(|direct| !uncertain.contains(&direct.anomaly));
     }
     observed.keys = keys
         .into_iter()
         .map(|key| Versions { key: key.name.clone(), all: key.versions, ordered: 1 })
         .collect();
-    drop(numbers);
-    observed.transactions = transactions;
     observed
 }
 
@@ -150,12 +145,8 @@ impl Key<'_> {
                 return None;
             }
             let reason = format!("{name} = {value} is read, and no transaction writes it");
-            return Some(Direct::new(
-                "unwritten read",
-                Guarantee::NoUnwrittenReads,
-                &[reader],
-                reason,
-            ));
+            let breaks = Guarantee::NoUnwrittenReads;
+            return Some(Direct::new("unwritten read", breaks, &[reader], reason));
         };
         let (anomaly, fault) = if all[written.writer as usize].end == End::Aborted {
             ("G1a, aborted read", "is read, and the write failed")

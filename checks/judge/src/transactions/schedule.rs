@@ -23,9 +23,10 @@ struct Keys {
     current: Vec<(Option<u32>, usize)>,
     /// A transaction that has started and will write the key.
     writer: Vec<Option<u32>>,
-    /// The writes and reads of each transaction, as pairs of key and version.
-    writes: Vec<Vec<(u32, u32)>>,
-    reads: Vec<Vec<(u32, u32)>>,
+    /// The keys that each transaction writes, with the number of readers of its version.
+    writes: Vec<Vec<(u32, usize)>>,
+    /// The keys that each transaction reads.
+    reads: Vec<Vec<u32>>,
 }
 
 impl Keys {
@@ -38,12 +39,12 @@ impl Keys {
             reads: vec![Vec::new(); count],
         };
         for (key, versions) in (0..).zip(&observed.keys) {
-            for (place, version) in versions.all.iter().enumerate().skip(versions.ordered) {
+            for version in &versions.all[versions.ordered..] {
                 if let Some(writer) = version.writer {
-                    keys.writes[writer as usize].push((key, place as u32));
+                    keys.writes[writer as usize].push((key, version.readers.len()));
                 }
                 for reader in &version.readers {
-                    keys.reads[*reader as usize].push((key, place as u32));
+                    keys.reads[*reader as usize].push(key);
                 }
             }
         }
@@ -55,8 +56,7 @@ impl Keys {
         let blocked = |key: &u32| {
             let key = *key as usize;
             let is_written = self.writer[key].is_some_and(|writer| writer != transaction);
-            let own =
-                self.reads[transaction as usize].iter().filter(|(read, _)| *read == key as u32);
+            let own = self.reads[transaction as usize].iter().filter(|read| **read == key as u32);
             // Its own read does not prevent its write, if it starts now.
             let own = if begins { own.count() } else { 0 };
             begins && is_written || commits && self.current[key].1 > own
@@ -65,7 +65,7 @@ impl Keys {
     }
 
     fn begin(&mut self, transaction: u32) {
-        for (key, _) in &self.reads[transaction as usize] {
+        for key in &self.reads[transaction as usize] {
             self.current[*key as usize].1 -= 1;
         }
         for (key, _) in &self.writes[transaction as usize] {
@@ -73,16 +73,15 @@ impl Keys {
         }
     }
 
-    fn commit(&mut self, transaction: u32, observed: &Observed) {
-        for (key, version) in &self.writes[transaction as usize] {
-            let readers = observed.keys[*key as usize].all[*version as usize].readers.len();
-            self.current[*key as usize] = (Some(transaction), readers);
+    fn commit(&mut self, transaction: u32) {
+        for (key, readers) in &self.writes[transaction as usize] {
+            self.current[*key as usize] = (Some(transaction), *readers);
             self.writer[*key as usize] = None;
         }
     }
 }
 
-/// Schedules transactions greedily, the earliest first.
+/// Schedules transactions greedily, the earliest first. The graph has no cycle.
 #[must_use]
 pub(super) fn schedule(
     history: &History,
@@ -106,7 +105,6 @@ pub(super) fn schedule(
         .map(|node| (time(node), node))
         .collect();
     let mut keys = Keys::new(observed);
-    let mut placed = 0;
     loop {
         if budget.is_spent() {
             return Schedule::Stuck(None);
@@ -127,19 +125,15 @@ pub(super) fn schedule(
                 let current = keys.current[key as usize].0?;
                 Some((key, current, roles(*node)?.0))
             });
-            if placed == graph.len() {
-                return Schedule::Complete;
-            }
-            return Schedule::Stuck(conflict);
+            return if ready.is_empty() { Schedule::Complete } else { Schedule::Stuck(conflict) };
         };
         ready.remove(&next);
-        placed += 1;
         if let Some((transaction, begins, commits)) = roles(next.1) {
             if begins {
                 keys.begin(transaction);
             }
             if commits {
-                keys.commit(transaction, observed);
+                keys.commit(transaction);
             }
         }
         for (after, _) in graph.after(next.1) {
