@@ -240,8 +240,7 @@ fn two_holders(history: &History, operations: &[usize]) -> Option<Evidence> {
         }
     }
     held.sort_unstable();
-    let pair = held.windows(2).find(|pair| pair[1].0 < pair[0].1)?;
-    let [(.., first), (.., second)] = pair else { return None };
+    let [(.., first), (.., second)] = held.array_windows().find(|[one, next]| next.0 < one.1)?;
     let (one, other) = (&all[*first], &all[*second]);
     let place = history.place(other.last_line());
     let reason =

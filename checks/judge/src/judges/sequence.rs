@@ -29,9 +29,11 @@ struct Configuration {
     values: Box<[State]>,
 }
 
+/// The specification of each key. Initial values are in the first configuration.
+const REGISTER: Register = Register { initial: 0 };
+
 struct Sequence {
     sessions: Vec<Vec<Next>>,
-    register: Register,
 }
 
 /// Searches for one order of all operations that keeps the order of each client.
@@ -72,7 +74,6 @@ pub(super) fn sequential(history: &History, initial: &Initial, budget: &Budget) 
 impl Sequence {
     fn new(history: &History, initial: &Initial) -> (Self, Vec<State>) {
         let mut numbers = Numbers::default();
-        let register = Register { initial: 0 };
         let mut values: Vec<State> = Vec::new();
         let mut keys: FxHashMap<Option<&Value>, usize> = FxHashMap::default();
         let mut sessions: Vec<Vec<Next>> = Vec::new();
@@ -89,7 +90,7 @@ impl Sequence {
             sessions[operation.session].push(Next { key, step, call: operation.call, optional });
         }
         sessions.retain(|session| !session.is_empty());
-        (Self { sessions, register }, values)
+        (Self { sessions }, values)
     }
 
     fn next(&self, known: &Configuration, session: usize) -> Option<&Next> {
@@ -99,7 +100,7 @@ impl Sequence {
     /// The state after the next operation of a client, if that is possible.
     fn after(&self, known: &Configuration, session: usize) -> Option<Configuration> {
         let step = self.next(known, session)?;
-        let value = self.register.apply(known.values[step.key], step.step)?;
+        let value = REGISTER.apply(known.values[step.key], step.step)?;
         let mut after = known.clone();
         after.places[session] += 1;
         after.values[step.key] = value;
@@ -108,20 +109,15 @@ impl Sequence {
 
     /// The state after all possible reads, which have no effect.
     fn advanced(&self, mut known: Configuration) -> Configuration {
-        loop {
-            let before = known.places.clone();
-            for session in 0..self.sessions.len() {
-                while let Some(step) = self.next(&known, session)
-                    && self.register.effect(step.step) == Effect::Observes
-                    && self.register.apply(known.values[step.key], step.step).is_some()
-                {
-                    known.places[session] += 1;
-                }
-            }
-            if known.places == before {
-                return known;
+        for session in 0..self.sessions.len() {
+            while let Some(step) = self.next(&known, session)
+                && REGISTER.effect(step.step) == Effect::Observes
+                && REGISTER.apply(known.values[step.key], step.step).is_some()
+            {
+                known.places[session] += 1;
             }
         }
+        known
     }
 
     /// The call of the oldest remaining operation.

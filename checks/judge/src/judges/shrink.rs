@@ -33,7 +33,8 @@ pub(super) fn smallest(
             if budget.is_spent() {
                 return kept;
             }
-            if is_broken(object, calls, &fewer, end, budget) {
+            let relaxed = relaxed(object, calls, &fewer, end);
+            if let Found::Nothing { .. } = search(object, &relaxed, budget) {
                 kept = fewer;
             } else {
                 from = to;
@@ -44,13 +45,8 @@ pub(super) fn smallest(
     kept
 }
 
-fn is_broken(
-    object: &dyn Object,
-    calls: &[Call],
-    kept: &[usize],
-    end: Option<u64>,
-    budget: &Budget,
-) -> bool {
+/// The calls up to the time `end`, all relaxed except those in `kept`.
+fn relaxed(object: &dyn Object, calls: &[Call], kept: &[usize], end: Option<u64>) -> Vec<Call> {
     let mut strict = vec![false; calls.len()];
     kept.iter().for_each(|call| strict[*call] = true);
     let relaxed = calls.iter().zip(&strict).filter_map(|(call, strict)| {
@@ -62,6 +58,5 @@ fn is_broken(
         let change = Call { step: call.step.unobserved(), begin: 0, end: None };
         (!observes && !is_later).then_some(change)
     });
-    let relaxed: Vec<_> = relaxed.collect();
-    matches!(search(object, &relaxed, budget), Found::Nothing { .. })
+    relaxed.collect()
 }

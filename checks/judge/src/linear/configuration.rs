@@ -94,11 +94,6 @@ impl Frontier {
     /// Up to this number, configurations are compared one by one, without a table.
     const FEW: usize = 8;
 
-    pub(super) fn clear(&mut self) {
-        self.all.clear();
-        self.by_state.clear();
-    }
-
     /// Adds a configuration, unless it is dominated.
     pub(super) fn add(&mut self, new: &Configuration) -> bool {
         if self.all.len() < Self::FEW {

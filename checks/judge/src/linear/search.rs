@@ -36,7 +36,6 @@ pub(super) struct Search<'a> {
     pending: Vec<Pending>,
     /// Free slots, in the order in which they were released.
     free: Vec<usize>,
-    slots: usize,
     /// Pending operations that a write can hide.
     hideable: Slots,
     classes: Vec<Class>,
@@ -74,7 +73,6 @@ impl<'a> Search<'a> {
             budget,
             pending: Vec::new(),
             free: Vec::new(),
-            slots: 0,
             hideable: Slots::EMPTY,
             classes: Vec::new(),
             class_of: FxHashMap::default(),
@@ -134,10 +132,8 @@ impl<'a> Search<'a> {
             }
             return;
         };
-        let slot = self.free.pop().unwrap_or_else(|| {
-            self.slots += 1;
-            self.slots - 1
-        });
+        // Without a free slot, pending calls hold all slots so far.
+        let slot = self.free.pop().unwrap_or(self.pending.len());
         let place = self.pending.partition_point(|other| other.end <= end);
         self.pending.insert(place, Pending { slot, call: call as u32, end, step, effect });
         if effect.can_be_hidden() {
@@ -153,9 +149,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Lets operations take effect in each configuration, until the returning call has.
+    /// Lets operations take effect in each configuration, until the returning call has. `next` is empty.
     fn end(&mut self, call: usize, next: &mut Frontier) -> Result<(), String> {
-        next.clear();
         self.retire(self.calls[call].end);
         let at = self.pending.iter().position(|pending| pending.call == call as u32);
         let Some(wanted) = at.map(|at| self.pending.remove(at)) else { return Ok(()) };
@@ -261,11 +256,8 @@ impl<'a> Search<'a> {
                 self.try_one(known, &next, next.slot == Some(wanted), &mut found);
             }
         }
-        if self.active.is_empty() {
-            return;
-        }
-        let active: Vec<u32> = self.active.iter().map(|(_, class)| *class).collect();
-        for class in active {
+        for place in 0..self.active.len() {
+            let (_, class) = self.active[place];
             let Class { step, effect, ref calls } = self.classes[class as usize];
             let spent = known.spent.iter().find(|(other, _)| *other == class);
             let spent = spent.map_or(0, |(_, count)| *count);

@@ -53,22 +53,18 @@ impl Trace {
         hides: impl Fn(usize) -> bool,
         can_be_hidden: impl Fn(usize) -> bool,
     ) -> Vec<usize> {
-        let mut steps = Vec::new();
+        let step = |place: u32| self.steps.get(place as usize);
+        let steps: Vec<&Step> =
+            std::iter::successors(step(last), |one| step(one.previous)).collect();
         let mut placed = vec![false; self.begun.len()];
-        let mut next = last;
-        while let Some(step) = self.steps.get(next as usize) {
-            placed[step.call as usize] = true;
-            steps.push(*step);
-            next = step.previous;
-        }
-        steps.reverse();
+        steps.iter().for_each(|step| placed[step.call as usize] = true);
         let is_hidden =
             |call: &usize| !placed[*call] && self.begun[*call] < self.event && can_be_hidden(*call);
         let mut hidden: Vec<usize> = (0..placed.len()).filter(is_hidden).collect();
         by_key(&mut hidden, &|call| (self.begun[call].into(), 0));
         let mut hidden = hidden.into_iter().peekable();
         let mut order = Vec::with_capacity(steps.len());
-        for step in steps {
+        for step in steps.into_iter().rev() {
             if hides(step.call as usize) {
                 while let Some(call) = hidden.next_if(|call| self.begun[*call] <= step.event) {
                     order.push(call);

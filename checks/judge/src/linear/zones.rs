@@ -10,8 +10,9 @@ use super::{Call, Step};
 use crate::order::by_key;
 
 /// The operations on one value, with the earliest return and the latest call.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Zone {
+    is_initial: bool,
     calls: Vec<usize>,
     write: Option<usize>,
     first_end: (u64, Option<usize>),
@@ -22,51 +23,35 @@ struct Zone {
 pub(super) fn order(calls: &[Call], initial: u32) -> Option<Result<Vec<usize>, Vec<usize>>> {
     let mut places: FxHashMap<u32, usize> = FxHashMap::default();
     let mut zones: Vec<Zone> = Vec::new();
-    let mut zone = |value: u32| {
+    for (index, call) in calls.iter().enumerate() {
+        let (value, writes) = match call.step {
+            // A read without an answer has no observation.
+            Step::Read(_) if call.end.is_none() => continue,
+            Step::Read(value) => (value, false),
+            Step::Write(value) if value != initial => (value, true),
+            _ => return None,
+        };
         let place = *places.entry(value).or_insert(zones.len());
         if place == zones.len() {
-            // The initial value was written before all operations.
-            let first_end = (if value == initial { 0 } else { u64::MAX }, None);
-            let (calls, last_begin) = (Vec::new(), (0, None));
-            zones.push(Zone { calls, write: None, first_end, last_begin });
+            zones.push(Zone { is_initial: value == initial, ..Zone::default() });
         }
-        place
-    };
-    let mut known = Vec::with_capacity(calls.len());
-    for (index, call) in calls.iter().enumerate() {
-        match call.step {
-            // A read without an answer has no observation.
-            Step::Read(_) if call.end.is_none() => {}
-            Step::Read(value) => known.push((index, zone(value), false)),
-            Step::Write(value) if value != initial => known.push((index, zone(value), true)),
-            _ => return None,
-        }
-    }
-    for (index, place, writes) in known {
         let zone = &mut zones[place];
         if writes && zone.write.replace(index).is_some() {
             return None;
         }
         zone.calls.push(index);
     }
-    let initial = places.get(&initial).copied();
     // A write without a return and without reads need not have taken effect.
-    let happened = |zone: &Zone| zone.calls.iter().any(|call| calls[*call].end.is_some());
-    let mut kept: Vec<Zone> = Vec::with_capacity(zones.len());
-    for (place, mut zone) in zones.into_iter().enumerate() {
-        if !happened(&zone) {
-            continue;
-        }
-        if let Err(core) = measure(&mut zone, calls, initial == Some(place)) {
-            return Some(Err(core));
-        }
-        kept.push(zone);
-    }
-    Some(sort(&mut kept, calls))
+    zones.retain(|zone| zone.calls.iter().any(|call| calls[*call].end.is_some()));
+    let measured = zones.iter_mut().try_for_each(|zone| measure(zone, calls));
+    Some(measured.and_then(|()| sort(&mut zones, calls)))
 }
 
 /// Computes the bounds of a zone. A value that is read before its write was called is an error.
-fn measure(zone: &mut Zone, calls: &[Call], is_initial: bool) -> Result<(), Vec<usize>> {
+fn measure(zone: &mut Zone, calls: &[Call]) -> Result<(), Vec<usize>> {
+    // The initial value was written before all operations.
+    let earliest = if zone.is_initial { 0 } else { u64::MAX };
+    zone.first_end = (earliest, None);
     for index in zone.calls.iter().copied() {
         // Times begin at 1, after the initial value.
         let begin = calls[index].begin.saturating_add(1);
@@ -78,11 +63,7 @@ fn measure(zone: &mut Zone, calls: &[Call], is_initial: bool) -> Result<(), Vec<
             zone.last_begin = (begin, Some(index));
         }
     }
-    let written = match zone.write {
-        Some(write) => calls[write].begin.saturating_add(1),
-        None if is_initial => 0,
-        None => u64::MAX,
-    };
+    let written = zone.write.map_or(earliest, |write| calls[write].begin.saturating_add(1));
     if zone.first_end.0 < written {
         return Err(zone.first_end.1.into_iter().chain(zone.write).collect());
     }
