@@ -3,6 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use rustc_hash::FxHashSet;
+
 use crate::history::{History, Operation, Outcome};
 use crate::input::Unusable;
 use crate::transactions::{Action, is_transaction, transactions};
@@ -150,13 +152,8 @@ pub fn infer(history: &History) -> Result<Data, Unusable> {
     if holds(history, is_transaction) {
         return infer_transactions(history);
     }
-    let mut functions: Vec<&str> = Vec::new();
-    for operation in &history.operations {
-        if !functions.contains(&&*operation.function) {
-            functions.push(&operation.function);
-        }
-    }
-    let called = |names: &[&str]| functions.iter().any(|function| names.contains(function));
+    let functions: FxHashSet<&str> = history.operations.iter().map(|one| &*one.function).collect();
+    let called = |names: &[&str]| names.iter().any(|name| functions.contains(name));
     let answered =
         |is: fn(&Value) -> bool| history.operations.iter().filter_map(Operation::answer).any(is);
     let is_collection = |value: &Value| value.elements().is_some();

@@ -132,14 +132,19 @@ impl fmt::Display for Guarantee {
     }
 }
 
+/// Names as a list.
+pub(crate) fn names(guarantees: &[Guarantee]) -> String {
+    let names: Vec<&str> = guarantees.iter().map(|guarantee| guarantee.name()).collect();
+    names.join(", ")
+}
+
 /// The error for an unknown name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownGuarantee(String);
 
 impl fmt::Display for UnknownGuarantee {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let all: Vec<&str> = Guarantee::ALL.iter().map(|guarantee| guarantee.name()).collect();
-        write!(f, "no guarantee is called `{}`; there are {}", self.0, all.join(", "))
+        write!(f, "no guarantee is called `{}`; there are {}", self.0, names(Guarantee::ALL))
     }
 }
 

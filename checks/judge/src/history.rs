@@ -88,11 +88,10 @@ impl Operation {
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.input.is_nil()
-            && matches!(self.outcome, Outcome::Ok(Value::List(_)))
-            && &*self.function == "txn"
+        if let (Outcome::Ok(steps @ Value::List(_)), "txn") = (&self.outcome, &*self.function)
+            && self.input.is_nil()
         {
-            return write!(f, "txn {}", self.answer().unwrap_or(&self.input));
+            return write!(f, "txn {steps}");
         }
         // A message, without the name that its step repeats.
         if let (Outcome::Ok(Value::List(steps)), "send" | "poll") = (&self.outcome, &*self.function)

@@ -166,17 +166,7 @@ impl<'t> Reader<'t> {
         let opened = self.line;
         self.at += 1;
         let mut fields = Vec::with_capacity(self.fields);
-        loop {
-            self.skip_blanks();
-            match self.peek() {
-                None => return Err(cut(opened, '{')),
-                Some(b'}') => {
-                    self.at += 1;
-                    self.fields = fields.len();
-                    return Ok(Value::Map(fields));
-                }
-                Some(_) => {}
-            }
+        while !self.closes(b'}').ok_or_else(|| cut(opened, '{'))? {
             let key = self.value(depth + 1)?;
             self.skip_blanks();
             if self.json {
@@ -194,23 +184,27 @@ impl<'t> Reader<'t> {
                 Some(_) => fields.push((key, self.value(depth + 1)?)),
             }
         }
+        self.fields = fields.len();
+        Ok(Value::Map(fields))
     }
 
     fn sequence(&mut self, close: u8, depth: u32) -> Result<Vec<Value>, Unusable> {
-        let opened = (self.line, self.text.as_bytes()[self.at] as char);
+        let (opened, bracket) = (self.line, self.text.as_bytes()[self.at] as char);
         self.at += 1;
         let mut elements = Vec::new();
-        loop {
-            self.skip_blanks();
-            match self.peek() {
-                None => return Err(cut(opened.0, opened.1)),
-                Some(byte) if byte == close => {
-                    self.at += 1;
-                    return Ok(elements);
-                }
-                Some(_) => elements.push(self.value(depth + 1)?),
-            }
+        while !self.closes(close).ok_or_else(|| cut(opened, bracket))? {
+            elements.push(self.value(depth + 1)?);
         }
+        Ok(elements)
+    }
+
+    /// Whether the bracket `close` comes next, which is then consumed. Nothing at the end of the text.
+    #[inline]
+    fn closes(&mut self, close: u8) -> Option<bool> {
+        self.skip_blanks();
+        let closes = self.peek()? == close;
+        self.at += usize::from(closes);
+        Some(closes)
     }
 
     /// A value that begins with `#`: a set, a comment, or a tagged value.

@@ -22,14 +22,19 @@ fn history(operations: Vec<Operation>, format: &'static str) -> History {
     History { operations, format, has_sessions: true, ..History::default() }
 }
 
-fn transaction(session: usize, name: &str, steps: Vec<Value>, line: u32) -> Operation {
+fn transaction(session: usize, steps: Vec<Value>, is_committed: bool, line: u32) -> Operation {
+    let (input, outcome) = if is_committed {
+        (Value::Nil, Outcome::Ok(Value::List(steps)))
+    } else {
+        (Value::List(steps), Outcome::Failed(Value::Nil))
+    };
     Operation {
-        process: name.into(),
+        process: session.to_string().into(),
         session,
         function: "txn".into(),
         key: None,
-        input: Value::Nil,
-        outcome: Outcome::Ok(Value::List(steps)),
+        input,
+        outcome,
         call: 0,
         returned: None,
         time: None,
@@ -69,7 +74,8 @@ pub(super) fn read_list(text: &str) -> Result<History, Unusable> {
         let next = sessions.len();
         let number = *sessions.entry(session).or_insert(next);
         let at = *known.entry((session, transaction_id)).or_insert_with(|| {
-            operations.push(transaction(number, &session.to_string(), Vec::new(), line));
+            let process = session.to_string().into();
+            operations.push(Operation { process, ..transaction(number, Vec::new(), true, line) });
             operations.len() - 1
         });
         if let Outcome::Ok(Value::List(steps)) = &mut operations[at].outcome {
@@ -131,22 +137,11 @@ pub(super) fn read_script(text: &str) -> Result<History, Unusable> {
                 let value = if value == "?" { Value::Nil } else { Value::atom(value) };
                 steps.push(step(&words[word], Value::atom(key), value));
             }
-            let mut operation = transaction(session, &session.to_string(), steps, line);
-            if after.starts_with('!') {
-                abort(&mut operation);
-            }
-            operations.push(operation);
+            operations.push(transaction(session, steps, !after.starts_with('!'), line));
             rest = after.trim_start_matches('!').trim_start();
         }
     }
     Ok(history(operations, "dbcop, script"))
-}
-
-fn abort(operation: &mut Operation) {
-    if let Outcome::Ok(steps) = std::mem::replace(&mut operation.outcome, Outcome::Unknown) {
-        operation.input = steps;
-        operation.outcome = Outcome::Failed(Value::Nil);
-    }
 }
 
 /// Reads dbcop's JSON: sessions of transactions of events.
@@ -165,13 +160,9 @@ pub(super) fn read_sessions(line: u32, map: &Value) -> Result<History, Unusable>
             let Some(Value::List(events)) = one.field("events") else {
                 return Err(wrong("a transaction has no `events`"));
             };
-            let name = session.to_string();
+            let is_committed = one.field("committed") != Some(&Value::Bool(false));
             // The whole file is one value: its transactions have no lines.
-            let mut operation = transaction(session, &name, events.clone(), 0);
-            if one.field("committed") == Some(&Value::Bool(false)) {
-                abort(&mut operation);
-            }
-            operations.push(operation);
+            operations.push(transaction(session, events.clone(), is_committed, 0));
         }
     }
     Ok(history(operations, "dbcop, JSON"))

@@ -27,10 +27,13 @@ pub(super) fn stale(history: &History, initial: &Initial) -> Option<(usize, Evid
             };
             let Some(stale) = key.stale(read, shown) else { continue };
             let most = worst.as_ref().map(|(most, ..)| *most);
-            if most.is_some_and(|most| key.at_most(read, &stale) <= most) {
+            // An upper bound, without looking at each write.
+            if most.is_some_and(|most| stale.between.len() <= most) {
                 continue;
             }
-            let missed = key.missed(read, &stale);
+            // A write is missed if it was called after the returned one had ended.
+            let is_missed = |call: u64| stale.ended.is_none_or(|ended| call > ended);
+            let missed = stale.between.iter().filter(|(_, call, _)| is_missed(*call)).count();
             if most.is_none_or(|most| missed > most) {
                 worst = Some((missed, *index, shown, stale.latest));
             }
@@ -41,21 +44,22 @@ pub(super) fn stale(history: &History, initial: &Initial) -> Option<(usize, Evid
 }
 
 /// A stale read.
-struct Stale {
+struct Stale<'k> {
     /// The end of the latest write that it can have returned, if there is one.
     ended: Option<u64>,
     /// The latest write that was acknowledged before the read began.
     latest: Option<usize>,
+    /// The writes that returned after `ended`, and before the read began.
+    between: &'k [(u64, u64, usize)],
 }
 
 struct Key<'h> {
-    /// For each write, the time of its return, and the latest call among the writes up to it, with its operation.
-    latest: Vec<(u64, u64, usize)>,
     /// For each write by value, its call, and the latest return so far for that value.
     by_value: Vec<(&'h Value, u64, u64)>,
-    /// The calls and returns of all writes.
-    intervals: Vec<(u64, u64)>,
-    ends: Vec<u64>,
+    /// The return, call and operation of each write that returned, sorted.
+    returned: Vec<(u64, u64, usize)>,
+    /// For each of these, the latest call among the writes up to it, with its operation.
+    latest: Vec<(u64, usize)>,
     initial: &'h Value,
 }
 
@@ -69,10 +73,6 @@ impl<'h> Key<'h> {
             by_value.push((value, write.call, write.returned.unwrap_or(u64::MAX)));
             returned.extend(write.returned.map(|returned| (returned, write.call, *index)));
         }
-        let intervals: Vec<(u64, u64)> =
-            by_value.iter().map(|(_, call, end)| (*call, *end)).collect();
-        let mut ends: Vec<u64> = intervals.iter().map(|(_, end)| *end).collect();
-        ends.sort_unstable();
         by_value.sort_unstable();
         for at in 1..by_value.len() {
             if by_value[at].0 == by_value[at - 1].0 {
@@ -80,44 +80,34 @@ impl<'h> Key<'h> {
             }
         }
         returned.sort_unstable();
-        for at in 1..returned.len() {
-            if returned[at - 1].1 > returned[at].1 {
-                (returned[at].1, returned[at].2) = (returned[at - 1].1, returned[at - 1].2);
-            }
+        let mut latest: Vec<(u64, usize)> = Vec::new();
+        for &(_, call, write) in &returned {
+            let later = latest.last().copied().filter(|(known, _)| *known > call);
+            latest.push(later.unwrap_or((call, write)));
         }
-        Self { latest: returned, by_value, intervals, ends, initial }
+        Self { by_value, returned, latest, initial }
     }
 
     /// Whether the read is stale, or returns an unknown value.
-    fn stale(&self, read: &Operation, shown: &Value) -> Option<Stale> {
+    fn stale(&self, read: &Operation, shown: &Value) -> Option<Stale<'_>> {
         let end = read.returned.unwrap_or(u64::MAX);
         let count =
             self.by_value.partition_point(|(value, call, _)| (*value, *call) <= (shown, end));
         let last = count.checked_sub(1).map(|last| self.by_value[last]);
         let ended = last.filter(|(value, ..)| *value == shown).map(|(.., ended)| ended);
-        let before = self.latest.partition_point(|(returned, ..)| *returned < read.call);
-        let latest = before.checked_sub(1).map(|last| (self.latest[last].1, self.latest[last].2));
+        let before = self.returned.partition_point(|(end, ..)| *end < read.call);
+        let latest = self.latest[..before].last().copied();
         let is_fresh = match (ended, latest) {
             (Some(ended), Some((began, _))) => ended >= began,
             (Some(_), None) => true,
             (None, latest) => shown == self.initial && latest.is_none(),
         };
-        (!is_fresh).then(|| Stale { ended, latest: latest.map(|(_, latest)| latest) })
-    }
-
-    /// The number of writes that were called after the returned one had ended, and returned before the read began.
-    fn missed(&self, read: &Operation, stale: &Stale) -> usize {
-        let is_missed = |(call, end): &&(u64, u64)| {
-            *end < read.call && stale.ended.is_none_or(|ended| *call > ended)
-        };
-        self.intervals.iter().filter(is_missed).count()
-    }
-
-    /// An upper bound of that number, without looking at each write.
-    fn at_most(&self, read: &Operation, stale: &Stale) -> usize {
-        let returned = self.ends.partition_point(|end| *end < read.call);
-        let old = stale.ended.map_or(0, |ended| self.ends.partition_point(|end| *end <= ended));
-        returned.saturating_sub(old)
+        if is_fresh {
+            return None;
+        }
+        let old = |ended| self.returned[..before].partition_point(|(end, ..)| *end <= ended);
+        let between = &self.returned[ended.map_or(0, old)..before];
+        Some(Stale { ended, between, latest: latest.map(|(_, latest)| latest) })
     }
 }
 

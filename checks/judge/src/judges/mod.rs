@@ -25,7 +25,7 @@ mod transactional;
 
 use crate::budget::Budget;
 use crate::data::{Data, infer, separate_keys};
-use crate::guarantee::Guarantee;
+use crate::guarantee::{Guarantee, names};
 use crate::history::{History, Outcome};
 use crate::input::Unusable;
 use crate::judgement::{Answer, Evidence, Judgement, Question, Verdict};
@@ -74,8 +74,6 @@ pub fn judge(history: &mut History, question: &Question) -> Result<Judgement, Un
 }
 
 fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, Unusable> {
-    /// The default memory limit of a search.
-    const MEMORY: usize = 4 << 30;
     let mut data = question.data.map_or_else(|| infer(history), Ok)?;
     // The text `12` may be `1` with a `2` appended, but elements of lists are values.
     let reads_lists =
@@ -88,12 +86,11 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
         assumed.push("Values [k v] are independent keys with their values.".to_owned());
         data = question.data.map_or_else(|| infer(history), Ok)?;
     }
-    let budget = Budget::new(question.time, question.memory.unwrap_or(MEMORY));
+    let budget = Budget::new(question.time, question.memory.unwrap_or(Budget::default().memory));
     let (answers, orders, measured) = (Vec::new(), Vec::new(), Vec::new());
     let mut case = Case { history, question, budget, data, answers, assumed, orders, measured };
     if let Some(asked) = question.guarantee.filter(|asked| !questions(data).contains(asked)) {
-        let all: Vec<&str> = questions(data).iter().map(|guarantee| guarantee.name()).collect();
-        let all = all.join(", ");
+        let all = names(questions(data));
         let reason = format!("`{asked}` is no question for {data} histories; there are {all}");
         return Err(Unusable::whole(reason));
     }

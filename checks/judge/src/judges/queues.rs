@@ -22,36 +22,33 @@ fn taken(operation: &Operation) -> &[Value] {
 }
 
 /// An element with the operations that enqueued and dequeued it.
-#[derive(Default)]
-struct Element {
+struct Element<'h> {
+    value: &'h Value,
     enqueued: Vec<usize>,
     dequeued: Vec<usize>,
 }
 
 pub(super) fn judge(case: &mut Case<'_>) {
     let history = case.history;
-    let mut elements: FxHashMap<(Option<&Value>, &Value), Element> = FxHashMap::default();
+    let mut elements: FxHashMap<(Option<&Value>, &Value), Element<'_>> = FxHashMap::default();
+    let new = |&(_, value): &_| Element { value, enqueued: Vec::new(), dequeued: Vec::new() };
     for (index, operation) in history.operations.iter().enumerate() {
         let key = operation.key.as_ref();
         if &*operation.function == "enqueue" {
-            elements.entry((key, &operation.input)).or_default().enqueued.push(index);
+            elements.entry((key, &operation.input)).or_insert_with_key(new).enqueued.push(index);
         }
         for element in taken(operation) {
-            elements.entry((key, element)).or_default().dequeued.push(index);
+            elements.entry((key, element)).or_insert_with_key(new).dequeued.push(index);
         }
     }
     if elements.values().all(|element| element.dequeued.is_empty()) {
         return case.nothing("nothing was dequeued");
     }
-    let mut elements: Vec<((Option<&Value>, &Value), Element)> = elements.into_iter().collect();
-    elements.sort_by_key(|(_, element)| {
-        element.enqueued.iter().chain(&element.dequeued).min().copied()
-    });
-    let elements: Vec<(&Value, Element)> =
-        elements.into_iter().map(|((_, value), element)| (value, element)).collect();
+    let mut elements: Vec<Element<'_>> = elements.into_values().collect();
+    elements.sort_by_key(|element| element.enqueued.iter().chain(&element.dequeued).min().copied());
     case.broken_if(Guarantee::NoUnwrittenReads, &|| unwritten(&elements));
     case.decide(Guarantee::NoLostWrites, &|_| lost(history, &elements));
-    let twice = elements.iter().filter(|(_, one)| one.dequeued.len() > one.enqueued.len().max(1));
+    let twice = elements.iter().filter(|one| one.dequeued.len() > one.enqueued.len().max(1));
     let twice = twice.count();
     if twice > 0 {
         case.measured.push(format!("{twice} elements were delivered more than once."));
@@ -73,21 +70,19 @@ fn unanswered(history: &History) -> impl Iterator<Item = &Operation> {
     all.filter(|one| one.outcome == Outcome::Unknown && &*one.function != "enqueue")
 }
 
-fn unwritten(elements: &[(&Value, Element)]) -> Option<Evidence> {
-    let (value, element) = elements.iter().find(|(_, element)| element.enqueued.is_empty())?;
+fn unwritten(elements: &[Element<'_>]) -> Option<Evidence> {
+    let Element { value, dequeued, .. } = elements.iter().find(|one| one.enqueued.is_empty())?;
     let reason = format!("{value} came out, and no client enqueued it.");
-    Some(Evidence::new("unwritten read", vec![element.dequeued[0]], reason))
+    Some(Evidence::new("unwritten read", vec![dequeued[0]], reason))
 }
 
 /// Lost elements: acknowledged and never dequeued, unless an unanswered dequeue may have taken them.
-fn lost(history: &History, elements: &[(&Value, Element)]) -> Verdict {
+fn lost(history: &History, elements: &[Element<'_>]) -> Verdict {
     let is_acknowledged = |index: &&usize| history.operations[**index].answer().is_some();
-    let lost: Vec<(&Value, usize)> = elements
+    let mut lost: Vec<(&Value, usize)> = elements
         .iter()
-        .filter(|(_, element)| element.dequeued.is_empty())
-        .filter_map(|(value, element)| {
-            Some((*value, *element.enqueued.iter().find(is_acknowledged)?))
-        })
+        .filter(|one| one.dequeued.is_empty())
+        .filter_map(|one| Some((one.value, *one.enqueued.iter().find(is_acknowledged)?)))
         .collect();
     if lost.is_empty() {
         return Verdict::Kept;
@@ -95,11 +90,10 @@ fn lost(history: &History, elements: &[(&Value, Element)]) -> Verdict {
     let left = lost.len();
     // Others may still be in the queue: it was not found empty after they went in.
     let empty = last_empty(history);
-    let is_over = |enqueue: usize| {
-        let enqueue = &history.operations[enqueue];
+    lost.retain(|(_, enqueue)| {
+        let enqueue = &history.operations[*enqueue];
         enqueue.returned < empty.get(&enqueue.key.as_ref()).copied()
-    };
-    let lost: Vec<(&Value, usize)> = lost.into_iter().filter(|(_, one)| is_over(*one)).collect();
+    });
     let Some((value, enqueue)) = lost.first() else {
         let reason = format!(
             "{left} elements did not come out, and the queue was not drained after them: dequeue until \
@@ -153,21 +147,20 @@ fn last_empty(history: &History) -> FxHashMap<Option<&Value>, u64> {
 }
 
 /// An element that was in the queue from the beginning to the end of a dequeue that found nothing.
-fn overlooked(history: &History, elements: &[(&Value, Element)]) -> Option<Evidence> {
+fn overlooked(history: &History, elements: &[Element<'_>]) -> Option<Evidence> {
     let all = &history.operations;
     let has_pending = unanswered(history).next().is_some();
     let empty = |index: &usize| {
         &*all[*index].function == "dequeue" && all[*index].answer() == Some(&Value::Nil)
     };
     let empty: Vec<usize> = (0..all.len()).filter(empty).collect();
-    elements.iter().find_map(|(value, element)| {
+    elements.iter().find_map(|Element { value, enqueued, dequeued }| {
         // A dequeue without an answer may have taken what never came out.
-        let ([enqueue], false) = (&*element.enqueued, has_pending && element.dequeued.is_empty())
-        else {
+        let ([enqueue], false) = (&**enqueued, has_pending && dequeued.is_empty()) else {
             return None;
         };
         let since = all[*enqueue].returned.filter(|_| all[*enqueue].answer().is_some())?;
-        let until = element.dequeued.iter().map(|one| all[*one].call).min().unwrap_or(u64::MAX);
+        let until = dequeued.iter().map(|one| all[*one].call).min().unwrap_or(u64::MAX);
         // They are in the order of their calls.
         let first = empty.partition_point(|one| all[*one].call <= since);
         let within = empty[first..].iter().take_while(|one| all[**one].call < until);
@@ -180,25 +173,24 @@ fn overlooked(history: &History, elements: &[(&Value, Element)]) -> Option<Evide
 
 /// For a queue without order, each element is judged alone: it is dequeued at most once, not before it was enqueued, and
 /// before the queue is found empty.
-fn unordered(history: &History, elements: &[(&Value, Element)]) -> Verdict {
-    let found = elements.iter().find_map(|(value, element)| {
-        let failed = |index: &&usize| history.operations[**index].is_failed();
-        let enqueued = element.enqueued.iter().filter(|index| !failed(index));
-        if element.dequeued.len() > enqueued.clone().count() {
-            let operations = element.enqueued.iter().chain(&element.dequeued).copied().collect();
+fn unordered(history: &History, elements: &[Element<'_>]) -> Verdict {
+    let found = elements.iter().find_map(|Element { value, enqueued, dequeued }| {
+        let possible = history.pick(enqueued).filter(|enqueue| !enqueue.is_failed());
+        let mut begins: Vec<u64> = possible.map(|enqueue| enqueue.call).collect();
+        if dequeued.len() > begins.len() {
+            let operations = enqueued.iter().chain(dequeued).copied().collect();
             let reason = format!("{value} came out more often than it went in.");
             return Some(Evidence::new("duplicate delivery", operations, reason));
         }
         // The n-th dequeue of a value needs n earlier enqueues.
         let end = |index: &usize| Some((history.operations[*index].returned?, *index));
-        let mut ends: Vec<(u64, usize)> = element.dequeued.iter().filter_map(end).collect();
-        let mut begins: Vec<u64> = enqueued.map(|index| history.operations[*index].call).collect();
+        let mut ends: Vec<(u64, usize)> = dequeued.iter().filter_map(end).collect();
         ends.sort_unstable();
         begins.sort_unstable();
         let early = ends.iter().zip(begins).find(|((end, _), begin)| end < begin);
         early.map(|((_, index), _)| {
             let reason = format!("{value} came out before it went in.");
-            Evidence::new("future read", vec![*index, element.enqueued[0]], reason)
+            Evidence::new("future read", vec![*index, enqueued[0]], reason)
         })
     });
     found.or_else(|| overlooked(history, elements)).map_or(Verdict::Kept, Verdict::from)

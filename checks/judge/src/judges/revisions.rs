@@ -13,6 +13,9 @@ use crate::value::Value;
 /// The changes of one revision: keys with their new values or deletions.
 type Changes<'h> = Vec<(&'h Value, Option<&'h Value>)>;
 
+/// The keys at one revision, each with its value and the revision of its last change.
+type State<'h> = BTreeMap<&'h Value, (&'h Value, i64)>;
+
 pub(super) fn judge(case: &mut Case<'_>) {
     let history = case.history;
     if !history.operations.iter().any(|operation| operation.answer().is_some()) {
@@ -100,11 +103,7 @@ impl<'h> Log<'h> {
     }
 
     fn judge(&self) -> Verdict {
-        let found = self.duplicate().or_else(|| match self.claimed() {
-            Ok(claimed) => self.against_time(&claimed),
-            Err(evidence) => Some(*evidence),
-        });
-        if let Some(evidence) = found {
+        if let Some(evidence) = self.duplicate().or_else(|| self.against_time()) {
             return evidence.into();
         }
         let known = acknowledged(self.history).map(|(.., revision)| revision);
@@ -128,37 +127,18 @@ impl<'h> Log<'h> {
         })
     }
 
-    /// Evidence against real time: revisions never decrease, and a new one is higher than all known ones.
-    fn against_time(&self, claimed: &[(i64, usize)]) -> Option<Evidence> {
-        // An operation without an answer was called before its revision was known.
-        let open = claimed.iter().flat_map(|(revision, maker)| {
-            let call = self.history.operations[*maker].call;
-            Moment::both((call, None), 2 * revision.max(&0).cast_unsigned(), *maker)
-        });
-        let moments =
-            acknowledged(self.history).flat_map(|(index, operation, output, revision)| {
-                let place = place(operation, output, revision);
-                Moment::both((operation.call, operation.returned), place, index)
-            });
-        let (first, second) = contradiction(moments.chain(open).collect())?;
-        let reason = format!(
-            "Revision {} was known before an operation began that answered with {}.",
-            first.rank / 2,
-            second.rank / 2
-        );
-        Some(Evidence::new("stale read", vec![first.operation, second.operation], reason))
-    }
-
-    /// For each revision without an acknowledged operation, one without an answer that can have created it. Of
-    /// several with the same effect, the one that was called first.
-    fn claimed(&self) -> Result<Vec<(i64, usize)>, Box<Evidence>> {
+    /// Evidence against real time: revisions never decrease, and a new one is higher than all known ones. A revision
+    /// without an acknowledged operation needs one without an answer that can have created it. Of several with the same
+    /// effect, the one that was called first counts.
+    fn against_time(&self) -> Option<Evidence> {
         let all = &self.history.operations;
         let is_open = |index: &usize| all[*index].outcome == Outcome::Unknown;
         let mut open: Vec<usize> = (0..all.len()).filter(is_open).collect();
-        let mut claimed = Vec::new();
+        let has_leases = all.iter().any(|operation| operation.function.starts_with("lease"));
+        let mut moments = Vec::new();
         for (revision, changes) in &self.changes {
             // A lease that runs out deletes its keys.
-            let is_expiry = changes.iter().all(|(_, value)| value.is_none()) && self.has_leases();
+            let is_expiry = has_leases && changes.iter().all(|(_, value)| value.is_none());
             if self.makers.contains_key(revision) || is_expiry {
                 continue;
             }
@@ -166,19 +146,26 @@ impl<'h> Log<'h> {
                 let input = &all[*index].input;
                 same(&writes(input, false), changes) || same(&writes(input, true), changes)
             };
-            let Some(maker) = open.iter().position(can_make) else {
+            let Some(maker) = open.iter().position(can_make).map(|at| open.remove(at)) else {
                 let key = changes.first().map(|(key, _)| key.to_string()).unwrap_or_default();
                 let reason = format!("Revision {revision} changes {key}, and no client did that.");
-                return Err(Box::new(Evidence::new("unwritten change", Vec::new(), reason)));
+                return Some(Evidence::new("unwritten change", Vec::new(), reason));
             };
-            claimed.push((*revision, open.remove(maker)));
+            // An operation without an answer was called before its revision was known.
+            let place = 2 * revision.max(&0).cast_unsigned();
+            moments.extend(Moment::both((all[maker].call, None), place, maker));
         }
-        Ok(claimed)
-    }
-
-    fn has_leases(&self) -> bool {
-        let kind = |operation: &Operation| operation.function.starts_with("lease");
-        self.history.operations.iter().any(kind)
+        for (index, operation, output, revision) in acknowledged(self.history) {
+            let place = place(operation, output, revision);
+            moments.extend(Moment::both((operation.call, operation.returned), place, index));
+        }
+        let (first, second) = contradiction(moments)?;
+        let reason = format!(
+            "Revision {} was known before an operation began that answered with {}.",
+            first.rank / 2,
+            second.rank / 2
+        );
+        Some(Evidence::new("stale read", vec![first.operation, second.operation], reason))
     }
 
     /// Checks that each read returns the state of its revision, and each condition was evaluated on it.
@@ -189,7 +176,7 @@ impl<'h> Log<'h> {
             let (_, operation, output, revision) = all[answer];
             (place(operation, output, revision), 0)
         });
-        let mut state: BTreeMap<&Value, (&Value, i64)> = BTreeMap::new();
+        let mut state = State::new();
         let mut changes = self.changes.iter().peekable();
         for (index, operation, output, revision) in answers.into_iter().map(|one| all[one]) {
             let makes = changes_something(operation, output);
@@ -220,11 +207,7 @@ fn same(one: &Changes<'_>, other: &Changes<'_>) -> bool {
     one.len() == other.len() && one.iter().all(|change| other.contains(change))
 }
 
-fn wrong_range(
-    operation: &Operation,
-    output: &Value,
-    state: &BTreeMap<&Value, (&Value, i64)>,
-) -> Option<String> {
+fn wrong_range(operation: &Operation, output: &Value, state: &State<'_>) -> Option<String> {
     let range = operation.input.field("Range").filter(|range| !range.is_nil())?;
     let answer = output.field("Range").filter(|answer| !answer.is_nil())?;
     let start = range.field("Start")?;
@@ -253,11 +236,7 @@ fn wrong_range(
     wrong.or_else(|| missing.then(|| "the answer lacks keys.".to_owned()))
 }
 
-fn wrong_condition(
-    operation: &Operation,
-    output: &Value,
-    state: &BTreeMap<&Value, (&Value, i64)>,
-) -> Option<String> {
+fn wrong_condition(operation: &Operation, output: &Value, state: &State<'_>) -> Option<String> {
     output.field("Txn").filter(|txn| !txn.is_nil())?;
     let conditions = list(&operation.input, &["Txn", "Conditions"]);
     let holds = conditions.iter().all(|condition| {

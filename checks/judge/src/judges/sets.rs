@@ -100,7 +100,7 @@ impl<'h> Key<'h> {
                 continue;
             }
             let add = self.adds[element];
-            let added = self.operation(add).returned.filter(|_| self.is_acknowledged(add));
+            let added = self.operation(add).answer().and(self.operation(add).returned);
             let shown = self.reads.iter().filter(|read| read.elements.contains(element));
             let seen = shown.filter_map(|read| self.operation(read.operation).returned).min();
             let known = added.into_iter().chain(seen).min();
@@ -114,10 +114,6 @@ impl<'h> Key<'h> {
             lost.len()
         );
         Some(self.evidence("lost write", vec![add, last.operation], reason))
-    }
-
-    fn is_acknowledged(&self, add: usize) -> bool {
-        matches!(self.operation(add).outcome, Outcome::Ok(_))
     }
 
     /// Checks linearizability. Reads of a growing set are ordered by inclusion, which also determines the position of
@@ -159,7 +155,8 @@ impl<'h> Key<'h> {
         }
         let hidden = self.order.iter().filter(|element| !shown.contains(*element));
         let hidden = hidden.map(|element| self.adds[element]);
-        rank.extend(hidden.filter(|add| self.is_acknowledged(*add)).map(|add| (add, group + 2)));
+        let acknowledged = hidden.filter(|add| self.operation(*add).answer().is_some());
+        rank.extend(acknowledged.map(|add| (add, group + 2)));
         self.against_time(&rank).map_or(Verdict::Kept, Verdict::from)
     }
 

@@ -81,25 +81,26 @@ fn key(history: &History, operations: &[usize]) -> Key {
     let reads_lists =
         history.pick(operations).any(|one| matches!(one.answer(), Some(Value::List(_))));
     let mut parts = Vec::new();
+    // Equal parts get the same number, since they have the same effect.
+    let mut known: FxHashMap<Vec<u32>, u32> = FxHashMap::default();
+    let mut number = |part: Vec<u32>| {
+        *known.entry(part).or_insert_with_key(|part| {
+            parts.push(part.clone());
+            parts.len() as u32 - 1
+        })
+    };
     let mut read = Vec::new();
     let mut steps = Vec::new();
     for index in operations {
         let operation = &history.operations[*index];
-        let next = parts.len() as u32;
+        let input = &operation.input;
         let step = match &*operation.function {
-            "append" if !operation.is_failed() => {
-                let element = reads_lists && !matches!(operation.input, Value::List(_));
-                parts.push(if element {
-                    vec![letters.element(&operation.input)]
-                } else {
-                    letters.whole(&operation.input)
-                });
-                Step::Append(next)
+            _ if operation.is_failed() => continue,
+            "append" if reads_lists && !matches!(input, Value::List(_)) => {
+                Step::Append(number(vec![letters.element(input)]))
             }
-            "put" | "write" | "set" if !operation.is_failed() => {
-                parts.push(letters.whole(&operation.input));
-                Step::Put(next)
-            }
+            "append" => Step::Append(number(letters.whole(input))),
+            "put" | "write" | "set" => Step::Put(number(letters.whole(input))),
             "get" | "read" => {
                 let Some(answer) = operation.answer() else { continue };
                 read.push(letters.whole(answer));
@@ -110,17 +111,9 @@ fn key(history: &History, operations: &[usize]) -> Key {
         steps.push((*index, step));
     }
     let values = TextValues::new(read.clone());
-    // Equal parts get the same number, since they have the same effect.
-    let mut known: FxHashMap<&[u32], u32> = FxHashMap::default();
-    let first: Vec<u32> = (0..)
-        .zip(&parts)
-        .map(|(index, part)| *known.entry(part.as_slice()).or_insert(index))
-        .collect();
     for (_, step) in &mut steps {
-        match step {
-            Step::Get(place) => *place = values.place(&read[*place as usize]).unwrap_or_default(),
-            Step::Put(part) | Step::Append(part) => *part = first[*part as usize],
-            _ => {}
+        if let Step::Get(place) = step {
+            *place = values.place(&read[*place as usize]).unwrap_or_default();
         }
     }
     Key { values, parts, steps }

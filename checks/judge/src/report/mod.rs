@@ -13,12 +13,6 @@ pub use text::{line, text};
 use crate::guarantee::Guarantee;
 use crate::judgement::{Evidence, Judgement, Verdict};
 
-/// Names as a list.
-fn names(guarantees: &[Guarantee]) -> String {
-    let names: Vec<&str> = guarantees.iter().map(|guarantee| guarantee.name()).collect();
-    names.join(", ")
-}
-
 /// The verdict in a word.
 #[must_use]
 pub const fn word(verdict: &Verdict) -> &'static str {

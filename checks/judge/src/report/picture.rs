@@ -5,9 +5,8 @@ use std::fmt::Write;
 
 use super::evidence;
 use crate::history::{History, Operation, Outcome};
-use crate::judgement::Judgement;
+use crate::judgement::{Evidence, Judgement};
 use crate::order::by_key;
-use crate::value::Value;
 
 /// The least and greatest width of a column.
 const STEP: (usize, usize) = (96, 420);
@@ -44,10 +43,8 @@ struct Picture<'a> {
     rows: Vec<&'a str>,
     step: usize,
     left_out: usize,
-    /// The relevant keys.
-    keys: &'a [Value],
-    /// Dependencies between transactions.
-    dependencies: &'a [(usize, usize, &'static str)],
+    /// The evidence of a violation, with its keys and dependencies.
+    found: Option<&'a Evidence>,
 }
 
 /// The timeline of the evidence, or of the found order.
@@ -63,8 +60,6 @@ pub(super) fn escaped(text: &str) -> String {
 impl<'a> Picture<'a> {
     fn new(history: &'a History, judgement: &'a Judgement) -> Self {
         let found = evidence(judgement).map(|(_, evidence)| evidence);
-        let keys = found.map_or(&[][..], |found| &found.keys);
-        let dependencies = found.map_or(&[][..], |found| &found.dependencies);
         let longest = judgement.orders.iter().max_by_key(|order| order.len());
         let (mut operations, order, stuck) = match (found, longest) {
             (Some(found), _) => (found.operations.clone(), &found.order[..], found.stuck),
@@ -98,20 +93,15 @@ impl<'a> Picture<'a> {
         let mut places: Vec<usize> = (0..rows.len()).collect();
         by_key(&mut places, &|row| (number(row), 0));
         let rows = places.into_iter().map(|row| rows[row]).collect();
-        let mut picture = Self {
-            history,
-            operations,
-            order,
-            stuck,
-            columns,
-            rows,
-            step: STEP.0,
-            left_out,
-            keys,
-            dependencies,
-        };
+        let step = STEP.0;
+        let mut picture =
+            Self { history, operations, order, stuck, columns, rows, step, left_out, found };
         picture.step = picture.wide_enough();
         picture
+    }
+
+    fn label(&self, operation: &Operation) -> String {
+        operation.about(self.found.map_or(&[], |found| &found.keys))
     }
 
     /// The width of columns: few operations get enough for their labels, many share the space.
@@ -122,7 +112,7 @@ impl<'a> Picture<'a> {
         }
         let needed = self.history.pick(&self.operations).map(|operation| {
             let columns = (self.end(operation) - self.x(operation.call)).div_ceil(STEP.0);
-            (operation.about(self.keys).chars().count() * LETTER + 20) / columns.max(1)
+            (self.label(operation).chars().count() * LETTER + 20) / columns.max(1)
         });
         needed.max().unwrap_or(0).clamp(STEP.0, STEP.1)
     }
@@ -180,7 +170,7 @@ impl<'a> Picture<'a> {
         let operation = &self.history.operations[index];
         let (x, y) = (self.x(operation.call), self.y(operation));
         let width = self.end(operation) - x;
-        let label = operation.about(self.keys);
+        let label = self.label(operation);
         let room = (width - 10) / LETTER;
         let short: String = if label.chars().count() > room {
             label.chars().take(room.saturating_sub(1)).chain(['…']).collect()
@@ -229,14 +219,12 @@ impl<'a> Picture<'a> {
 
     /// Draws an arrow for each dependency between transactions, with its kind.
     fn draw_dependencies(&self, svg: &mut String) {
-        if self.dependencies.is_empty() {
-            return;
-        }
+        let Some(found) = self.found.filter(|found| !found.dependencies.is_empty()) else { return };
         svg.push_str(
             "<defs><marker id=\"tip\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"5\" \
              markerHeight=\"5\" orient=\"auto\"><path class=\"point\" d=\"M0,0L8,4L0,8z\"/></marker></defs>\n",
         );
-        for (from, to, kind) in self.dependencies {
+        for (from, to, kind) in &found.dependencies {
             let [from, to] = [from, to].map(|one| &self.history.operations[*one]);
             let middle = |one: &Operation| usize::midpoint(self.x(one.call), self.end(one)) as i64;
             let [(left, start), (right, end)] =

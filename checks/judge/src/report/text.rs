@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use super::{evidence, names, word};
-use crate::guarantee::Guarantee;
+use super::{evidence, word};
+use crate::guarantee::{Guarantee, names};
 use crate::history::{History, Operation};
 use crate::input::shortened;
 use crate::judgement::{Answer, Judgement, Verdict};
