@@ -14,7 +14,6 @@ use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_together};
 use stateright::Model;
 
-use crate::found::Found;
 pub use crate::found::{End, Exploration};
 use crate::parts::Parts;
 use crate::shrunk::shrunk;
@@ -106,8 +105,7 @@ impl<P: Narrate> Explorable for Cluster<P> {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
         explore(self, ticket, || {
             let parts = Parts::new(self);
-            let found = search(&parts, sought, threads, ticket);
-            Found::of(self, &parts, found)
+            Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket)
         })
     }
 
@@ -133,8 +131,11 @@ impl<P: Narrate> Explorable for Cluster<P> {
             };
             together = share;
             match found {
-                Some(found) => Found::of(self, &parts, found),
-                None => Found::nothing(self.properties.len()),
+                Some(found) => Exploration::of(&parts, found, ticket),
+                None => Exploration {
+                    end: End::of(self, None, false, ticket),
+                    ..Exploration::partial(vec![None; self.properties.len()])
+                },
             }
         });
         Ok((exploration, together?))
@@ -213,19 +214,17 @@ impl<P: Narrate> Explorable for Cluster<P> {
     }
 }
 
-/// Runs a search, and turns its result or panic into an exploration.
+/// Runs a search, and measures its time. A panic becomes its end.
 fn explore<P: Narrate>(
     cluster: &Cluster<P>,
     ticket: &Arc<Ticket>,
-    search: impl FnOnce() -> Found<P>,
+    search: impl FnOnce() -> Exploration,
 ) -> Exploration {
-    silently(|| {
-        let explored = catch_unwind(AssertUnwindSafe(|| search().told(cluster, ticket)));
-        explored.unwrap_or_else(|payload| Exploration {
-            states: ticket.states(),
-            time: ticket.elapsed(),
-            end: End::Panicked { message: message(&*payload), trace: None },
-            ..Exploration::partial(vec![None; cluster.properties.len()])
-        })
-    })
+    let explored = silently(|| catch_unwind(AssertUnwindSafe(search)));
+    let explored = explored.unwrap_or_else(|payload| Exploration {
+        states: ticket.states(),
+        end: End::Panicked { message: message(&*payload), trace: None },
+        ..Exploration::partial(vec![None; cluster.properties.len()])
+    });
+    Exploration { time: ticket.elapsed(), ..explored }
 }

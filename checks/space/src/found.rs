@@ -1,17 +1,15 @@
-//! The findings of a search, as paths of the cluster and as traces.
+//! The result of a search, with its findings as traces.
 
-use std::cell::RefCell;
 use std::time::Duration;
 
 use holdfast_cluster::{Cluster, Kind, Narrate, growth};
-use holdfast_contract::protocol::Protocol;
 use holdfast_search::Orbits;
-use holdfast_search::found::{self, Then};
+use holdfast_search::found::{Found, Then};
 use holdfast_search::storage::Kept;
 use holdfast_search::supervisor::{Cause, Ticket};
 
 use crate::parts::Parts;
-use crate::trace::{Path, Route, Trace, told};
+use crate::trace::{Path, Trace, told};
 use crate::way::Ways;
 
 /// The result of a search.
@@ -60,6 +58,33 @@ impl Exploration {
         }
     }
 
+    /// Translates the findings of the search from rows of numbers to traces. The caller measures the time.
+    pub(crate) fn of<P: Narrate>(parts: &Parts<P>, found: Found, ticket: &Ticket) -> Self {
+        let Found { routes, panic, latest, .. } = found;
+        let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
+        let orbits = if found.orbits.is_some() && has_path { Orbits::of(parts) } else { None };
+        let mut ways =
+            Ways { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
+        let cluster = &parts.judged;
+        let traces = routes.iter().enumerate().map(|(property, route)| {
+            let route = route.as_ref()?;
+            told(cluster, &ways.route(route), route.then, Some(property))
+        });
+        Self {
+            states: found.states,
+            orbits: found.orbits,
+            depth: Some(found.depth),
+            generated: Some(found.generated),
+            bytes: Some(found.bytes),
+            kept: found.kept,
+            coverage: parts.kinds.with(found.counts),
+            traces: traces.collect(),
+            end: End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket),
+            growing: latest.iter().find_map(|rows| growth(cluster, &ways.along(rows, true))),
+            time: Duration::ZERO,
+        }
+    }
+
     /// The number of bytes for a state, with the link to its parent. `None` if it is not known, or with too few
     /// states to be meaningful.
     #[must_use]
@@ -87,82 +112,22 @@ pub enum End {
     },
 }
 
-/// The result of a search, before its paths become traces.
-pub(crate) struct Found<P: Protocol> {
-    /// The counts and sizes. Its time, end and traces are not known yet.
-    pub(crate) counted: Exploration,
-    /// Whether all reachable states were explored.
-    pub(crate) exhausted: bool,
-    /// For each property, the path to a violation or witness, if there is one.
-    pub(crate) routes: Vec<Option<Route<P>>>,
-    /// The path to a panic, if there was one.
-    pub(crate) panic: Option<Path<P>>,
-    /// If it was truncated, the paths to some of the last states.
-    pub(crate) latest: Vec<Path<P>>,
-}
-
-impl<P: Narrate> Found<P> {
-    /// Translates findings of the search from rows of numbers to paths of the cluster.
-    pub(crate) fn of(cluster: &Cluster<P>, parts: &Parts<P>, found: found::Found) -> Self {
-        let is_told = |route: &found::Route| !route.rows.is_empty();
-        let has_path = found.panic.is_some()
-            || !found.latest.is_empty()
-            || found.routes.iter().flatten().any(is_told);
-        let orbits = if found.orbits.is_some() && has_path { Orbits::of(parts) } else { None };
-        let representatives = orbits.as_ref().map(|orbits| RefCell::new(orbits.representatives()));
-        let ways = Ways { cluster, parts, representatives };
-        let counted = Exploration {
-            states: found.states,
-            orbits: found.orbits,
-            generated: Some(found.generated),
-            bytes: Some(found.bytes),
-            kept: found.kept,
-            depth: Some(found.depth),
-            coverage: parts.kinds.with(found.counts),
-            ..Exploration::partial(Vec::new())
-        };
-        Self {
-            counted,
-            exhausted: found.exhausted,
-            routes: found.routes.iter().map(|route| Some(ways.route(route.as_ref()?))).collect(),
-            panic: found.panic.as_ref().map(|panic| ways.panic(panic)),
-            latest: found.latest.iter().map(|rows| ways.along(rows, true)).collect(),
-        }
-    }
-
-    /// The result of a search that did not begin.
-    pub(crate) fn nothing(properties: usize) -> Self {
-        Self {
-            counted: Exploration::partial(Vec::new()),
-            exhausted: false,
-            routes: (0..properties).map(|_| None).collect(),
-            panic: None,
-            latest: Vec::new(),
-        }
-    }
-
-    /// The same result, with its paths as traces.
-    pub(crate) fn told(self, cluster: &Cluster<P>, ticket: &Ticket) -> Exploration {
-        let end = if let Some(path) = &self.panic {
-            let said = path.last().and_then(|(state, _)| state.panicked.as_deref());
-            let message = said.unwrap_or("a panic without a message").to_owned();
-            End::Panicked { message, trace: told(cluster, path, Then::Found, None) }
-        } else if self.exhausted {
-            End::Exhausted
-        } else {
-            ticket.cause().map_or(End::Satisfied, End::Truncated)
-        };
-        let growing = self.latest.iter().find_map(|path| growth(cluster, path));
-        let traces = self.routes.iter().enumerate().map(|(property, route)| {
-            let Route { path, then } = route.as_ref()?;
-            told(cluster, path, *then, Some(property))
-        });
-        Exploration {
-            time: ticket.elapsed(),
-            end,
-            growing,
-            traces: traces.collect(),
-            ..self.counted
+impl End {
+    /// The end of a search, with the path to a panic if there was one.
+    pub(crate) fn of<P: Narrate>(
+        cluster: &Cluster<P>,
+        panic: Option<Path<P>>,
+        exhausted: bool,
+        ticket: &Ticket,
+    ) -> Self {
+        match panic {
+            Some(path) => {
+                let said = path.last().and_then(|(state, _)| state.panicked.as_deref());
+                let message = said.unwrap_or("a panic without a message").to_owned();
+                Self::Panicked { message, trace: told(cluster, &path, Then::Found, None) }
+            }
+            None if exhausted => Self::Exhausted,
+            None => ticket.cause().map_or(Self::Satisfied, Self::Truncated),
         }
     }
 }

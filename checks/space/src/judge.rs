@@ -2,7 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-use holdfast_cluster::{self as cluster, Memory, State, View, Watch};
+use holdfast_cluster::{self as cluster, Memory, Narrate, State, View, Watch};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::silence::message;
@@ -37,7 +37,7 @@ impl<P: Protocol> Memory for Remembered<'_, P> {
     }
 }
 
-impl<P: Protocol> Parts<P> {
+impl<P: Narrate> Parts<P> {
     /// Judges a state by `properties`, given as bits. Each result names the parts that it depends on.
     pub(crate) fn judgements(&self, row: &[u32], quiescent: bool, properties: u32) -> Vec<Judged> {
         let state = self.join_without_messages(row);

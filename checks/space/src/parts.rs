@@ -33,8 +33,7 @@ pub(crate) struct Parts<P: Protocol> {
     pub(crate) judged: Cluster<P>,
     pub(crate) properties: Vec<Property>,
     pub(crate) tables: Tables,
-    /// The kind of an action, for coverage, and the numbers of kinds.
-    pub(crate) kind_of: fn(&Action<P>) -> Kind,
+    /// The numbers of the kinds of actions, for coverage.
     pub(crate) kinds: Kinds,
     /// An empty state.
     blank: State<P>,
@@ -101,11 +100,8 @@ impl<P: Protocol> Hash for Front<P> {
     }
 }
 
-impl<P: Protocol> Parts<P> {
-    pub(crate) fn new(cluster: &Cluster<P>) -> Self
-    where
-        P: Narrate,
-    {
+impl<P: Narrate> Parts<P> {
+    pub(crate) fn new(cluster: &Cluster<P>) -> Self {
         let replicas = cluster.replicas().count();
         let blank = State {
             places: vec![Place::blank(); replicas],
@@ -130,7 +126,6 @@ impl<P: Protocol> Parts<P> {
             judged: cluster.clone(),
             properties: cluster.properties.iter().map(known).collect(),
             tables: Tables::new(replicas),
-            kind_of: Kind::of,
             kinds: Kinds::of::<P>(),
             blank,
             places: Interner::new(),
@@ -151,7 +146,7 @@ impl<P: Protocol> Parts<P> {
 
     /// The number of an action's kind, for coverage.
     pub(crate) fn counts_as(&self, action: &Action<P>) -> u8 {
-        self.kinds.number((self.kind_of)(action))
+        self.kinds.number(Kind::of(action))
     }
 
     /// The number of replicas.
@@ -184,11 +179,11 @@ impl<P: Protocol> Parts<P> {
         self.alone(me, node.place, self.inboxes.get(node.inbox).clone(), node.out_of_danger)
     }
 
-    /// The number of the only node in `state`.
-    pub(crate) fn node_of(&self, me: usize, state: &State<P>, out_of_danger: bool) -> u32 {
+    /// The number of the only node in `state`. It is out of danger if no machine crash is left in the budget.
+    pub(crate) fn node_of(&self, me: usize, state: &State<P>) -> u32 {
         let place = self.places.intern(state.places[me].clone());
         let inbox = self.inboxes.intern(self.to_replica(state, me));
-        self.node(me, place, inbox, out_of_danger)
+        self.node(me, place, inbox, state.budget.unclean_crashes == 0)
     }
 
     pub(crate) fn node(&self, me: usize, place: u32, inbox: u32, out_of_danger: bool) -> u32 {
@@ -223,8 +218,7 @@ impl<P: Protocol> Parts<P> {
 
     /// The numbers of the parts of `state`.
     pub(crate) fn split(&self, state: &State<P>) -> Vec<u32> {
-        let out_of_danger = state.budget.unclean_crashes == 0;
-        let nodes = (0..self.replicas()).map(|me| self.node_of(me, state, out_of_danger));
+        let nodes = (0..self.replicas()).map(|me| self.node_of(me, state));
         nodes.chain([self.front_of(state), state.broken]).collect()
     }
 

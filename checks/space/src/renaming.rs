@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 
-use holdfast_cluster::{Address, Shared, renamed_envelope, renamed_place};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::{Address, Narrate, Shared, renamed_envelope, renamed_place};
 use holdfast_contract::renaming::Renaming;
+use holdfast_search::Answers;
 use holdfast_search::space::{Image, Renamings};
 use rustc_hash::FxBuildHasher;
 
 use crate::parts::Parts;
 
-impl<P: Protocol> Parts<P> {
+impl<P: Narrate> Parts<P> {
     /// The renamings of the declared symmetry. `None` if there are none, or with liveness properties: fairness
     /// depends on the replicas' names.
     ///
@@ -59,42 +59,37 @@ impl<P: Protocol> Parts<P> {
     }
 
     fn renamed_place(&self, place: u32, by: usize) -> u32 {
-        if by == 0 {
-            return place;
-        }
-        let renamed = self.renamed.places.get_or([place, by as u32, 0], || {
+        once(&self.renamed.places, place, by, || {
             let (renamer, renamings) = self.renamed.renamer();
-            let renamed = renamed_place(self.places.get(place), renamer, &renamings[by]);
-            [self.places.intern(renamed), 0]
-        });
-        renamed[0]
+            self.places.intern(renamed_place(self.places.get(place), renamer, &renamings[by]))
+        })
     }
 
     fn renamed_inbox(&self, inbox: u32, by: usize) -> u32 {
-        if by == 0 {
-            return inbox;
-        }
         let envelopes = &self.renamed.envelopes;
-        let renamed = self.renamed.inboxes.get_or([inbox, by as u32, 0], || {
+        once(&self.renamed.inboxes, inbox, by, || {
             let renamed = self.cluster.renamed_network(self.inboxes.get(inbox), |envelope| {
                 let id = envelopes.intern(envelope.clone());
                 envelopes.get(self.renamed_envelope(id, by)).clone()
             });
-            [self.inboxes.intern(renamed), 0]
-        });
-        renamed[0]
+            self.inboxes.intern(renamed)
+        })
     }
 
     fn renamed_envelope(&self, envelope: u32, by: usize) -> u32 {
         let envelopes = &self.renamed.envelopes;
-        let renamed = self.renamed.renamed_envelopes.get_or([envelope, by as u32, 0], || {
+        once(&self.renamed.renamed_envelopes, envelope, by, || {
             let (renamer, renamings) = self.renamed.renamer();
             let renamed = renamed_envelope::<P>(envelopes.get(envelope), renamer, &renamings[by]);
             debug_assert!(matches!(renamed.to, Address::Replica(_)), "fronts keep the others");
-            [envelopes.intern(Shared::new(renamed)), 0]
-        });
-        renamed[0]
+            envelopes.intern(Shared::new(renamed))
+        })
     }
+}
+
+/// The number that `id` has after renaming `by`. `rename` computes it, unless it is `known` or `by` is the identity.
+fn once(known: &Answers, id: u32, by: usize, rename: impl FnOnce() -> u32) -> u32 {
+    if by == 0 { id } else { known.get_or([id, by as u32, 0], || [rename(), 0])[0] }
 }
 
 /// The composition of each pair of renamings. Names of written values follow from their writers.
@@ -107,11 +102,7 @@ fn compositions(renamings: &[Renaming]) -> Vec<u16> {
         let (replicas, clients): (Vec<_>, Vec<_>) = (replicas.collect(), clients.collect());
         *places.get(&(&*replicas, &*clients)).expect("renamings that change nothing are a group")
     };
-    renamings
-        .iter()
-        .flat_map(|one| renamings.iter().map(move |other| (one, other)))
-        .map(|(one, other)| of(one, other))
-        .collect()
+    renamings.iter().flat_map(|one| renamings.iter().map(|other| of(one, other))).collect()
 }
 
 /// A digest of a part's content. It is the same in every run.

@@ -2,9 +2,8 @@
 
 use std::hash::{Hash, Hasher};
 
-use holdfast_cluster::{Action, State};
+use holdfast_cluster::{Action, Narrate, State};
 use holdfast_contract::digest::Digest;
-use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_search::Space;
 use holdfast_search::space::{Image, Judged, Property, Renamings};
@@ -13,7 +12,7 @@ use holdfast_search::tables::{Charged, Front, FrontStep, Node, Step, Tables};
 use crate::action::conditions_met;
 use crate::parts::Parts;
 
-impl<P: Protocol> Space for Parts<P> {
+impl<P: Narrate> Space for Parts<P> {
     fn tables(&self) -> &Tables {
         &self.tables
     }
@@ -91,10 +90,7 @@ impl<P: Protocol> Space for Parts<P> {
     }
 
     fn leave_danger(&self, me: usize, node: u32) -> (u32, u32) {
-        let mut state = self.node_alone(me, self.tables.node(me, node));
-        state.budget.unclean_crashes = 0;
-        let broken = self.cluster.settle(&mut state);
-        (self.node_of(me, &state, true), broken)
+        self.changed(me, node, |state| state.budget.unclean_crashes = 0)
     }
 
     /// The front after a replica's step.

@@ -9,7 +9,6 @@
 //!   that.
 //! * Some reports take a panicked worker for success. Here workers do not panic: a panic becomes a state with a path.
 
-use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -22,8 +21,8 @@ use holdfast_search::supervisor::Ticket;
 use stateright::{Checker, Expectation, Model};
 
 use crate::action::next_state;
-use crate::found::Found;
-use crate::trace::{Path, Route};
+use crate::found::{End, Exploration};
+use crate::trace::{Path, ending_in_panic, told};
 
 /// Explores `cluster` breadth first with `threads` threads. With one thread, every path is the shortest.
 pub(crate) fn search_breadth_first<P: Narrate>(
@@ -31,73 +30,66 @@ pub(crate) fn search_breadth_first<P: Narrate>(
     sought: &Sought,
     threads: usize,
     ticket: &Arc<Ticket>,
-) -> Found<P> {
-    let names: Vec<_> = cluster.properties.iter().map(|property| property.name).collect();
+) -> Exploration {
     let model = Watched::new(cluster, sought, ticket);
     let checker = model.checker().threads(threads).spawn_bfs().join();
     let model = checker.model();
     // Paths are indices of actions, and a stopped search would offer none.
     model.retracing.store(true, Ordering::Relaxed);
-    let mut discoveries: HashMap<_, _> = checker.discoveries();
-    let mut paths: Vec<_> = names
-        .into_iter()
-        .chain([Property::<P>::NO_HANDLER_PANICS.name])
-        .map(|name| discoveries.remove(name).map(stateright::Path::into_vec))
-        .collect();
-    let mut panic = paths.pop().flatten();
-    if let Some((index, message)) = model.misjudged.get() {
-        panic = paths[*index].take().map(|path| ending_in_panic(path, message));
-    }
-    let found = |path: Option<Path<P>>| Some(Route { path: path?, then: Then::Found });
-    let mut all =
-        Found { routes: paths.into_iter().map(found).collect(), panic, ..counted(&checker) };
+    let mut discoveries = checker.discoveries();
+    let mut path_to = |name| discoveries.remove(name).map(stateright::Path::into_vec);
+    let mut paths: Vec<_> =
+        cluster.properties.iter().map(|property| path_to(property.name)).collect();
+    let panic = match model.misjudged.get() {
+        Some((index, message)) => paths[*index].take().map(|path| ending_in_panic(path, message)),
+        None => path_to(Property::<P>::NO_HANDLER_PANICS.name),
+    };
+    let trace = |(index, path): (usize, Option<_>)| told(cluster, &path?, Then::Found, Some(index));
+    let traces = paths.into_iter().enumerate().map(trace).collect();
     // Stateright's parallel searches do not report the depth.
-    all.counted.depth = (threads == 1).then(|| checker.max_depth().saturating_sub(1));
-    all
+    let depth = (threads == 1).then(|| checker.max_depth().saturating_sub(1));
+    Exploration { depth, traces, ..counted(&checker, panic) }
 }
 
 /// Replaces the traces that several threads found by the shortest ones, which need a search with one thread.
 pub(crate) fn shorten<P: Narrate>(
     cluster: &Cluster<P>,
-    found: &mut Found<P>,
+    found: &mut Exploration,
     ticket: &Arc<Ticket>,
 ) {
-    let mut wanted: Vec<_> =
-        (0..found.routes.len()).filter(|index| found.routes[*index].is_some()).collect();
-    wanted.extend(found.panic.iter().map(|_| found.routes.len()));
-    let nearest = search_breadth_first(cluster, &Sought::Nearest(wanted), 1, ticket);
-    // Only a stopped search misses one, and then no trace is known to be the shortest.
-    found.exhausted &= !ticket.is_stopped();
-    for (route, shorter) in found.routes.iter_mut().zip(nearest.routes) {
-        *route = shorter.or(route.take());
+    let has_panicked = matches!(found.end, End::Panicked { .. });
+    let are_found = found.traces.iter().map(Option::is_some).chain([has_panicked]);
+    let wanted = are_found.enumerate().filter_map(|(index, is_found)| is_found.then_some(index));
+    let nearest = search_breadth_first(cluster, &Sought::Nearest(wanted.collect()), 1, ticket);
+    for (trace, shorter) in found.traces.iter_mut().zip(nearest.traces) {
+        *trace = shorter.or(trace.take());
     }
-    found.panic = nearest.panic.or(found.panic.take());
+    if let End::Panicked { .. } = nearest.end {
+        found.end = nearest.end;
+    } else if !has_panicked && let Some(cause) = ticket.cause() {
+        // Only a stopped search misses one, and then no trace is known to be the shortest.
+        found.end = End::Truncated(cause);
+    }
 }
 
 /// Explores all states depth first on one thread, without paths.
 pub(crate) fn visit_depth_first<P: Narrate>(
     cluster: &Cluster<P>,
     ticket: &Arc<Ticket>,
-) -> Found<P> {
+) -> Exploration {
     let model = Watched::new(cluster, &Sought::Everything, ticket);
-    counted(&model.checker().threads(1).spawn_dfs().join())
+    counted(&model.checker().threads(1).spawn_dfs().join(), None)
 }
 
-/// The result of a search that has ended, without paths.
-fn counted<P: Narrate>(checker: &impl Checker<Watched<P>>) -> Found<P> {
-    let mut found = Found::nothing(checker.model().cluster.properties.len());
-    found.counted.states = checker.unique_state_count();
-    found.counted.generated = Some(checker.state_count());
-    found.exhausted = !checker.model().cut.load(Ordering::Relaxed);
-    found
-}
-
-/// The path with its last state replaced by a panic.
-fn ending_in_panic<P: Protocol>(mut path: Path<P>, message: &str) -> Path<P> {
-    if let Some((state, _)) = path.last_mut() {
-        state.panicked = Some(message.into());
+/// The result of a search that has ended, without the traces of properties.
+fn counted<P: Narrate>(checker: &impl Checker<Watched<P>>, panic: Option<Path<P>>) -> Exploration {
+    let Watched { cluster, ticket, cut, .. } = checker.model();
+    Exploration {
+        states: checker.unique_state_count(),
+        generated: Some(checker.state_count()),
+        end: End::of(cluster, panic, !cut.load(Ordering::Relaxed), ticket),
+        ..Exploration::partial(vec![None; cluster.properties.len()])
     }
-    path
 }
 
 /// A cluster with the state of its search.
@@ -150,10 +142,11 @@ impl<P: Narrate> Watched<P> {
         if state.panicked.is_some() || self.is_found(INDEX) || self.ticket.is_stopped() {
             return true;
         }
-        if self.cluster.properties[INDEX].is_liveness() {
+        let property = &self.cluster.properties[INDEX];
+        if property.is_liveness() {
             return true;
         }
-        let is_witness = self.cluster.properties[INDEX].is_witness();
+        let is_witness = property.is_witness();
         match catch_unwind(AssertUnwindSafe(|| self.cluster.judge(INDEX, state))) {
             Ok(is_true) if is_true != is_witness => true,
             Ok(_) => {
@@ -163,8 +156,7 @@ impl<P: Narrate> Watched<P> {
                 self.found[INDEX].swap(true, Ordering::Relaxed)
             }
             Err(payload) => {
-                let name = self.cluster.properties[INDEX].name;
-                let said = format!("{name} cannot be judged: {}", message(&*payload));
+                let said = format!("{} cannot be judged: {}", property.name, message(&*payload));
                 let is_first = self.misjudged.set((INDEX, said)).is_ok();
                 self.found[INDEX].store(true, Ordering::Relaxed);
                 !is_first

@@ -2,8 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::{Action, Address, Network, State};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::{Action, Address, Narrate, Network, State};
 use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
@@ -15,7 +14,7 @@ use crate::parts::{Charge, Front, Parts, address};
 /// The number for an absent reaction.
 const NO_REACTION: u32 = u32::MAX;
 
-impl<P: Protocol> Parts<P> {
+impl<P: Narrate> Parts<P> {
     /// The steps of a node of replica `me`, in order.
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
         let mut state = self.node_alone(me, node);
@@ -163,11 +162,10 @@ impl<P: Protocol> Parts<P> {
         node: u32,
         change: impl FnOnce(&mut State<P>),
     ) -> (u32, u32) {
-        let node = self.tables.node(me, node);
-        let mut state = self.node_alone(me, node);
+        let mut state = self.node_alone(me, self.tables.node(me, node));
         change(&mut state);
         let broken = self.cluster.settle(&mut state);
-        (self.node_of(me, &state, node.out_of_danger), broken)
+        (self.node_of(me, &state), broken)
     }
 
     /// The steps of a front by itself, in order.

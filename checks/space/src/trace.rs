@@ -42,10 +42,12 @@ impl Trace {
 /// States with the actions between them. The last has none.
 pub(crate) type Path<P> = Vec<(State<P>, Option<Action<P>>)>;
 
-/// A path with its continuation.
-pub(crate) struct Route<P: Protocol> {
-    pub(crate) path: Path<P>,
-    pub(crate) then: Then,
+/// The path with its last state replaced by a panic.
+pub(crate) fn ending_in_panic<P: Protocol>(mut path: Path<P>, message: &str) -> Path<P> {
+    if let Some((state, _)) = path.last_mut() {
+        state.panicked = Some(message.into());
+    }
+    path
 }
 
 /// Retraces a path of indices. `None` if the cluster has no such path, or it does not end with the violation or

@@ -1,28 +1,23 @@
 //! Paths to findings, as states and actions.
 
-use std::cell::RefCell;
-use std::sync::Arc;
-
-use holdfast_cluster::{Action, Cluster, State};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::{Action, Narrate, State};
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};
 
 use crate::action::{next_state, possible};
 use crate::parts::Parts;
-use crate::trace::{Path, Route};
+use crate::trace::{Path, ending_in_panic};
 
 /// A translator from visited rows to paths of the cluster.
-pub(crate) struct Ways<'a, P: Protocol> {
-    pub(crate) cluster: &'a Cluster<P>,
+pub(crate) struct Ways<'a, P: Narrate> {
     pub(crate) parts: &'a Parts<P>,
     /// Representatives of equivalent states, with symmetry reduction.
-    pub(crate) representatives: Option<RefCell<Representatives<'a>>>,
+    pub(crate) representatives: Option<Representatives<'a>>,
 }
 
-impl<P: Protocol> Ways<'_, P> {
+impl<P: Narrate> Ways<'_, P> {
     /// The path to a finding, with its cycle.
-    pub(crate) fn route(&self, route: &found::Route) -> Route<P> {
+    pub(crate) fn route(&mut self, route: &found::Route) -> Path<P> {
         let mut path = self.along(&route.rows, false);
         for (action, row) in &route.cycle {
             if let Some((_, taken)) = path.last_mut() {
@@ -30,16 +25,16 @@ impl<P: Protocol> Ways<'_, P> {
             }
             path.push((self.parts.join(row), None));
         }
-        Route { path, then: route.then }
+        path
     }
 
     /// The path to a panic.
-    pub(crate) fn panic(&self, panic: &found::Panic) -> Path<P> {
-        let mut path = self.along(&panic.rows, panic.is_misled);
-        if let (Some((state, _)), Some(said)) = (path.last_mut(), &panic.said) {
-            state.panicked = Some(Arc::from(&**said));
+    pub(crate) fn panic(&mut self, panic: &found::Panic) -> Path<P> {
+        let path = self.along(&panic.rows, panic.is_misled);
+        match &panic.said {
+            Some(said) => ending_in_panic(path, said),
+            None => path,
         }
-        path
     }
 
     /// The states of a path with the actions between them. For each step it takes the first action that leads to the
@@ -47,7 +42,7 @@ impl<P: Protocol> Ways<'_, P> {
     ///
     /// With symmetry reduction, it is a path to a state equivalent to the last one, through states equivalent to
     /// those in between. It ends early if the declared symmetry turns out to be wrong (`is_misled`).
-    pub(crate) fn along(&self, rows: &[Row], is_misled: bool) -> Path<P> {
+    pub(crate) fn along(&mut self, rows: &[Row], is_misled: bool) -> Path<P> {
         let mut path: Path<P> = Vec::new();
         for row in rows {
             let state = self.parts.join(row);
@@ -69,11 +64,12 @@ impl<P: Protocol> Ways<'_, P> {
     }
 
     /// The first action that leads from `before` to `wanted` or an equivalent state, with the state.
-    fn step(&self, before: &State<P>, wanted: &State<P>) -> Option<(Action<P>, State<P>)> {
+    fn step(&mut self, before: &State<P>, wanted: &State<P>) -> Option<(Action<P>, State<P>)> {
         let row = self.parts.split(wanted);
-        possible(self.cluster, before).into_iter().find_map(|action| {
-            let after = next_state(self.cluster, before, &action)?;
-            let is_there = match &self.representatives {
+        let cluster = &self.parts.judged;
+        possible(cluster, before).into_iter().find_map(|action| {
+            let after = next_state(cluster, before, &action)?;
+            let is_there = match &mut self.representatives {
                 None => {
                     after == *wanted
                         || after.panicked.is_some() && after.panicked == wanted.panicked
@@ -82,7 +78,7 @@ impl<P: Protocol> Ways<'_, P> {
                 Some(_) if after.panicked.is_some() => wanted.panicked.is_some(),
                 Some(representatives) => {
                     let mut other = self.parts.split(&after);
-                    representatives.borrow_mut().represent(&mut other);
+                    representatives.represent(&mut other);
                     other == row
                 }
             };
