@@ -28,7 +28,6 @@ impl Expanded {
 }
 
 /// Rows in the order in which they were reached.
-#[derive(Clone)]
 pub(crate) struct Batch {
     columns: usize,
     rows: Vec<u32>,

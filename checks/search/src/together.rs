@@ -21,7 +21,6 @@ pub fn search_together(
     team: &Team<'_>,
     ticket: &Arc<Ticket>,
 ) -> Result<(Option<Found>, Share), Failure> {
-    use crate::supervisor::Cause;
     use crate::team::{Group, Trouble};
 
     match Group::gather(team, ticket) {
@@ -30,11 +29,7 @@ pub fn search_together(
             Ok((Some(found), share))
         }
         Err(Trouble::Failure(failure)) => Err(failure),
-        Err(Trouble::Absent { process, why }) => {
-            ticket.stop(Cause::Absent(process));
-            Ok((None, Share { loss: Some(why), ..Share::default() }))
-        }
-        Err(Trouble::Stopped) => Ok((None, Share::default())),
+        Err(Trouble::Stopped(loss)) => Ok((None, Share { loss, ..Share::default() })),
     }
 }
 

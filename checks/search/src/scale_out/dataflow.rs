@@ -96,9 +96,6 @@ impl Post {
 
     /// A faster peer may have sent letters of the next level.
     fn arrived(&self, level: u64) -> Vec<Letter> {
-        let mut inbox = self.inbox.borrow_mut();
-        let (now, later) = inbox.drain(..).partition(|letter| letter.level == level);
-        *inbox = later;
-        now
+        self.inbox.borrow_mut().extract_if(.., |letter| letter.level == level).collect()
     }
 }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::tally::Tally;
+use crate::bits::ones;
 use crate::lessons::Lesson;
 
 /// A letter from one peer to another, on one level.
@@ -124,12 +125,9 @@ impl<'a> Reader<'a> {
             }
         }
         self.path.push(u16::try_from(head >> 1).ok()?);
-        let mut differs = self.take()?;
-        while differs != 0 {
-            let id = self.take()?;
-            let column = self.row.get_mut(differs.trailing_zeros() as usize)?;
-            *column = u32::try_from(id).ok()?;
-            differs &= differs - 1;
+        for column in ones(self.take()?) {
+            let id = u32::try_from(self.take()?).ok()?;
+            *self.row.get_mut(column)? = id;
         }
         Some(true)
     }

@@ -117,8 +117,7 @@ fn explore_levels(
     let mut peer = Peer::new(parts, &judges, post.me(), post.peers());
     for level in 0.. {
         let Some(all) = explore_level(level, &mut peer, &mut post, watch, ticket) else { return };
-        let tally = peer.tally(ticket);
-        explored.states = tally.states as usize;
+        explored.states = peer.tally(ticket).states;
         explored.lessons = peer.lessons_learned;
         let has_ended = all.stopped.is_some() || all.new == 0;
         explored.exhausted = all.stopped.is_none() && all.new == 0;
@@ -180,7 +179,7 @@ fn explore_level(
         }
         receive(peer, post.wait(level));
     }
-    Some(Tally::of_all(&tallies))
+    Some(Tally::of_all(tallies))
 }
 
 /// Combines the results.
@@ -198,12 +197,12 @@ fn found(space: &dyn Space, explored: &Explored) -> Found {
         Some(Route { rows: rows_along(&decided.at), then: Then::Found, cycle: Vec::new() })
     };
     Found {
-        states: all.states as usize,
-        generated: all.generated as usize,
-        bytes: all.bytes as usize,
+        states: all.states,
+        generated: all.generated,
+        bytes: all.bytes,
         depth: explored.depth,
         exhausted: explored.exhausted,
-        counts: all.counts.iter().map(|count| *count as usize).collect(),
+        counts: all.counts.clone(),
         routes: (0..space.properties().len()).map(route).collect(),
         panic,
         ..Found::default()

@@ -1,10 +1,12 @@
 //! One peer of a shared search. It stores, expands and judges its own states, and sends successors to their owners.
 
+use std::mem::replace;
+
 use super::letter::{Reader, States, Writer};
 use super::level::Level;
 use super::origins::Origins;
 use super::partition::Partition;
-use super::tally::{Decided, Tally, Way};
+use super::tally::{Decided, Tally};
 use crate::batch::{Batch, Expanded};
 use crate::bits::ones;
 use crate::cache::Cache;
@@ -12,7 +14,7 @@ use crate::judge::{Findings, Judges};
 use crate::lessons::{Learner, NotTheSame, Successors, Teller};
 use crate::parts::Parts;
 use crate::rows::digest;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::Ticket;
 use crate::threads::Threads;
 use crate::visited::Visited;
 use crate::worker::Recent;
@@ -39,8 +41,6 @@ pub(super) struct Peer<'a> {
     others: Vec<Other>,
     /// Its own states. All peers have the initial state.
     visited: Visited,
-    /// Why no more states can be added, if so.
-    full: Option<Cause>,
     owns_initial: bool,
     /// The present level, the order of its states, and the number of expanded ones.
     level: Level,
@@ -51,11 +51,10 @@ pub(super) struct Peer<'a> {
     arrival_paths: Vec<u16>,
     recent: Recent,
     judged: Cache<u32>,
-    /// Properties to judge, as bits, and the states that have decided the others.
+    /// Properties to judge, as bits.
     open: u32,
-    decided: Vec<Option<Decided>>,
-    panicked: Option<Way>,
-    generated: usize,
+    /// Its findings, its steps, and why no more states can be added. [`Self::tally`] computes the other fields.
+    results: Tally,
     pub(super) lessons_learned: usize,
 }
 
@@ -77,6 +76,7 @@ impl<'a> Peer<'a> {
             learner: Learner::new(&initial, &initial).expect("a row is the same as itself"),
             writer: Writer::new(initial.len()),
         };
+        let decided = vec![None; parts.space.properties().len()];
         let mut level = Level::new(0, 0);
         if owns_initial {
             level.offer(0, &[]);
@@ -91,7 +91,6 @@ impl<'a> Peer<'a> {
             origins: Origins::new(&initial),
             others: (0..peers).map(other).collect(),
             visited: Visited::new(&initial, 1, false),
-            full: None,
             owns_initial,
             order: level.in_order(),
             level,
@@ -102,9 +101,7 @@ impl<'a> Peer<'a> {
             recent: Recent::new(initial.len(), RECENT),
             judged: Cache::new(1 << 15),
             open: judges.all(),
-            decided: vec![None; parts.space.properties().len()],
-            panicked: None,
-            generated: 0,
+            results: Tally { decided, ..Tally::default() },
             lessons_learned: 0,
         }
     }
@@ -123,13 +120,13 @@ impl<'a> Peer<'a> {
     fn expand_state(&mut self, state: usize, ticket: &Ticket) {
         let mut row = vec![0; self.parts.columns()];
         self.visited.read(state, &mut row);
-        let path = self.level.path(state).to_vec();
+        let mut path = self.level.path(state).to_vec();
         let expanded = self.successors.expand(&row);
-        let batch = self.successors.batch.clone();
         self.judge(&row, &path, expanded, ticket);
-        let mut next_path = path.clone();
+        // Moved out and back, since the loop changes other fields.
+        let batch = replace(&mut self.successors.batch, Batch::new(row.len()));
+        self.results.generated += batch.len();
         for (ordinal, next) in batch.rows().enumerate() {
-            self.generated += 1;
             self.origins.note(&row, next);
             // Paths are taken in order, so an earlier one was less.
             if !self.recent.note::<0>(batch.digests()[ordinal], next) {
@@ -138,13 +135,14 @@ impl<'a> Peer<'a> {
             let ordinal = u16::try_from(ordinal).expect("fewer than 2^16 states follow one");
             let owner = self.partition.owner(self.parts, next);
             if owner == self.me {
-                next_path.push(ordinal);
-                self.arrive(next, &next_path);
-                next_path.pop();
+                path.push(ordinal);
+                self.arrive(next, &path);
+                path.pop();
             } else {
                 self.write(owner, &path, ordinal, next);
             }
         }
+        self.successors.batch = batch;
     }
 
     /// Adds a state to the letter for another peer.
@@ -206,7 +204,7 @@ impl<'a> Peer<'a> {
         let Self { arrivals, arrival_paths, visited, next, .. } = self;
         arrivals.end_state();
         if let Err(cause) = visited.add(arrivals, &Threads::new(1)) {
-            self.full = Some(cause);
+            self.results.stopped = Some(cause);
         } else {
             for (row, path) in arrivals.rows().zip(arrival_paths.chunks(next.steps())) {
                 next.offer(visited.find(row).expect("what was added is there") as usize, path);
@@ -220,7 +218,7 @@ impl<'a> Peer<'a> {
     pub(super) fn begin_next_level(&mut self) {
         self.sort_in();
         let (first, steps) = (self.visited.len(), self.next.steps() + 1);
-        self.level = std::mem::replace(&mut self.next, Level::new(first, steps));
+        self.level = replace(&mut self.next, Level::new(first, steps));
         self.order = self.level.in_order();
         self.expanded = 0;
     }
@@ -228,7 +226,7 @@ impl<'a> Peer<'a> {
     fn judge(&mut self, row: &[u32], path: &[u16], expanded: Expanded, ticket: &Ticket) {
         if expanded.has_panicked {
             // After a panic there is no state to judge.
-            self.panicked.get_or_insert_with(|| path.to_vec());
+            self.results.panicked.get_or_insert_with(|| path.to_vec());
             return;
         }
         if self.open == 0 {
@@ -250,22 +248,19 @@ impl<'a> Peer<'a> {
 
     fn decide(&mut self, property: usize, decided: Decided) {
         self.open &= !(1 << property);
-        self.decided[property] = Some(decided);
+        self.results.decided[property] = Some(decided);
     }
 
     /// Its progress and results.
     pub(super) fn tally(&self, ticket: &Ticket) -> Tally {
-        let counts = &self.successors.expander.counts[..self.parts.space.kinds()];
         let tables = self.visited.bytes() + self.level.bytes() + self.origins.bytes();
         Tally {
-            new: self.level.len() as u64,
-            stopped: ticket.cause().or_else(|| self.full.clone()),
-            states: (self.visited.len() - usize::from(!self.owns_initial)) as u64,
-            generated: self.generated as u64,
-            bytes: (tables + self.parts.bytes() + self.judges.bytes()) as u64,
-            counts: counts.iter().map(|count| *count as u64).collect(),
-            decided: self.decided.clone(),
-            panicked: self.panicked.clone(),
+            new: self.level.len(),
+            stopped: ticket.cause().or_else(|| self.results.stopped.clone()),
+            states: self.visited.len() - usize::from(!self.owns_initial),
+            bytes: tables + self.parts.bytes() + self.judges.bytes(),
+            counts: self.successors.expander.counts[..self.parts.space.kinds()].to_vec(),
+            ..self.results.clone()
         }
     }
 }

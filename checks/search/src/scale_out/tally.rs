@@ -12,17 +12,17 @@ pub(super) type Way = Vec<u16>;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Tally {
     /// The number of its own states on this level.
-    pub(super) new: u64,
+    pub(super) new: usize,
     /// Why it has stopped, if so.
     pub(super) stopped: Option<Cause>,
     /// The number of its own states.
-    pub(super) states: u64,
+    pub(super) states: usize,
     /// The number of their steps.
-    pub(super) generated: u64,
+    pub(super) generated: usize,
     /// The size of its tables in bytes.
-    pub(super) bytes: u64,
+    pub(super) bytes: usize,
     /// The number of steps of each kind.
-    pub(super) counts: Vec<u64>,
+    pub(super) counts: Vec<usize>,
     /// For each property, the first state that decides it.
     pub(super) decided: Vec<Option<Decided>>,
     /// The first state with a panic.
@@ -39,41 +39,34 @@ pub(super) struct Decided {
 
 impl Tally {
     /// The sum of all peers' results. It does not depend on who owns which state.
-    pub(super) fn of_all(tallies: &[Self]) -> Self {
-        tallies.iter().fold(Self::default(), |mut all, one| {
+    pub(super) fn of_all(tallies: Vec<Self>) -> Self {
+        tallies.into_iter().fold(Self::default(), |mut all, one| {
             all.new += one.new;
-            all.stopped = all.stopped.take().or_else(|| one.stopped.clone());
+            all.stopped = all.stopped.or(one.stopped);
             all.states += one.states;
             all.generated += one.generated;
             all.bytes += one.bytes;
             all.counts.resize(one.counts.len().max(all.counts.len()), 0);
             all.counts.iter_mut().zip(&one.counts).for_each(|(all, one)| *all += one);
             all.decided.resize(one.decided.len().max(all.decided.len()), None);
-            for (all, one) in all.decided.iter_mut().zip(&one.decided) {
+            for (all, one) in all.decided.iter_mut().zip(one.decided) {
                 keep_first(all, one, |decided| &decided.at);
             }
-            keep_first(&mut all.panicked, &one.panicked, |at| at);
+            keep_first(&mut all.panicked, one.panicked, |at| at);
             all
         })
     }
 
     /// The first property that panicked, with its state and message.
     pub(super) fn misjudged(&self) -> Option<(&Way, &str)> {
-        let misjudged = self
-            .decided
-            .iter()
-            .flatten()
-            .filter_map(|decided| Some((&decided.at, decided.misjudged.as_deref()?)));
+        let decided = self.decided.iter().flatten();
+        let misjudged = decided.filter_map(|it| Some((&it.at, it.misjudged.as_deref()?)));
         misjudged.min_by_key(|(at, _)| (at.len(), *at))
     }
 }
 
 /// Keeps the nearer of two findings, and of equally near ones the first in the order of the search.
-fn keep_first<T: Clone>(kept: &mut Option<T>, other: &Option<T>, at: impl Fn(&T) -> &Way) {
-    let order = |found: &T| (at(found).len(), at(found).clone());
-    if let Some(other) = other
-        && kept.as_ref().is_none_or(|kept| order(other) < order(kept))
-    {
-        *kept = Some(other.clone());
-    }
+fn keep_first<T>(kept: &mut Option<T>, other: Option<T>, at: impl Fn(&T) -> &Way) {
+    let both = kept.take().into_iter().chain(other);
+    *kept = both.min_by_key(|found| (at(found).len(), at(found).clone()));
 }

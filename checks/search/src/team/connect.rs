@@ -13,17 +13,16 @@ use timely::communication::allocator::zero_copy::stream::Stream;
 use super::hello::{Hello, Purpose};
 use super::hosts::Hosts;
 use crate::error::Failure;
-use crate::supervisor::Ticket;
+use crate::supervisor::{Cause, Ticket};
 
 /// Why a process cannot take part.
 #[derive(Debug)]
 pub(crate) enum Trouble {
     /// An error in this process.
     Failure(Failure),
-    /// Another process did not connect.
-    Absent { process: u16, why: String },
-    /// The search was stopped before all were connected.
-    Stopped,
+    /// The search was stopped before all were connected: the ticket has the cause. If another process did not connect,
+    /// the text says why.
+    Stopped(Option<String>),
 }
 
 impl From<Failure> for Trouble {
@@ -62,11 +61,11 @@ pub(super) fn connect(
         party.call()?;
         let Some(missing) = party.missing() else { return Ok(party.links) };
         if ticket.is_stopped() {
-            return Err(Trouble::Stopped);
+            return Err(Trouble::Stopped(None));
         }
         if begun.elapsed() >= within {
-            let why = party.absence(missing, within);
-            return Err(Trouble::Absent { process: missing as u16, why });
+            ticket.stop(Cause::Absent(missing as u16));
+            return Err(Trouble::Stopped(Some(party.absence(missing, within))));
         }
         thread::sleep(PAUSE);
     }
@@ -103,14 +102,14 @@ impl Party<'_> {
     }
 
     /// Connects to missing processes with lower numbers.
-    fn call(&mut self) -> Result<(), Trouble> {
+    fn call(&mut self) -> Result<(), Failure> {
         for process in 0..self.hello.process {
             for purpose in [Purpose::Data, Purpose::Watch] {
                 if self.links[purpose as usize][process].is_some() {
                     continue;
                 }
                 match self.call_one(process, purpose) {
-                    Ok((stream, hello)) => self.admit(stream, &hello, purpose)?,
+                    Ok((stream, hello)) => self.admit(stream, &hello)?,
                     // The process may not have started yet.
                     Err(why) => self.last_error = Some(why),
                 }
@@ -140,12 +139,12 @@ impl Party<'_> {
     }
 
     /// Accepts connections of processes with higher numbers. A connection without a valid greeting is ignored.
-    fn answer(&mut self, listener: &TcpListener) -> Result<(), Trouble> {
+    fn answer(&mut self, listener: &TcpListener) -> Result<(), Failure> {
         loop {
             let mut stream = match listener.accept() {
                 Ok((stream, _)) => stream,
                 Err(why) if why.kind() == ErrorKind::WouldBlock => return Ok(()),
-                Err(why) => return Err(Failure::while_doing("answering a call")(why).into()),
+                Err(why) => return Err(Failure::while_doing("answering a call")(why)),
             };
             let greeted = || -> io::Result<Option<Hello>> {
                 stream.set_nonblocking(false)?;
@@ -155,29 +154,24 @@ impl Party<'_> {
                 Ok(Some(theirs))
             }();
             if let Ok(Some(theirs)) = greeted {
-                self.admit(stream, &theirs, theirs.purpose)?;
+                self.admit(stream, &theirs)?;
             }
         }
     }
 
-    /// Accepts a connection if both processes match.
-    fn admit(
-        &mut self,
-        stream: TcpStream,
-        theirs: &Hello,
-        purpose: Purpose,
-    ) -> Result<(), Trouble> {
+    /// Accepts a connection if both processes match. Both greetings name the same purpose.
+    fn admit(&mut self, stream: TcpStream, theirs: &Hello) -> Result<(), Failure> {
         if let Some(why) = self.hello.refusal(theirs) {
             let address = self.hosts.all().get(theirs.process).map_or("?", String::as_str);
             let who = format!("process {} of {address}", theirs.process);
-            return Err(Failure::Usage(format!("{who} does not fit: {why}")).into());
+            return Err(Failure::Usage(format!("{who} does not fit: {why}")));
         }
         let known = self.known[theirs.process].get_or_insert(theirs.instance);
         // A second instance with the same process number is left waiting.
         if *known == theirs.instance
             && stream.set_read_timeout(None).and_then(|()| stream.set_nodelay(true)).is_ok()
         {
-            self.links[purpose as usize][theirs.process] = Some(stream);
+            self.links[theirs.purpose as usize][theirs.process] = Some(stream);
         }
         Ok(())
     }

@@ -44,7 +44,7 @@ pub(crate) struct Watch {
     me: u16,
     ticket: Arc<Ticket>,
     /// A connection to each other process.
-    links: Vec<(u16, Mutex<TcpStream>)>,
+    links: Vec<Mutex<TcpStream>>,
     /// Connections to close when a process is lost, so that no thread waits for its data.
     data: Vec<TcpStream>,
     /// The first lost process, and how it was lost.
@@ -65,21 +65,17 @@ impl Watch {
         data: Vec<TcpStream>,
         patience: Duration,
     ) -> std::io::Result<Arc<Self>> {
-        let mut readers = Vec::new();
-        for (process, stream) in &links {
-            readers.push((*process, stream.try_clone()?));
-        }
-        let links = links.into_iter().map(|(process, stream)| (process, Mutex::new(stream)));
+        let writers = links.iter().map(|(_, stream)| stream.try_clone().map(Mutex::new));
         let watch = Arc::new(Self {
             me,
             ticket: Arc::clone(ticket),
-            links: links.collect(),
+            links: writers.collect::<Result<_, _>>()?,
             data,
             lost: OnceLock::new(),
             failed: AtomicBool::new(false),
             done: AtomicBool::new(false),
         });
-        for (process, stream) in readers {
+        for (process, stream) in links {
             let watch = Arc::clone(&watch);
             let listen = move || watch.listen(process, stream, patience + SILENCE);
             thread::Builder::new().name(format!("watch-{process}")).spawn(listen)?;
@@ -125,7 +121,7 @@ impl Watch {
     fn tell(&self, word: &Word) {
         let Ok(mut line) = serde_json::to_vec(word) else { return };
         line.push(b'\n');
-        for (_, link) in &self.links {
+        for link in &self.links {
             let mut link = link.lock().unwrap_or_else(PoisonError::into_inner);
             // Ignored: the other process will notice the silence.
             let _ = link.write_all(&line);
