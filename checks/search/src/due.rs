@@ -87,17 +87,18 @@ const ROUND: usize = 1 << 14;
 
 impl Graph {
     /// Builds the graph with one observer for each thread. `None` if it was stopped.
-    pub(crate) fn build(
+    pub(crate) fn build<'a>(
         threads: &Threads,
-        observers: &mut [Observer<'_>],
+        observer: impl Fn() -> Observer<'a>,
         states: usize,
         ticket: &Ticket,
     ) -> Result<Option<Self>, Misjudged> {
+        let mut observers: Vec<_> = (0..threads.count()).map(|_| observer()).collect();
         let (ends, bad) = (Vec::with_capacity(states), Vec::with_capacity(states));
         let mut graph = Self { ends, targets: Vec::new(), bad };
         for first in (0..states).step_by(ROUND) {
             let part = |observer: &mut Observer<'_>, states| Some(Self::part(observer, states));
-            let parts = threads.share(observers, first..states.min(first + ROUND), part);
+            let parts = threads.share(&mut observers, first..states.min(first + ROUND), part);
             let Some(parts) = parts.filter(|_| !ticket.is_stopped()) else { return Ok(None) };
             for part in parts {
                 graph.append(&part?);

@@ -1,6 +1,6 @@
 //! Interning: equal values get the same number, on all threads.
 
-use std::hash::{BuildHasher, Hash, Hasher};
+use std::hash::{BuildHasher, BuildHasherDefault, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashbrown::HashTable;
@@ -19,7 +19,7 @@ impl<T: Hash + Eq> Interner<T> {
     /// An empty table.
     #[must_use]
     pub fn new() -> Self {
-        Self { index: Shards::new(), values: boxcar::Vec::new() }
+        Self { index: Shards::default(), values: boxcar::Vec::new() }
     }
 
     /// The number of `value`.
@@ -96,9 +96,7 @@ impl Hasher for Digest {
 }
 
 fn digest_of(value: &impl Hash) -> u64 {
-    let mut digest = Digest::default();
-    value.hash(&mut digest);
-    digest.finish()
+    BuildHasherDefault::<Digest>::default().hash_one(value)
 }
 
 impl<T: Hash + Eq> Default for Interner<T> {
@@ -108,13 +106,14 @@ impl<T: Hash + Eq> Default for Interner<T> {
 }
 
 /// A table of pairs of numbers by three others. Its fixed type lets it be compiled in this package.
+#[derive(Default)]
 pub struct Answers(Memo<[u32; 3], [u32; 2]>);
 
 impl Answers {
     /// An empty table.
     #[must_use]
     pub fn new() -> Self {
-        Self(Memo::new())
+        Self::default()
     }
 
     /// The answer to `question`, if it is known.
@@ -145,20 +144,11 @@ impl Answers {
     }
 }
 
-impl Default for Answers {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 /// A table of answers by question.
+#[derive(Default)]
 pub(crate) struct Memo<K, V>(Shards<(K, V)>);
 
 impl<K: Hash + Eq + Copy, V: Copy> Memo<K, V> {
-    pub(crate) fn new() -> Self {
-        Self(Shards::new())
-    }
-
     pub(crate) fn get(&self, key: K) -> Option<V> {
         let hash = digest(&key);
         self.0.lock(hash).find(hash, |(other, _)| *other == key).map(|(_, value)| *value)
@@ -183,11 +173,13 @@ impl<K: Hash + Eq + Copy, V: Copy> Memo<K, V> {
 
 struct Shards<T>(Box<[Mutex<HashTable<T>>]>);
 
-impl<T> Shards<T> {
-    fn new() -> Self {
-        Self((0..SHARDS).map(|_| Mutex::new(HashTable::new())).collect())
+impl<T> Default for Shards<T> {
+    fn default() -> Self {
+        Self((0..SHARDS).map(|_| Mutex::default()).collect())
     }
+}
 
+impl<T> Shards<T> {
     fn lock(&self, hash: u64) -> MutexGuard<'_, HashTable<T>> {
         // The hash table uses the lowest and highest bits itself.
         let shard = (hash >> 40) as usize % SHARDS;
@@ -196,11 +188,9 @@ impl<T> Shards<T> {
     }
 
     fn bytes(&self) -> usize {
-        let tables = self
-            .0
-            .iter()
-            .map(|shard| shard.lock().unwrap_or_else(PoisonError::into_inner).allocation_size());
-        tables.sum()
+        let tables =
+            self.0.iter().map(|shard| shard.lock().unwrap_or_else(PoisonError::into_inner));
+        tables.map(|table| table.allocation_size()).sum()
     }
 }
 

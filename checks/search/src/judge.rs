@@ -75,7 +75,7 @@ impl<'a> Judges<'a> {
         let projections = (0..32).map(|bits| Projection {
             at: seen(bits),
             properties: AtomicU32::new(0),
-            judged: Memo::new(),
+            judged: Memo::default(),
         });
         let is_step = |property: &Property| property.kind == PropertyKind::Transition;
         Self {

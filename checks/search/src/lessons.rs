@@ -220,7 +220,5 @@ impl fmt::Display for NotTheSame {
     }
 }
 
-impl std::error::Error for NotTheSame {}
-
 #[cfg(test)]
 mod tests;

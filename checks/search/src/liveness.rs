@@ -10,11 +10,10 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::iter::successors;
 
 use crate::components::Components;
-use crate::due::{DueStep, Graph, Misjudged, Observer};
+use crate::due::{DueStep, Graph, Observer};
 use crate::found::Then;
 use crate::space::{Property, PropertyKind};
 use crate::supervisor::Ticket;
-use crate::threads::Threads;
 
 /// A violation of a liveness property.
 pub(crate) struct Failure {
@@ -38,20 +37,12 @@ pub(crate) struct Outcome {
 /// Judges the liveness properties among `properties`, after a complete search. `None` if it was stopped.
 pub(crate) fn judge(
     properties: &[Property],
-    threads: &Threads,
-    mut observers: Vec<Observer<'_>>,
-    states: usize,
+    graph: Graph,
+    observer: Observer<'_>,
     ticket: &Ticket,
-) -> Result<Option<Outcome>, Misjudged> {
-    let Some(graph) = Graph::build(threads, &mut observers, states, ticket)? else {
-        return Ok(None);
-    };
-    observers.truncate(1);
-    let Some(components) = Components::find(&graph, || ticket.is_stopped()) else {
-        return Ok(None);
-    };
+) -> Option<Outcome> {
+    let components = Components::find(&graph, || ticket.is_stopped())?;
     let bytes = graph.bytes() + components.bytes();
-    let Some(observer) = observers.pop() else { return Ok(None) };
     let mut judge = Jury { graph, components, observer, fair: HashMap::new(), ticket };
     let mut failures = Vec::new();
     for (property, what) in properties.iter().enumerate() {
@@ -63,7 +54,7 @@ pub(crate) fn judge(
         failures.extend(failure.map(|failure| (property, failure)));
     }
     // Results after a stop are not reliable.
-    Ok((!ticket.is_stopped()).then_some(Outcome { failures, bytes }))
+    (!ticket.is_stopped()).then_some(Outcome { failures, bytes })
 }
 
 struct Jury<'a> {

@@ -32,16 +32,10 @@ pub struct Representatives<'a> {
     /// Columns that a renaming can move.
     moving: Vec<usize>,
     /// For each column, the known parts by number.
-    known: Vec<Vec<Option<Known>>>,
-    parts: Vec<Known>,
+    known: Vec<Vec<Option<Member>>>,
+    parts: Vec<Member>,
     /// The renamings that are still possible.
     candidates: Vec<usize>,
-}
-
-#[derive(Clone, Copy)]
-struct Known {
-    member: Member,
-    key: u64,
 }
 
 impl<'a> Representatives<'a> {
@@ -90,10 +84,8 @@ impl<'a> Representatives<'a> {
         let Self { symmetry, moving, known, parts, candidates, .. } = self;
         parts.clear();
         for (place, (known, id)) in known.iter_mut().zip(row).enumerate() {
-            parts.push(*entry(known, *id as usize, None).get_or_insert_with(|| {
-                let member = symmetry.member(place, *id);
-                Known { member, key: symmetry.key(member) }
-            }));
+            let known = entry(known, *id as usize, None);
+            parts.push(*known.get_or_insert_with(|| symmetry.member(place, *id)));
         }
         candidates.clear();
         candidates.push(0);
@@ -116,7 +108,7 @@ impl<'a> Representatives<'a> {
     /// The parts after renaming `by`.
     fn images(&self, by: usize) -> impl Iterator<Item = Image> {
         let from = self.symmetry.takes_from(by).iter();
-        from.map(move |from| self.symmetry.image(self.parts[*from].member, by))
+        from.map(move |from| self.symmetry.image(self.parts[*from], by))
     }
 
     fn rename(&self, row: &mut [u32], by: usize) {

@@ -1,6 +1,7 @@
 //! Resuming from a checkpoint: its rows are translated by its lessons, and added in order.
 
 use crate::batch::Batch;
+use crate::block::Block;
 use crate::checkpoint::{Head, file};
 use crate::disk::decoded;
 use crate::frames::Reader;
@@ -28,7 +29,7 @@ pub(crate) fn replay(
     let reader = |index: usize| {
         Reader::open(plan.folder.join(file(head.generation, index)), head.lens[index])
     };
-    let mut states = Rows { file: reader(0)?, columns, rows: Vec::new().into_iter() };
+    let mut states = Rows { file: reader(0)?, columns, block: Block::new(&[], 0), at: 0 };
     let first = states.next()?.ok_or_else(|| states.file.says("there are no states"))?;
     let mut learner =
         Learner::new(&first, initial).map_err(|why| states.file.says(other_model(&why)))?;
@@ -73,24 +74,23 @@ fn other_model(why: &impl std::fmt::Display) -> String {
 struct Rows {
     file: Reader,
     columns: usize,
-    rows: std::vec::IntoIter<Vec<u32>>,
+    /// The present block, and the position of the next row in it.
+    block: Block,
+    at: usize,
 }
 
 impl Rows {
     fn next(&mut self) -> Result<Option<Vec<u32>>, Cause> {
-        if let Some(row) = self.rows.next() {
-            return Ok(Some(row));
+        while self.at == self.block.len() {
+            let Some(content) = self.file.next()? else { return Ok(None) };
+            let block = decoded(content).filter(|block| block.widths().len() == self.columns);
+            self.block = block.ok_or_else(|| self.file.says("no rows of this model"))?;
+            self.at = 0;
         }
-        let Some(content) = self.file.next()? else { return Ok(None) };
-        let block = decoded(content).filter(|block| block.widths().len() == self.columns);
-        let block = block.ok_or_else(|| self.file.says("no rows of this model"))?;
-        let rows = (0..block.len()).map(|index| {
-            let mut row = vec![0; self.columns];
-            block.read(index, &mut row);
-            row
-        });
-        self.rows = rows.collect::<Vec<_>>().into_iter();
-        Ok(self.rows.next())
+        let mut row = vec![0; self.columns];
+        self.block.read(self.at, &mut row);
+        self.at += 1;
+        Ok(Some(row))
     }
 }
 

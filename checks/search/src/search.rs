@@ -13,7 +13,7 @@
 
 use crate::batch::Batch;
 use crate::checkpoint::{Checkpoints, Progress};
-use crate::due::Observer;
+use crate::due::{Graph, Observer};
 use crate::found::{Found, Panic, Route, Row, Sought, Then};
 use crate::judge::Judges;
 use crate::liveness::{self, Failure, Outcome};
@@ -162,9 +162,9 @@ impl Search<'_> {
             ticket.stop(Cause::OnDisk);
             return false;
         }
-        let new = |_| Observer::new(self.parts, self.judges, &self.visited, asked);
-        let observers = (0..threads.count()).map(new).collect();
-        match liveness::judge(self.properties, threads, observers, self.visited.len(), ticket) {
+        let observer = || Observer::new(self.parts, self.judges, &self.visited, asked);
+        let graph = Graph::build(threads, observer, self.visited.len(), ticket);
+        match graph.map(|graph| liveness::judge(self.properties, graph?, observer(), ticket)) {
             Ok(None) => return false,
             Ok(Some(outcome)) => self.liveness = outcome,
             Err(misjudged) => _ = self.progress.misjudged.get_or_insert(misjudged),

@@ -202,7 +202,7 @@ pub struct Supervisor {
     storage: Arc<Storage>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Watched {
     memory: u64,
     tickets: Mutex<Vec<Weak<Ticket>>>,
@@ -217,12 +217,7 @@ impl Supervisor {
     /// If the system cannot start a thread.
     #[must_use]
     pub fn new(memory: u64) -> Self {
-        let watched = Arc::new(Watched {
-            memory,
-            tickets: Mutex::default(),
-            over: OnceLock::new(),
-            violated: Arc::default(),
-        });
+        let watched = Arc::new(Watched { memory, ..Watched::default() });
         let weak = Arc::downgrade(&watched);
         let watch = move || {
             while let Some(watched) = weak.upgrade() {
@@ -290,9 +285,7 @@ impl Watched {
             tickets.iter().filter_map(Weak::upgrade).collect()
         };
         for ticket in &tickets {
-            if let Some(cause) = self.over.get() {
-                ticket.stop(cause.clone());
-            } else if let Some(cause) = ticket.is_out_of_time() {
+            if let Some(cause) = self.over.get().cloned().or_else(|| ticket.is_out_of_time()) {
                 ticket.stop(cause);
             }
         }

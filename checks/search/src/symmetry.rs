@@ -18,19 +18,21 @@ pub(crate) struct Symmetry<'a> {
 }
 
 /// The position of a part in its orbit.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(crate) struct Member {
-    pub(crate) orbit: u32,
+    orbit: u32,
+    /// The digest of that orbit.
+    pub(crate) key: u64,
     /// The renaming that turns the first part into it.
-    pub(crate) by: u16,
+    by: u16,
 }
 
 /// Parts that renamings turn into each other.
-pub(crate) struct Orbit {
+struct Orbit {
     /// A digest of the orbit, the same in every run.
-    pub(crate) key: u64,
+    key: u64,
     /// The first part under each renaming.
-    pub(crate) images: Box<[Image]>,
+    images: Box<[Image]>,
 }
 
 impl<'a> Symmetry<'a> {
@@ -69,16 +71,11 @@ impl<'a> Symmetry<'a> {
         self.orbits[part.orbit as usize].images[usize::from(by)]
     }
 
-    pub(crate) fn key(&self, part: Member) -> u64 {
-        self.orbits[part.orbit as usize].key
-    }
-
     /// The position of the part with number `id` at `place` of a row.
     pub(crate) fn member(&self, place: usize, id: u32) -> Member {
-        match self.members.get([place as u32, id, 0]) {
-            Some([orbit, by]) => Member { orbit, by: by as u16 },
-            None => self.work_out(place, id),
-        }
+        let known = self.members.get([place as u32, id, 0]);
+        let [orbit, by] = known.unwrap_or_else(|| [self.add_orbit(place, id), 0]);
+        Member { orbit, key: self.orbits[orbit as usize].key, by: by as u16 }
     }
 
     pub(crate) fn bytes(&self) -> usize {
@@ -86,7 +83,8 @@ impl<'a> Symmetry<'a> {
         self.orbits.count() * orbit + self.members.bytes()
     }
 
-    fn work_out(&self, place: usize, id: u32) -> Member {
+    /// Adds the orbit that has this part as its first. Returns its number.
+    fn add_orbit(&self, place: usize, id: u32) -> u32 {
         let space = self.parts.space;
         let images: Box<[_]> = (0..self.len()).map(|by| space.renamed(place, id, by)).collect();
         let key = images.iter().map(|image| image.digest).min().unwrap_or_default();
@@ -96,7 +94,7 @@ impl<'a> Symmetry<'a> {
         for (by, image) in self.orbits[orbit as usize].images.iter().enumerate() {
             self.members.put([self.place_after(place, by) as u32, image.id, 0], [orbit, by as u32]);
         }
-        Member { orbit, by: 0 }
+        orbit
     }
 
     /// The column after renaming `by` for the part at `place`.

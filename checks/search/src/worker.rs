@@ -1,6 +1,5 @@
 //! The work of one thread in a round, and its caches.
 
-use std::mem::take;
 use std::ops::Range;
 
 use crate::batch::{Batch, Expanded};
@@ -58,13 +57,11 @@ impl<'a> Worker<'a> {
     ) -> Self {
         let symmetry = symmetry
             .map(|symmetry| (Representatives::new(symmetry), Doubt::new(parts, judges, symmetry)));
-        let (expander, recent) =
-            (Expander::new(parts, judges), Recent::new(parts.columns(), RECENT));
         Self {
             parts,
             judges,
-            expander,
-            recent,
+            expander: Expander::new(parts, judges),
+            recent: Recent::new(parts.columns(), RECENT),
             rows: Vec::new(),
             expanded: Vec::new(),
             judged: Cache::new(1 << 14),
@@ -84,9 +81,8 @@ impl<'a> Worker<'a> {
         let columns = self.parts.columns();
         let mut batch = self.spare.pop().unwrap_or_else(|| Batch::new(columns));
         let mut findings = Findings::default();
-        let mut rows = take(&mut self.rows);
+        let Self { rows, expanded, .. } = self;
         rows.resize(states.len() * columns, 0);
-        let mut expanded = take(&mut self.expanded);
         expanded.clear();
         for (state, row) in states.clone().zip(rows.chunks_exact_mut(columns)) {
             visited.read(state, row);
@@ -95,14 +91,13 @@ impl<'a> Worker<'a> {
             expanded.push(Expanded::new(weight));
             findings.states += weight;
         }
-        self.expander.expand(&rows, &mut expanded, &mut batch);
+        self.expander.expand(rows, expanded, &mut batch);
         let mut before = 0;
         for (state, end) in expanded.iter().zip(batch.ends()) {
             findings.generated += state.weight * (end - before);
             before = *end;
         }
-        self.judge_all(states, &rows, &expanded, open, &mut findings);
-        (self.rows, self.expanded) = (rows, expanded);
+        self.judge_all(states, open, &mut findings);
         self.recent.retain_new(&mut batch);
         if let Some((representatives, _)) = &mut self.symmetry {
             batch.complete::<0>(|_, row, _| {
@@ -114,17 +109,10 @@ impl<'a> Worker<'a> {
     }
 
     /// Judges expanded states, and verifies the symmetry.
-    fn judge_all(
-        &mut self,
-        states: Range<usize>,
-        rows: &[u32],
-        expanded: &[Expanded],
-        open: u32,
-        findings: &mut Findings,
-    ) {
+    fn judge_all(&mut self, states: Range<usize>, open: u32, findings: &mut Findings) {
         let mut still_open = open;
-        let rows = rows.chunks_exact(self.parts.columns());
-        for ((state, row), expanded) in states.zip(rows).zip(expanded) {
+        let rows = self.rows.chunks_exact(self.parts.columns());
+        for ((state, row), expanded) in states.zip(rows).zip(&self.expanded) {
             if let Some((representatives, doubt)) = &mut self.symmetry
                 && let Some(wrong) = doubt.find(state, row, representatives)
             {
