@@ -54,16 +54,14 @@ impl std::fmt::Debug for Job<'_> {
 impl Job<'_> {
     /// What has to be found: everything, unless each claim is a path that can be found.
     fn sought(&self) -> Sought {
-        let claimed = || {
-            let claims = self.claims.iter().enumerate();
-            claims.filter(|(_, (statement, _))| statement.kind != Kind::Foundation)
-        };
-        let is_a_path = |(_, (_, claim)): (usize, &(Statement, Option<Verdict>))| {
-            matches!(claim, Some(Verdict::Violated { .. } | Verdict::Reached))
-        };
-        let is_about_the_end = claimed().any(|(_, (what, _))| what.kind == Kind::Liveness);
-        if self.ends_early && !is_about_the_end && claimed().all(is_a_path) {
-            Sought::Nearest(claimed().map(|(index, _)| index).collect())
+        let claims = self.claims.iter().enumerate();
+        let claimed = claims.filter(|(_, (statement, _))| statement.kind != Kind::Foundation);
+        let are_paths = claimed.clone().all(|(_, (statement, claim))| {
+            statement.kind != Kind::Liveness
+                && matches!(claim, Some(Verdict::Violated { .. } | Verdict::Reached))
+        });
+        if self.ends_early && are_paths {
+            Sought::Nearest(claimed.map(|(index, _)| index).collect())
         } else {
             Sought::Everything
         }

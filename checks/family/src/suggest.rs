@@ -34,7 +34,6 @@ fn nearest<'a>(asked: &str, names: impl IntoIterator<Item = &'a str>) -> Vec<&'a
         .filter(|(score, _)| *score >= ALIKE)
         .collect();
     scored.sort_by(|(one, name), (other, rival)| other.total_cmp(one).then(name.cmp(rival)));
-    scored.dedup_by_key(|(_, name)| *name);
     scored.into_iter().take(MOST).map(|(_, name)| name).collect()
 }
 

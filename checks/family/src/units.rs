@@ -48,15 +48,7 @@ pub fn seconds(time: Duration) -> String {
 /// A number with separated thousands.
 #[must_use]
 pub fn thousands(count: usize) -> String {
-    let digits = count.to_string();
-    let mut out = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out
+    indicatif::HumanCount(count as u64).to_string()
 }
 
 #[cfg(test)]

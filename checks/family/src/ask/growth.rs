@@ -231,14 +231,13 @@ impl<'a> Growth<'a> {
     /// Whether workload `index` may still find a new violation.
     fn matters(&self, index: usize) -> bool {
         let workload = &self.workloads[index];
-        let mut open = workload.statements.iter().filter(|statement| {
+        // A property also counts if the workload is known to violate only a weaker one, since that violates the
+        // stronger one, too.
+        workload.statements.iter().any(|statement| {
             statement.kind.is_promise()
                 && self.is_wanted(statement.name)
                 && !self.seen.contains(&(statement.name, workload.is_apart(statement)))
-        });
-        // A property also counts if the workload is known to violate only a weaker one, since that violates the
-        // stronger one, too.
-        open.next().is_some()
+        })
     }
 
     fn is_wanted(&self, property: &str) -> bool {

@@ -9,10 +9,11 @@ mod reads;
 mod transactions;
 
 use holdfast_cluster::{
-    Ask, At, Client, Environment, FaultBudget, Links, Narrate, NetworkKind, Property, Step,
+    Ask, At, Client, Environment, FaultBudget, Narrate, NetworkKind, Property, Step,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
+use super::world::Pairs;
 use super::{Data, Promises, Question, Workload, World};
 use crate::error::Failure;
 
@@ -73,10 +74,8 @@ impl<P: Narrate> Plan<'_, P> {
         }
         let apart =
             (0..shared).flat_map(|one| (shared + 1..*replicas).map(move |other| (one, other)));
-        // `check ask` runs once in a process, so the leak is bounded.
-        let links = apart.flat_map(|(one, other)| [(one, other), (other, one)]).collect::<Vec<_>>();
         let environment = Environment {
-            cut: Links::of(links.leak()),
+            cut: Pairs(apart.collect()).links(),
             ..self.environment_on(NetworkKind::AtMostOnce, self.suspecting())
         };
         let promises = self.once_acknowledged(about_acknowledged);

@@ -43,29 +43,6 @@ pub struct World {
     pub(crate) given: Vec<Setting>,
 }
 
-impl World {
-    const USUAL: Self = Self {
-        writers: 1,
-        data: Data::Register,
-        readers: 1,
-        anywhere: false,
-        tokens: false,
-        network: None,
-        suspecting: None,
-        faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
-        losses: None,
-        unnoticed: false,
-        crash_points: CrashPoints::BetweenSteps,
-        clock_skew: 0,
-        jump_ticks: -1,
-        down: ReplicaSet::EMPTY,
-        cut: None,
-        partition: None,
-        partitions: 1,
-        given: Vec::new(),
-    };
-}
-
 /// For protocols with flags of their own, which flatten these into them.
 impl Args for World {
     fn augment_args(command: Command) -> Command {
@@ -117,15 +94,14 @@ impl Data {
 
 /// Pairs of replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Pairs(Vec<(u8, u8)>);
+pub(super) struct Pairs(pub(super) Vec<(u8, u8)>);
 
 impl Pairs {
     /// The links between them, in both directions.
-    fn links(&self) -> Links {
-        let both_ways: Vec<_> =
-            self.0.iter().flat_map(|(one, other)| [(*one, *other), (*other, *one)]).collect();
+    pub(super) fn links(&self) -> Links {
+        let both_ways = self.0.iter().flat_map(|(one, other)| [(*one, *other), (*other, *one)]);
         // `check ask` runs once in a process, so the leak is bounded.
-        Links::of(Box::leak(both_ways.into_boxed_slice()))
+        Links::of(Box::leak(both_ways.collect()))
     }
 }
 
@@ -144,6 +120,27 @@ impl Spelt for Pairs {
 pub const NETWORKS: &[(&str, NetworkKind)] = NetworkKind::CHOICES;
 
 impl World {
+    const USUAL: Self = Self {
+        writers: 1,
+        data: Data::Register,
+        readers: 1,
+        anywhere: false,
+        tokens: false,
+        network: None,
+        suspecting: None,
+        faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },
+        losses: None,
+        unnoticed: false,
+        crash_points: CrashPoints::BetweenSteps,
+        clock_skew: 0,
+        jump_ticks: -1,
+        down: ReplicaSet::EMPTY,
+        cut: None,
+        partition: None,
+        partitions: 1,
+        given: Vec::new(),
+    };
+
     /// The world with these limits.
     pub(crate) fn read(given: Vec<Setting>) -> Result<Self, Failure> {
         Ok(Self { given: given.clone(), ..read(&Self::table(), &given)? })
@@ -171,12 +168,10 @@ impl World {
         is_given: impl Fn(&str) -> bool,
     ) -> Option<Self> {
         let mut grown = self.clone();
-        let mut has_grown = false;
         let clocks_matter = triggers.ticks > 0 || self.clock_skew > 0;
-        let mut grow = |name: &str, count: &mut u8, more: u8| {
-            if more > 0 && !is_given(name) {
+        let grow = |name: &str, count: &mut u8, more: u8| {
+            if !is_given(name) {
                 *count += more;
-                has_grown = true;
             }
         };
         grow("suspicions", &mut grown.faults.suspicions, triggers.suspicions);
@@ -185,7 +180,7 @@ impl World {
         if clocks_matter && !is_given("clock-skew") {
             grown.clock_skew = USUAL_SKEW;
         }
-        has_grown.then_some(grown)
+        (grown.faults != self.faults).then_some(grown)
     }
 
     /// The environment of `replicas` replicas, with the `spared` ones.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Scenario, Session, Step,
-    Subject, Tier,
+    Subject,
 };
 
 use super::{Situation, limits};
@@ -56,7 +56,6 @@ pub fn mixtures<P: Protocols>(
             judged: judged::<P>(),
             // Walks judge one state after the other, without a table.
             most: usize::MAX,
-            tier: Tier::Thorough,
             ..Situation::new(name, environment, &clients)
         });
     }
