@@ -36,7 +36,10 @@ impl<P: Protocol> Cluster<P> {
                 actions.push(Action::SetClock { replica });
             }
         }
-        self.ticks(state, actions);
+        if state.budget.ticks > 0 {
+            let clocks: Vec<_> = state.places.iter().map(|place| place.clock).collect();
+            actions.extend(self.ticking(&clocks).map(|clocks| Action::Tick { clocks }));
+        }
         if state.partitioned {
             actions.push(Action::Heal);
         } else if state.budget.partitions > 0 {
@@ -196,13 +199,6 @@ impl<P: Protocol> Cluster<P> {
             && !self.environment.spared.contains(replica)
             && (place.process.is_some() || self.can_restart(state, replica))
             && place.reading().0.checked_add_signed(self.environment.jump_ticks).is_some()
-    }
-
-    fn ticks(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        if state.budget.ticks > 0 {
-            let clocks: Vec<_> = state.places.iter().map(|place| place.clock).collect();
-            actions.extend(self.ticking(&clocks).map(|clocks| Action::Tick { clocks }));
-        }
     }
 
     /// The sets of clocks that may advance. Clocks that never differ advance together; others one by one,

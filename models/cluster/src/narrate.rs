@@ -145,19 +145,14 @@ pub fn interned(text: &str) -> &'static str {
 
 /// The fields with another value, and without `before` all. Of values inside others, only the innermost are told.
 fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
-    let mut changes = Vec::new();
-    let after = Printed::read(after);
-    match before {
-        Some(before) => compare(&Printed::read(before), &after, "", &mut changes),
-        None => {
-            let after = innermost(&after);
-            if after.has_fields() {
-                let fields = after.parts.iter();
-                changes.extend(fields.map(|(key, part)| told(key.unwrap_or_default(), part)));
-            } else {
-                changes.push(told("", after));
-            }
+    let (after, mut changes) = (Printed::read(after), Vec::new());
+    match (before, innermost(&after)) {
+        (Some(before), _) => compare(&Printed::read(before), &after, "", &mut changes),
+        (None, inner) if inner.has_fields() => {
+            let fields = inner.parts.iter();
+            changes.extend(fields.map(|(key, part)| told(key.unwrap_or_default(), part)));
         }
+        (None, inner) => changes.push(told("", inner)),
     }
     changes
 }

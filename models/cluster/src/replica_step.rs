@@ -62,10 +62,7 @@ impl<P: Protocol> Cluster<P> {
                 unreachable!("requests go to replicas, replies to clients, messages to replicas")
             }
         };
-
-        let stepped = self.step(state, to, input, extent);
-        // A message that is ignored has still been delivered, on networks that deliver once.
-        stepped || matches!(extent, Extent::Whole)
+        self.step(state, to, input, extent)
     }
 
     pub(super) fn fire(
@@ -81,9 +78,7 @@ impl<P: Protocol> Cluster<P> {
         }
         let Some(process) = &mut state.place_mut(replica).process else { return false };
         process.timers.retain(|armed| *armed != timer);
-        let stepped = self.step(state, replica, Input::Timeout(timer), extent);
-        // A timer that is ignored has still fired, and is no longer armed.
-        stepped || matches!(extent, Extent::Whole)
+        self.step(state, replica, Input::Timeout(timer), extent)
     }
 
     /// Syncs what is written, and tells the replica if it waits for that.
@@ -118,10 +113,11 @@ impl<P: Protocol> Cluster<P> {
             || effects.arm.iter().any(|timer| !process.timers.contains(timer))
     }
 
-    /// Runs a handler and applies its effects. Returns whether it did anything.
+    /// Runs a handler and applies its effects. Returns whether the step happens. A whole step does, even if its input is
+    /// ignored: the message has still been delivered, and the timer is no longer armed.
     fn step(&self, state: &mut State<P>, me: ReplicaId, input: Input<P>, extent: Extent) -> bool {
-        let place = state.place(me);
-        let Some(process) = &place.process else { return false };
+        let (place, is_whole) = (state.place(me), matches!(extent, Extent::Whole));
+        let Some(process) = &place.process else { return is_whole };
         let mut replica = P::Replica::clone(&process.replica);
         let mut effects = Effects::none();
         let stepped = without_unwinding(|| {
@@ -138,7 +134,7 @@ impl<P: Protocol> Cluster<P> {
         );
         let changed = replica != *process.replica;
         if !changed && effects.is_empty() {
-            return false;
+            return is_whole;
         }
         if changed && let Some(process) = &mut state.place_mut(me).process {
             process.replica = Shared::new(replica);

@@ -11,8 +11,11 @@ use holdfast_contract::digest::Digest;
 ///
 /// A step changes one or two components of a state and shares the rest. Hashing a state then reads
 /// one word per component. Equality compares the values themselves, never only their digests.
+#[derive(PartialEq, Eq)]
 pub struct Shared<T>(Arc<Content<T>>);
 
+/// The digest comes first, so that it is compared first. `Arc` compares nothing where two pointers are equal.
+#[derive(PartialEq, Eq)]
 struct Content<T> {
     digest: u64,
     value: T,
@@ -50,15 +53,6 @@ impl<T> Clone for Shared<T> {
         Self(Arc::clone(&self.0))
     }
 }
-
-impl<T: PartialEq> PartialEq for Shared<T> {
-    fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
-            || (self.0.digest == other.0.digest && self.0.value == other.0.value)
-    }
-}
-
-impl<T: Eq> Eq for Shared<T> {}
 
 impl<T: PartialOrd> PartialOrd for Shared<T> {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {

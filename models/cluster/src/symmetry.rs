@@ -25,17 +25,16 @@ impl<P: Protocol> Cluster<P> {
     pub fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let Symmetry { replicas, clients } = self.environment.symmetry;
         let mut symmetries = Vec::new();
-        let unchanged: Vec<_> = (0..self.clients.len()).collect();
+        let unchanged: Vec<_> = (0..self.clients.len() as u64).map(ClientId).collect();
         let clients = if clients { permutations(&unchanged) } else { vec![unchanged] };
-        let count = usize::from(self.protocol.replicas());
-        let alike: Vec<_> = replicas.iter().map(|id| usize::from(id.0)).collect();
-        if alike.iter().any(|id| *id >= count) {
+        let (count, alike) = (self.protocol.replicas(), Vec::from_iter(replicas.iter()));
+        if alike.iter().any(|id| id.0 >= count) {
             return Err(format!("{replicas} are declared interchangeable, of {count} replicas"));
         }
         for order in permutations(&alike) {
-            let mut replicas: Vec<_> = (0..count).collect();
+            let mut replicas: Vec<_> = self.replicas().collect();
             for (old, new) in alike.iter().zip(order) {
-                replicas[*old] = new;
+                replicas[usize::from(old.0)] = new;
             }
             let found = clients.iter().filter_map(|clients| self.symmetry(&replicas, clients));
             let before = symmetries.len();
@@ -81,16 +80,12 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// The renaming of these replicas and clients, if it leaves the scripts unchanged.
-    fn symmetry(&self, replicas: &[usize], clients: &[usize]) -> Option<Renaming> {
-        let mut renaming = Renaming {
-            replicas: replicas.iter().map(|id| ReplicaId(*id as u8)).collect(),
-            clients: clients.iter().map(|id| ClientId(*id as u64)).collect(),
-            values: Vec::new(),
-        };
+    fn symmetry(&self, replicas: &[ReplicaId], clients: &[ClientId]) -> Option<Renaming> {
+        let mut renaming =
+            Renaming { replicas: replicas.to_vec(), clients: clients.to_vec(), values: Vec::new() };
         let mut values = BTreeMap::new();
-        for (old, client) in self.clients.iter().enumerate() {
-            let other = &self.clients[clients[old]];
-            if !is_renamed(client, other, &renaming, &mut values) {
+        for (client, other) in self.clients.iter().zip(clients) {
+            if !is_renamed(client, &self.clients[other.0 as usize], &renaming, &mut values) {
                 return None;
             }
         }
@@ -112,8 +107,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Whether a renaming leaves configuration, environment and first state unchanged.
     fn check(&self, renaming: &Renaming) -> Result<(), String> {
-        let replicas: Vec<_> = renaming.replicas.iter().map(|id| usize::from(id.0)).collect();
-        let complain = |why: &str| Err(complaint(&replicas, why));
+        let complain = |why: &str| Err(complaint(&renaming.replicas, why));
         let Some(renamer) = P::RENAMER else {
             return complain("their protocol does not say how its values are renamed");
         };
@@ -131,8 +125,8 @@ impl<P: Protocol> Cluster<P> {
     }
 }
 
-fn complaint(replicas: &[usize], why: &str) -> String {
-    let moved = replicas.iter().enumerate().filter(|(old, new)| old != *new);
+fn complaint(replicas: &[ReplicaId], why: &str) -> String {
+    let moved = (0..).zip(replicas.iter().map(|id| id.0)).filter(|(old, new)| old != new);
     let moved: Vec<_> = moved.map(|(old, new)| format!("{old} as {new}")).collect();
     let whom = if moved.is_empty() {
         "clients".to_owned()
@@ -181,18 +175,11 @@ fn told_apart_by(environment: &Environment, renaming: &Renaming) -> Option<&'sta
 }
 
 /// All permutations of `items`, the identity first.
-fn permutations(items: &[usize]) -> Vec<Vec<usize>> {
+fn permutations<T: Copy>(items: &[T]) -> Vec<Vec<T>> {
     let Some((first, rest)) = items.split_first() else { return vec![Vec::new()] };
     let shorter = permutations(rest);
-    let places = 0..items.len();
-    let with_first = places.flat_map(|place| {
-        shorter.iter().map(move |rest| {
-            let mut longer = rest.clone();
-            longer.insert(place, *first);
-            longer
-        })
-    });
-    with_first.collect()
+    let with_first = |at: usize, rest: &[T]| [&rest[..at], &[*first], &rest[at..]].concat();
+    (0..items.len()).flat_map(|at| shorter.iter().map(move |rest| with_first(at, rest))).collect()
 }
 
 type Values = BTreeMap<&'static str, &'static str>;

@@ -103,8 +103,8 @@ impl<P: Protocol> Cluster<P> {
             return None;
         }
         // A step that panicked is judged by the panic alone.
-        let is_judged = state.panicked.is_none();
-        state.broken = if is_judged { self.broken_by(before, &state) | acted_on } else { 0 };
+        let broken = || self.broken_between(&View::new(self, before), &View::new(self, &state));
+        state.broken = if state.panicked.is_none() { broken() | acted_on } else { 0 };
         Some(state)
     }
 
@@ -171,12 +171,8 @@ impl<P: Protocol> Cluster<P> {
         acted_on
     }
 
-    /// The transition invariants that the step from `before` to `after` violates, one bit each.
-    fn broken_by(&self, before: &State<P>, after: &State<P>) -> u32 {
-        self.broken_between(&View::new(self, before), &View::new(self, after))
-    }
-
-    /// The same, of two views. None, if a replica has gone down for good: it takes no steps any more.
+    /// The transition invariants that the step from `before` to `after` violates, one bit each. None, if a replica has gone
+    /// down for good: it takes no steps any more.
     #[must_use]
     pub fn broken_between(&self, before: &View<'_, P>, after: &View<'_, P>) -> u32 {
         let mut broken = 0;

@@ -189,10 +189,7 @@ impl<'a, P: Protocol> View<'a, P> {
     #[must_use]
     pub fn timers(&self, replica: ReplicaId) -> &'a [P::Timer] {
         self.look_at(replica);
-        match &self.state.place(replica).process {
-            Some(process) => &process.timers,
-            None => &[],
-        }
+        self.state.place(replica).process.as_ref().map_or(&[], |process| &process.timers)
     }
 
     /// The replicas that run.

@@ -34,17 +34,13 @@ pub(super) fn is_causal_across_notification(facts: &[Fact<'_>], history: &Histor
 
 /// Only what had returned when the told session went on: the notice cannot vouch for more.
 fn add_notifications(facts: &[Fact<'_>], history: &History, order: &mut Relation) {
+    let of_session = |at| facts.iter().enumerate().filter(move |(_, fact)| fact.id.session == at);
     for (told_at, record) in history.operations() {
         for news in &record.told {
-            let done =
-                |fact: &Fact<'_>| fact.id.session == news.session && fact.id.index <= news.index;
-            let does_next = |fact: &Fact<'_>| {
-                fact.id.session == told_at.session && fact.id.index >= told_at.index
-            };
-            for (cause, one) in facts.iter().enumerate().filter(|(_, fact)| done(fact)) {
-                for (effect, other) in facts.iter().enumerate().filter(|(_, fact)| does_next(fact))
-                {
-                    if one.precedes(other) {
+            let done = of_session(news.session).filter(|(_, fact)| fact.id.index <= news.index);
+            for (cause, one) in done {
+                for (effect, other) in of_session(told_at.session) {
+                    if other.id.index >= told_at.index && one.precedes(other) {
                         order.add(cause, effect);
                     }
                 }

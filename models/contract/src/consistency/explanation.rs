@@ -6,6 +6,7 @@
 //! time exponential in the number of repetitions: long histories want values that do not repeat.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use super::facts::Fact;
 use super::register::{Content, Effect, Found};
@@ -140,7 +141,7 @@ impl<'f, 'h> Explanations<'f, 'h> {
 fn bases<'h>(
     facts: &[Fact<'h>],
     observation: usize,
-    register: std::ops::Range<usize>,
+    register: Range<usize>,
     has_additions: bool,
 ) -> Vec<(Option<usize>, Content<'h>)> {
     let Fact { found, returned, .. } = facts[observation];
@@ -166,11 +167,7 @@ fn bases<'h>(
 /// The additions that may take part, large ones first: what they leave missing decides early. Among
 /// equals, those that counted less than was found are likely to have been seen, in that order; then
 /// the unanswered ones.
-fn additions(
-    facts: &[Fact<'_>],
-    observation: usize,
-    register: std::ops::Range<usize>,
-) -> Vec<Addition> {
+fn additions(facts: &[Fact<'_>], observation: usize, register: Range<usize>) -> Vec<Addition> {
     let mut additions = Vec::new();
     if matches!(facts[observation].found, Found::Exactly(Content::Nothing | Content::Text(_))) {
         return additions;

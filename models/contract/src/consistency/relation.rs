@@ -78,8 +78,7 @@ impl Relation {
                     Visit::OnPath => {
                         let direct = self.before[index].clone();
                         for earlier in direct.iter() {
-                            let (row, more) = pair(&mut self.before, index, earlier);
-                            row.extend(more);
+                            self.inherit(index, earlier);
                         }
                         visits[index] = Visit::Done;
                         path.pop();
@@ -100,16 +99,21 @@ impl Relation {
         if self.before[second].contains(first) {
             return true;
         }
-        let (row, more) = pair(&mut self.before, second, first);
-        row.extend(more);
-        row.insert(first);
+        self.inherit(second, first);
+        self.add(first, second);
         for later in 0..self.before.len() {
             if self.before[later].contains(second) {
-                let (row, more) = pair(&mut self.before, later, second);
-                row.extend(more);
+                self.inherit(later, second);
             }
         }
         true
+    }
+
+    /// Puts the facts that come before `earlier` before `later`, too.
+    fn inherit(&mut self, later: usize, earlier: usize) {
+        let rows = self.before.get_disjoint_mut([later, earlier]);
+        let [row, more] = rows.expect("no fact comes before itself");
+        row.extend(more);
     }
 }
 
@@ -118,15 +122,4 @@ enum Visit {
     Ahead,
     OnPath,
     Done,
-}
-
-/// One row to change and another to read.
-fn pair(
-    rows: &mut [OperationSet],
-    changed: usize,
-    read: usize,
-) -> (&mut OperationSet, &OperationSet) {
-    let [changed, read] =
-        rows.get_disjoint_mut([changed, read]).expect("no fact comes before itself");
-    (changed, read)
 }

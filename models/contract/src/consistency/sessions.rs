@@ -136,11 +136,8 @@ impl Judge<'_, '_> {
         match self.rule {
             Rule::ReadYourWrites => required.extend(earlier),
             Rule::MonotonicReads => {
-                for known in own.iter().filter(|known| earlier.contains(known.observation)) {
-                    for update in known.updates() {
-                        required.insert(update);
-                    }
-                }
+                let known = own.iter().filter(|known| earlier.contains(known.observation));
+                known.flat_map(|known| known.updates()).for_each(|update| required.insert(update));
             }
             Rule::MonotonicWrites | Rule::WritesFollowReads => {
                 let known = own.iter().filter(|known| {

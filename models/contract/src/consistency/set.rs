@@ -48,14 +48,8 @@ impl OperationSet {
 
     /// Members in ascending order.
     pub(super) fn iter(&self) -> impl Iterator<Item = usize> {
-        self.words().iter().enumerate().flat_map(|(index, word)| {
-            let mut rest = *word;
-            std::iter::from_fn(move || {
-                let member = (rest != 0).then(|| index * 64 + rest.trailing_zeros() as usize)?;
-                rest &= rest - 1;
-                Some(member)
-            })
-        })
+        let words = self.words().iter().enumerate();
+        words.flat_map(|(index, word)| members(*word).map(move |member| index * 64 + member))
     }
 
     const fn words(&self) -> &[u64] {
@@ -71,6 +65,16 @@ impl OperationSet {
             Self::Many(words) => words,
         }
     }
+}
+
+/// The members of a set that is one word, in ascending order.
+pub(super) fn members(set: impl Into<u64>) -> impl Iterator<Item = usize> {
+    let mut rest = set.into();
+    std::iter::from_fn(move || {
+        let member = (rest != 0).then_some(rest.trailing_zeros() as usize)?;
+        rest &= rest - 1;
+        Some(member)
+    })
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use super::Precedence;
 use crate::consistency::facts::Fact;
 use crate::consistency::register::Content;
+use crate::consistency::set::members;
 
 /// Operations, by their numbers.
 type Set = u8;
@@ -110,12 +111,4 @@ impl<'h> Search<'_, 'h> {
     fn situation(&self, placed: Set) -> (Set, Vec<Content<'h>>) {
         (placed, self.contents[..self.registers].to_vec())
     }
-}
-
-fn members(mut set: Set) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let member = (set != 0).then_some(set.trailing_zeros() as usize)?;
-        set &= set - 1;
-        Some(member)
-    })
 }

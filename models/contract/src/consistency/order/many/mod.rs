@@ -82,7 +82,7 @@ impl<'h> Plan<'_, 'h> {
             taken: OperationSet::empty(self.alone.len()),
         });
         loop {
-            if let Some(mut situation) = next.take() {
+            if let Some(mut situation) = next {
                 let horizons = self.place_effectless(&mut situation);
                 if (0..self.chains.len()).all(|chain| self.next(&situation, chain).is_none()) {
                     return true;
@@ -93,11 +93,9 @@ impl<'h> Plan<'_, 'h> {
                 }
             }
             let Some(step) = steps.last_mut() else { return false };
-            match step.untried.pop() {
-                Some(index) => next = Some(self.place(&step.situation, index)),
-                None => {
-                    steps.pop();
-                }
+            next = step.untried.pop().map(|index| self.place(&step.situation, index));
+            if next.is_none() {
+                steps.pop();
             }
         }
     }
