@@ -1,8 +1,9 @@
-//! Properties of every protocol: they look at clients alone.
+//! Properties that protocols share. Those of every protocol look at clients alone.
 
 use super::Property;
 use super::judging::{
-    expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes, records, was_answered,
+    Converging, Remembering, expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes,
+    records, was_answered,
 };
 use crate::properties;
 use holdfast_contract::protocol::Protocol;
@@ -90,6 +91,47 @@ impl<P: Protocol> Property<P> {
         /// In the end every client has an answer to each of its requests.
         pub const EVERY_REQUEST_IS_ANSWERED =
             eventually("every-request-is-answered", |view| view.clients_are_done());
+    }
+}
+
+impl<P: Remembering> Property<P> {
+    properties! { for P;
+        /// Everything that a replica has applied is on its disk.
+        pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
+            view.running()
+                .all(|(id, replica)| view.disk(id).synced.as_deref() == Some(P::durable(replica)))
+        });
+
+        /// A replica is in doubt whether its disk has forgotten something.
+        pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
+            view.running().any(|(_, replica)| P::is_in_doubt(replica))
+        });
+
+        /// A replica that was in doubt takes part again.
+        pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
+            view.running().any(|(id, replica)| !P::is_in_doubt(replica) && view.doubts(id) > 0)
+        });
+
+        /// No replica stays in doubt.
+        pub const DOUBTS_END = eventually("doubts-end", |view| {
+            view.running().all(|(_, replica)| !P::is_in_doubt(replica))
+        });
+    }
+}
+
+impl<P: Converging> Property<P> {
+    properties! { for P;
+        /// At rest, all running replicas hold the same.
+        pub const QUIET_MEANS_AGREED =
+            invariant("quiet-means-agreed", |view| P::has_converged(view) || !view.is_quiescent());
+
+        /// All clients are done, the cluster is at rest, and all replicas hold the same.
+        pub const ALL_AGREE_AT_REST = witness("all-agree-at-rest", |view| {
+            view.clients_are_done() && P::has_converged(view) && view.is_quiescent()
+        });
+
+        /// All running replicas eventually hold the same.
+        pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", P::has_converged);
     }
 }
 

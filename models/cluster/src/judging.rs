@@ -7,6 +7,21 @@ use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Timed, Until, Value};
 
+/// A protocol whose replicas each hold all of their durable state, and may be in doubt about it.
+pub trait Remembering: Protocol {
+    /// The durable state of a running replica.
+    fn durable(replica: &Self::Replica) -> &Self::Durable;
+
+    /// Whether a replica is in doubt whether its disk has forgotten something.
+    fn is_in_doubt(replica: &Self::Replica) -> bool;
+}
+
+/// A protocol whose replicas converge.
+pub trait Converging: Protocol {
+    /// Whether all running replicas hold the same.
+    fn has_converged(view: &View<'_, Self>) -> bool;
+}
+
 /// Every pair of running replicas, once.
 pub fn pairs<'a, P: Protocol>(
     view: &'a View<'_, P>,
@@ -25,6 +40,31 @@ pub fn remembered<'a, P: Protocol>(
     match view.replica(id) {
         Some(replica) => Some(durable(replica)),
         None => view.disk(id).written.as_deref(),
+    }
+}
+
+/// The same, where the protocol selects it.
+pub fn durable_of<'a, P: Remembering>(view: &View<'a, P>, id: ReplicaId) -> Option<&'a P::Durable> {
+    remembered(view, id, P::durable)
+}
+
+/// Durable state of every replica, also of those that are down.
+pub fn durables<'a, P: Remembering>(
+    view: &View<'a, P>,
+) -> impl Iterator<Item = (ReplicaId, &'a P::Durable)> {
+    view.ids().filter_map(|id| Some((id, durable_of(view, id)?)))
+}
+
+/// The beginning or end of a doubt, as a change of a replica. `what` is what its disk may have forgotten.
+pub fn doubt_change<P: Remembering>(
+    before: Option<&P::Replica>,
+    after: &P::Replica,
+    what: &str,
+) -> Vec<String> {
+    match (before.is_some_and(P::is_in_doubt), P::is_in_doubt(after)) {
+        (false, true) => vec![format!("is in doubt: its disk may have forgotten {what}")],
+        (true, false) => vec!["is no longer in doubt".to_owned()],
+        (false, false) | (true, true) => Vec::new(),
     }
 }
 

@@ -5,20 +5,21 @@ use super::{
     Membership, Pending, Register, Replica, Stage, TieBreak, Timer, Wanted,
 };
 use holdfast_cluster::View;
-use holdfast_cluster::judging::remembered;
+use holdfast_cluster::judging::{Remembering, durable_of, durables};
 use holdfast_contract::consistency::{OperationId, Record, has_seen};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaId, ReplicaSet, Timestamp};
 
 type Moment<'a> = View<'a, Leaderless>;
 
-/// Durable state of a replica, also of one that is down.
-pub(super) fn durable_of<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
-    remembered(view, id, |replica| &replica.durable)
-}
+impl Remembering for Leaderless {
+    fn durable(replica: &Replica) -> &Durable {
+        &replica.durable
+    }
 
-pub(super) fn durables<'a>(view: &Moment<'a>) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
-    view.ids().filter_map(|id| Some((id, durable_of(view, id)?)))
+    fn is_in_doubt(replica: &Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
 }
 
 /// The homes that each replica knows of, where they may change.
@@ -105,14 +106,16 @@ pub(super) fn effective<'a>(
     })
 }
 
+/// The same updates with their [`holders`], where those can be told.
+pub(super) fn held<'a>(
+    view: &Moment<'a>,
+) -> impl Iterator<Item = (OperationId, &'a Key, ReplicaSet)> {
+    effective(view).filter_map(|(id, record, key)| Some((id, key, holders(view, id, record, key)?)))
+}
+
 /// The homes that hold an update, or something newer. Nothing if no home holds it and another update may have
 /// replaced it everywhere.
-pub(super) fn holders(
-    view: &Moment<'_>,
-    id: OperationId,
-    record: &Record,
-    key: &Key,
-) -> Option<ReplicaSet> {
+fn holders(view: &Moment<'_>, id: OperationId, record: &Record, key: &Key) -> Option<ReplicaSet> {
     let policy = view.protocol();
     let mut copies = cells(view).filter(|(at, cell)| *at == key && is_by(cell, id));
     let Some((_, cell)) = copies.next() else {

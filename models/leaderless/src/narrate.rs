@@ -2,7 +2,7 @@
 
 use super::judging::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
-use super::{Cell, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
+use super::{Cell, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
 use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
@@ -54,11 +54,8 @@ impl Narrate for Leaderless {
             }
             Message::Accepted { ballot, .. } => format!("accepted in {}", ballot_of(*ballot)),
             Message::Preempted { ballot, promised, .. } => {
-                format!(
-                    "{} is less than {}, which is promised",
-                    ballot_of(*ballot),
-                    ballot_of(*promised)
-                )
+                let (ballot, promised) = (ballot_of(*ballot), ballot_of(*promised));
+                format!("{ballot} is less than {promised}, which is promised")
             }
             Message::Gather { tag, .. } => {
                 format!("homes are {}; what do you hold?", tag.homes.members)
@@ -94,24 +91,20 @@ impl Narrate for Leaderless {
         let Some(before) = before else { return Vec::new() };
         let mut told = Vec::new();
         let (was, is) = (&before.durable, &after.durable);
-        for (key, register) in
-            is.registers.iter().filter(|(key, now)| was.registers.get(*key) != Some(*now))
-        {
-            told.push(format!("holds {key} = {}", content(register)));
+        let registers = || was.registers.differences(&is.registers);
+        for (key, register) in registers() {
+            told.extend(register.map(|register| format!("holds {key} = {}", content(register))));
         }
-        let gone = was.registers.iter().filter(|(key, _)| is.registers.get(*key).is_none());
+        let gone = registers().filter(|(_, now)| now.is_none());
         told.extend(gone.map(|(key, _)| format!("forgets {key}")));
-        for (hint, register) in
-            is.hints.iter().filter(|(hint, now)| was.hints.get(*hint) != Some(*now))
-        {
-            told.push(format!("keeps {} = {} for {}", hint.key, content(register), hint.owner));
+        let hints = || was.hints.differences(&is.hints);
+        for (Hint { key, owner }, kept) in hints() {
+            told.extend(kept.map(|kept| format!("keeps {key} = {} for {owner}", content(kept))));
         }
-        let gone = was.hints.iter().filter(|(hint, _)| is.hints.get(*hint).is_none());
+        let gone = hints().filter(|(_, now)| now.is_none());
         told.extend(gone.map(|(hint, _)| format!("drops its hint for {}", hint.owner)));
-        for (key, ballot) in
-            is.promised.iter().filter(|(key, now)| was.promised.get(*key) != Some(*now))
-        {
-            told.push(format!("promises {} for {key}", ballot_of(*ballot)));
+        for (key, ballot) in was.promised.differences(&is.promised) {
+            told.extend(ballot.map(|ballot| format!("promises {} for {key}", ballot_of(*ballot))));
         }
         if is.homes != was.homes {
             told.push(format!("homes are {}", is.homes.members));

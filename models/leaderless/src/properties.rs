@@ -2,18 +2,19 @@
 
 use super::agreement::rank;
 use super::judging::{
-    TIMERS, are_equal_in_order, cells, durable_of, durables, effective, have_converged, hints,
-    holders, holds_all, homes, is_by, is_deletion, is_older, is_replaced_knowingly, is_set_again,
-    is_set_at_start, is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners,
-    registers, replicas_that_know, settled, writer,
+    TIMERS, are_equal_in_order, cells, effective, have_converged, held, hints, holds_all, homes,
+    is_by, is_deletion, is_older, is_replaced_knowingly, is_set_again, is_set_at_start,
+    is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners, registers,
+    replicas_that_know, settled, writer,
 };
 pub use super::steps::STEPS_ARE_PROVED;
 use super::{Leaderless, Register};
+use holdfast_cluster::judging::{durable_of, durables};
 use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
-common_properties! { for Leaderless; EVERY_REQUEST_IS_ANSWERED }
+common_properties! { for Leaderless; EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
 properties! { for Leaderless;
 
@@ -25,21 +26,17 @@ properties! { for Leaderless;
     /// Every r homes of a key include one that holds the latest acknowledged write, or a newer one.
     pub const READ_QUORUMS_MEET_WRITE_QUORUMS = invariant("read-quorums-meet-write-quorums", |view| {
         let policy = view.protocol();
-        effective(view).all(|(id, record, key)| {
-            holders(view, id, record, key).is_none_or(|holders| {
-                let homes = homes(view, key);
-                let others = homes.difference(holders).len();
-                others < usize::from(policy.enough(policy.read_quorum, homes))
-            })
+        held(view).all(|(_, key, holders)| {
+            let homes = homes(view, key);
+            homes.difference(holders).len() < usize::from(policy.enough(policy.read_quorum, homes))
         })
     });
 
     /// At least w homes hold every acknowledged write, or a newer one.
     pub const ACKNOWLEDGED_UPDATES_ARE_STORED = invariant("acknowledged-updates-are-stored", |view| {
         let policy = view.protocol();
-        effective(view).all(|(id, record, key)| {
-            let wanted = usize::from(policy.enough(policy.write_quorum, homes(view, key)));
-            holders(view, id, record, key).is_none_or(|holders| holders.len() >= wanted)
+        held(view).all(|(_, key, holders)| {
+            holders.len() >= usize::from(policy.enough(policy.write_quorum, homes(view, key)))
         })
     });
 
@@ -48,11 +45,9 @@ properties! { for Leaderless;
         "acknowledged-updates-are-stored-or-kept",
         |view| {
             let policy = view.protocol();
-            effective(view).all(|(id, record, key)| {
+            held(view).all(|(id, key, holders)| {
                 let wanted = usize::from(policy.enough(policy.write_quorum, homes(view, key)));
-                let kept = owners(view, id, key);
-                holders(view, id, record, key)
-                    .is_none_or(|holders| holders.union(kept).len() >= wanted)
+                holders.union(owners(view, id, key)).len() >= wanted
             })
         }
     );
@@ -61,11 +56,9 @@ properties! { for Leaderless;
     pub const HOMES_THAT_LACK_UPDATES_ARE_REMEMBERED = invariant(
         "homes-that-lack-updates-are-remembered",
         |view| {
-            effective(view).all(|(id, record, key)| {
+            held(view).all(|(id, key, holders)| {
                 let remembered = owed(view, id).union(owners(view, id, key));
-                holders(view, id, record, key).is_none_or(|holders| {
-                    homes(view, key).difference(holders).is_subset(remembered)
-                })
+                homes(view, key).difference(holders).is_subset(remembered)
             })
         }
     );
@@ -214,10 +207,7 @@ properties! { for Leaderless;
         "settled-changes-are-handed-over",
         |before, after| {
             settled(before, after).is_none_or(|(_, homes)| {
-                effective(after).all(|(id, record, key)| {
-                    let enough = majority(homes.members.len());
-                    holders(after, id, record, key).is_none_or(|holders| holders.len() >= enough)
-                })
+                held(after).all(|(_, _, holders)| holders.len() >= majority(homes.members.len()))
             })
         }
     );
@@ -238,11 +228,6 @@ properties! { for Leaderless;
             let [was, is] = [before, after].map(|view| durable_of(view, id).map(|of| of.clock));
             was <= is
         })
-    });
-
-    /// No replica stays in doubt.
-    pub const DOUBTS_END = eventually("doubts-end", |view| {
-        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
     });
 }
 

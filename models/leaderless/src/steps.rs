@@ -3,9 +3,10 @@
 //! A home's answer is compared with what it holds by then, which is never older. The last answer that a coordinator waits
 //! for is used at once and not remembered, so it counts as if it was there.
 
-use super::judging::{cells, durable_of, homes, registers};
+use super::judging::{cells, homes, registers};
 use super::{Cell, Durable, Leaderless, Pending, Register, Replica, Stage};
 use crate::read::shown;
+use holdfast_cluster::judging::durable_of;
 use holdfast_cluster::{View, properties};
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaId, Reply};
 

@@ -5,9 +5,9 @@ use super::{Leaderless, Stage};
 use holdfast_cluster::{common_properties, properties};
 
 common_properties! { for Leaderless;
-    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED
-    AN_UPDATE_IS_INDETERMINATE A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED A_READ_IS_REFUSED
-    EVERY_CLIENT_IS_DONE A_READ_FINDS_SIBLINGS
+    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED AN_UPDATE_IS_INDETERMINATE
+    A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED A_READ_IS_REFUSED EVERY_CLIENT_IS_DONE A_READ_FINDS_SIBLINGS
+    A_REPLICA_IS_IN_DOUBT A_DOUBT_ENDS
 }
 
 properties! { for Leaderless;
@@ -53,15 +53,5 @@ properties! { for Leaderless;
     /// All clients are done, the cluster is at rest, and all homes hold the same.
     pub const ALL_HOMES_ARE_QUIET = witness("all-homes-are-quiet", |view| {
         view.clients_are_done() && have_converged(view) && view.is_quiescent()
-    });
-
-    /// A replica is in doubt whether its disk has forgotten something.
-    pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        view.running().any(|(_, replica)| replica.durable.doubt.is_some())
-    });
-
-    /// A replica that was in doubt takes part again.
-    pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
-        view.running().any(|(id, replica)| replica.durable.doubt.is_none() && view.doubts(id) > 0)
     });
 }

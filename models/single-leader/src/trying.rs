@@ -195,15 +195,15 @@ pub(super) fn changes_nothing(
     now: Timestamp,
     input: Input<SingleLeader>,
 ) -> bool {
-    let tried = Attempt::at(now, view, id, [input]);
-    tried.after.as_ref() == view.replica(id) && tried.effects.outward_count() == 0
+    let Some(participant) = view.replica(id) else { return true };
+    let (mut after, mut effects) = (participant.clone(), Effects::none());
+    view.protocol().step(id, &mut after, now, input, &mut effects);
+    after == *participant && effects.outward_count() == 0
 }
 
-/// A trial step: the state and the effects that a replica would have.
+/// A trial step: the effects that a replica would have.
 struct Attempt {
     happens: bool,
-    /// Nothing if the replica does not run.
-    after: Option<Participant>,
     effects: Effects<SingleLeader>,
 }
 
@@ -213,21 +213,11 @@ impl Attempt {
         id: ReplicaId,
         inputs: impl IntoIterator<Item = Input<SingleLeader>>,
     ) -> Self {
-        Self::at(Timestamp::default(), view, id, inputs)
-    }
-
-    fn at(
-        now: Timestamp,
-        view: &Moment<'_>,
-        id: ReplicaId,
-        inputs: impl IntoIterator<Item = Input<SingleLeader>>,
-    ) -> Self {
-        let after = view.replica(id).cloned();
-        let mut attempt = Self { happens: false, after, effects: Effects::none() };
-        let Some(participant) = &mut attempt.after else { return attempt };
+        let mut attempt = Self { happens: false, effects: Effects::none() };
+        let Some(mut participant) = view.replica(id).cloned() else { return attempt };
         for input in inputs {
             attempt.happens = true;
-            view.protocol().step(id, participant, now, input, &mut attempt.effects);
+            view.protocol().step(id, &mut participant, Timestamp(0), input, &mut attempt.effects);
         }
         attempt
     }

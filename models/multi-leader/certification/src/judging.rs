@@ -2,6 +2,7 @@
 
 use super::{Certification, Replica};
 use holdfast_cluster::View;
+use holdfast_cluster::judging::Converging;
 use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{
     Author, Command, Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId,
@@ -13,14 +14,10 @@ pub(super) type Moment<'a> = View<'a, Certification>;
 
 /// The durable log state of every replica, also of those that are down.
 pub(super) fn memories<'a>(view: &Moment<'a>) -> impl Iterator<Item = &'a Durable> {
-    view.ids().filter_map(|id| remembered(view, id))
-}
-
-fn remembered<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
-    match (view.replica(id), view.disk(id).written.as_deref()) {
+    view.ids().filter_map(|id| match (view.replica(id), view.disk(id).written.as_deref()) {
         (Some(replica), _) => replica.copy().map(|copy| &copy.durable),
         (None, kept) => kept.and_then(Remembered::durable),
-    }
+    })
 }
 
 /// Whether the disk of a replica holds its log state.
@@ -62,12 +59,6 @@ pub(super) struct Decision<'a> {
     pub(super) takes_effect: bool,
 }
 
-impl Decision<'_> {
-    fn writes(&self, key: &Key) -> bool {
-        self.takes_effect && self.executed.writes.iter().any(|(written, _)| written == key)
-    }
-}
-
 /// The transactions in a log.
 pub(super) fn decisions(durable: &Durable) -> Vec<Decision<'_>> {
     let mut store = durable.snapshot.clone();
@@ -95,12 +86,16 @@ pub(super) fn misses(
 ) -> bool {
     let is_between =
         |other: &&Decision<'_>| since < other.position && other.position < later.position;
-    later.takes_effect && decisions.iter().filter(is_between).any(|earlier| earlier.writes(key))
+    let writes = |earlier: &Decision<'_>| {
+        earlier.takes_effect && earlier.executed.writes.iter().any(|(written, _)| written == key)
+    };
+    later.takes_effect && decisions.iter().filter(is_between).any(writes)
 }
 
-/// Whether all running replicas show the same.
-pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    // A participant that keeps no log shows nothing.
-    let mut shown = stores(view);
-    shown.next().is_none_or(|first| shown.all(|other| other == first))
+impl Converging for Certification {
+    fn has_converged(view: &Moment<'_>) -> bool {
+        // A participant that keeps no log shows nothing.
+        let mut shown = stores(view);
+        shown.next().is_none_or(|first| shown.all(|other| other == first))
+    }
 }

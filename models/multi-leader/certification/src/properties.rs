@@ -2,16 +2,16 @@
 //! [`holdfast_single_leader::properties`].
 
 use super::Certification;
-use super::judging::{
-    decisions, has_converged, is_in_hand, is_kept, leads_to, memories, misses, stores,
-};
+use super::judging::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};
 pub use super::steps::STEPS_ARE_PROVED;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
 use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
-common_properties! { for Certification; EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY }
+common_properties! { for Certification;
+    EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+}
 
 properties! { for Certification;
 
@@ -111,11 +111,6 @@ properties! { for Certification;
         Anomaly::of(view.history()) != Some(Anomaly::LongFork)
     });
 
-    /// At rest, all running replicas hold the same.
-    pub const QUIET_MEANS_AGREED = invariant("quiet-means-agreed", |view| {
-        has_converged(view) || !view.is_quiescent()
-    });
-
     /// At rest, some replica still has every unanswered request.
     pub const QUIET_MEANS_REMEMBERED = invariant("quiet-means-remembered", |view| {
         let mut operations = view.history().operations();
@@ -130,9 +125,6 @@ properties! { for Certification;
                 && !replica.pending.keys().any(|author| replica.asked.contains_key(author))
         })
     });
-
-    /// All running replicas eventually hold the same.
-    pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", has_converged);
 }
 
 /// Invariants of acknowledged updates.

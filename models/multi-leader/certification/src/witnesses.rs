@@ -1,7 +1,7 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::Certification;
-use super::judging::{has_converged, memories};
+use super::judging::memories;
 use holdfast_cluster::judging::was_answered;
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{LogPosition, Outcome, Refusal};
@@ -9,7 +9,7 @@ use holdfast_single_leader::FIRST_LEADER;
 
 common_properties! { for Certification;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED
-    EVERY_CLIENT_IS_DONE A_KEY_EXPIRES A_TRANSACTION_SEES_ANOTHER
+    EVERY_CLIENT_IS_DONE A_KEY_EXPIRES A_TRANSACTION_SEES_ANOTHER ALL_AGREE_AT_REST
 }
 
 properties! { for Certification;
@@ -32,10 +32,5 @@ properties! { for Certification;
     /// A part of the log was replaced by a snapshot.
     pub const THE_LOG_IS_COMPACTED = witness("the-log-is-compacted", |view| {
         memories(view).any(|durable| durable.log.base().position > LogPosition::ZERO)
-    });
-
-    /// All clients are done, the cluster is at rest, and all replicas hold the same.
-    pub const ALL_AGREE_AT_REST = witness("all-agree-at-rest", |view| {
-        view.clients_are_done() && has_converged(view) && view.is_quiescent()
     });
 }

@@ -2,15 +2,25 @@
 
 use super::event::{Change, Event};
 use super::register::Version;
-use super::{Cell, Convergent, Replica};
+use super::{Cell, Convergent, Durable, Replica};
 use holdfast_cluster::View;
-use holdfast_cluster::judging::{pairs, remembered};
+use holdfast_cluster::judging::{Converging, Remembering, durable_of, pairs};
 use holdfast_contract::consistency::{OperationId, has_seen};
 use holdfast_contract::vocabulary::{
     Author, Context, Dot, Key, Operation, Outcome, ReplicaId, Value,
 };
 
 pub(super) type Moment<'a> = View<'a, Convergent>;
+
+impl Remembering for Convergent {
+    fn durable(replica: &Replica) -> &Durable {
+        &replica.durable
+    }
+
+    fn is_in_doubt(replica: &Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+}
 
 /// The updates that a replica has applied and still stores.
 pub(super) fn events(replica: &Replica) -> impl Iterator<Item = &Event> {
@@ -172,8 +182,7 @@ pub(super) fn swapped<'a>(
 
 /// The updates that `id` has applied, also while it is down.
 pub(super) fn delivered(view: &Moment<'_>, id: ReplicaId) -> Context {
-    let durable = remembered(view, id, |replica| &replica.durable);
-    durable.map(|durable| durable.delivered.clone()).unwrap_or_default()
+    durable_of(view, id).map(|durable| durable.delivered.clone()).unwrap_or_default()
 }
 
 /// How much clients were told to have taken at `key`.
@@ -190,10 +199,12 @@ pub(super) fn total_of(replica: &Replica, key: &Key) -> i128 {
     replica.durable.cells.get(key).map_or(0, |cell| cell.counter.total())
 }
 
-/// Whether all running replicas hold the same and have applied the same updates.
-pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    pairs(view).all(|(left, right)| {
-        left.durable.delivered == right.durable.delivered
-            && left.durable.cells == right.durable.cells
-    })
+impl Converging for Convergent {
+    /// Whether all running replicas hold the same and have applied the same updates.
+    fn has_converged(view: &Moment<'_>) -> bool {
+        pairs(view).all(|(left, right)| {
+            left.durable.delivered == right.durable.delivered
+                && left.durable.cells == right.durable.cells
+        })
+    }
 }

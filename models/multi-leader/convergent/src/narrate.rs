@@ -7,6 +7,7 @@ use super::properties::{
     QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED, STOCK_IS_NEVER_OVERDRAWN,
 };
 use super::{Convergent, Message, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Outcome;
 
@@ -53,12 +54,7 @@ impl Narrate for Convergent {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = Vec::new();
-        match (before.and_then(|before| before.durable.doubt), after.durable.doubt) {
-            (None, Some(_)) => told.push("is in doubt: its disk may have forgotten updates".into()),
-            (Some(_), None) => told.push("is no longer in doubt".into()),
-            (None, None) | (Some(_), Some(_)) => {}
-        }
+        let mut told = doubt_change::<Self>(before, after, "updates");
         for (key, cell) in after.durable.cells.iter() {
             let was = before.and_then(|before| before.durable.cells.get(key));
             if was == Some(cell) {

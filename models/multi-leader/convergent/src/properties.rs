@@ -8,7 +8,7 @@ use super::elements::{
 };
 use super::judging::{
     all_cells, applied_writes, are_concurrent, delivered, events, given_out, gives_way_knowingly,
-    gives_way_shown, has_converged, is_merge, shows_two_exceptions, swapped, total_of, writes_over,
+    gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of, writes_over,
 };
 pub use super::steps::STEPS_ARE_PROVED;
 use super::{Convergent, Replica, SetRule};
@@ -16,7 +16,10 @@ use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
-common_properties! { for Convergent; EVERY_REQUEST_IS_ANSWERED }
+common_properties! { for Convergent;
+    EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
+    REPLICAS_AGREE_IN_THE_END
+}
 
 properties! { for Convergent;
 
@@ -159,18 +162,6 @@ properties! { for Convergent;
         })
     });
 
-    /// At rest, all running replicas hold the same.
-    pub const QUIET_MEANS_AGREED = invariant("quiet-means-agreed", |view| {
-        has_converged(view) || !view.is_quiescent()
-    });
-
-    /// Everything that a replica has applied is on its disk.
-    pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
-        view.running().all(|(id, replica)| {
-            view.disk(id).synced.as_deref().is_some_and(|kept| *kept == replica.durable)
-        })
-    });
-
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
         view.running().all(|(id, replica)| {
@@ -280,12 +271,4 @@ properties! { for Convergent;
         });
         is_merged || !view.is_quiescent()
     });
-
-    /// No replica stays in doubt.
-    pub const DOUBTS_END = eventually("doubts-end", |view| {
-        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
-    });
-
-    /// All running replicas eventually hold the same.
-    pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", has_converged);
 }

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use super::{Cell, Change, Convergent, Durable, Event, Register, RegisterRule, Version};
-use holdfast_cluster::judging::remembered;
-use holdfast_cluster::{View, properties};
-use holdfast_contract::vocabulary::{Dot, Key, ReplicaId};
+use holdfast_cluster::judging::durable_of;
+use holdfast_cluster::properties;
+use holdfast_contract::vocabulary::{Dot, Key};
 
 properties! { for Convergent;
 
@@ -14,15 +14,11 @@ properties! { for Convergent;
     pub const STEPS_ARE_PROVED = transition("steps-are-proved", |before, after| {
         before.ids().all(|id| {
             let nothing = Durable::default();
-            let was = durable(before, id).unwrap_or(&nothing);
-            let is = durable(after, id).unwrap_or(&nothing);
+            let was = durable_of(before, id).unwrap_or(&nothing);
+            let is = durable_of(after, id).unwrap_or(&nothing);
             is_proved(before.protocol(), was, is)
         })
     });
-}
-
-fn durable<'a>(view: &View<'a, Convergent>, id: ReplicaId) -> Option<&'a Durable> {
-    remembered(view, id, |replica| &replica.durable)
 }
 
 /// "receive": a replica receives some updates.

@@ -1,15 +1,15 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::elements::{outlives_a_removal, texts};
-use super::judging::{all_cells, cells, given_out, has_converged};
+use super::judging::{all_cells, cells, given_out};
 use super::{Convergent, Replica};
 use holdfast_cluster::judging::{acknowledged_total, keys, outcomes, pairs, was_answered};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId};
 
 common_properties! { for Convergent;
-    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE
-    EVERY_CLIENT_IS_DONE AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_SIBLINGS
+    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE EVERY_CLIENT_IS_DONE
+    AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_SIBLINGS ALL_AGREE_AT_REST A_REPLICA_IS_IN_DOUBT A_DOUBT_ENDS
 }
 
 properties! { for Convergent;
@@ -136,20 +136,5 @@ properties! { for Convergent;
         let first = all.next();
         view.clients_are_done()
             && first.is_some_and(|first| !first.is_empty() && all.all(|other| other == first))
-    });
-
-    /// All clients are done, the cluster is at rest, and all replicas hold the same.
-    pub const ALL_AGREE_AT_REST = witness("all-agree-at-rest", |view| {
-        view.clients_are_done() && has_converged(view) && view.is_quiescent()
-    });
-
-    /// A replica is in doubt whether its disk has forgotten something.
-    pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        view.running().any(|(_, replica)| replica.durable.doubt.is_some())
-    });
-
-    /// A replica that was in doubt takes part again.
-    pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
-        view.running().any(|(id, replica)| replica.durable.doubt.is_none() && view.doubts(id) > 0)
     });
 }

@@ -2,10 +2,20 @@
 
 use super::{Disaster, Durable, HomeRegion, Record, Replica, Timer};
 use holdfast_cluster::View;
-use holdfast_cluster::judging::{self, pairs};
+use holdfast_cluster::judging::{Converging, Remembering, pairs};
 use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 pub(super) type Moment<'a> = View<'a, HomeRegion>;
+
+impl Remembering for HomeRegion {
+    fn durable(replica: &Replica) -> &Durable {
+        &replica.durable
+    }
+
+    fn is_in_doubt(replica: &Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+}
 
 pub(super) fn record(view: &Moment<'_>, replica: &Replica, key: &Key) -> Record {
     replica.durable.record(view.protocol(), key)
@@ -30,11 +40,6 @@ pub(super) fn has_the_latest(view: &Moment<'_>, key: &Key, home: &Record) -> boo
     view.running().all(|(_, replica)| stamp(&record(view, replica, key)) <= stamp(home))
 }
 
-/// Durable state of a region, also of one that is down.
-pub(super) fn remembered<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
-    judging::remembered(view, id, |replica| &replica.durable)
-}
-
 /// Whether a region that may take over has armed a silence timeout for every other region that it does not
 /// suspect.
 pub(super) fn notices_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
@@ -45,11 +50,13 @@ pub(super) fn notices_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replic
         })
 }
 
-/// Whether all running regions have applied the same, and hold the same.
-pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    pairs(view).all(|(left, right)| {
-        left.durable.applied == right.durable.applied && hold_the_same(left, right)
-    })
+impl Converging for HomeRegion {
+    /// Whether all running regions have applied the same, and hold the same.
+    fn has_converged(view: &Moment<'_>) -> bool {
+        pairs(view).all(|(left, right)| {
+            left.durable.applied == right.durable.applied && hold_the_same(left, right)
+        })
+    }
 }
 
 /// Whether two regions agree on the home and the latest version of every key.

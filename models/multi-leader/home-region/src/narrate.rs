@@ -3,6 +3,7 @@
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use super::state::{Change, Entry};
 use super::{HomeRegion, Message, Record, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
 use holdfast_contract::vocabulary::Key;
 
@@ -39,12 +40,7 @@ impl Narrate for HomeRegion {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = Vec::new();
-        match (before.and_then(|before| before.durable.doubt), after.durable.doubt) {
-            (None, Some(_)) => told.push("is in doubt: its disk may have forgotten entries".into()),
-            (Some(_), None) => told.push("is no longer in doubt".into()),
-            (None, None) | (Some(_), Some(_)) => {}
-        }
+        let mut told = doubt_change::<Self>(before, after, "entries");
         for (key, record) in after.durable.records.iter() {
             let was = before.map_or_else(
                 || Record::new(self.first_home(key)),

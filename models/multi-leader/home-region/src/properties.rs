@@ -1,14 +1,15 @@
 //! Properties of regions: invariants, transition invariants and liveness.
 
 use super::HomeRegion;
-use super::judging::{
-    has_converged, has_the_latest, hold_the_same, homes, latest_home, notices_silence, record,
-    remembered,
+use super::judging::{has_the_latest, hold_the_same, homes, latest_home, notices_silence, record};
+use holdfast_cluster::judging::{
+    acknowledged_total, asked_at_most, counted, durable_of, keys, only_counts,
 };
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
 use holdfast_cluster::{Property, common_properties, properties};
 
-common_properties! { for HomeRegion; EVERY_REQUEST_IS_ANSWERED }
+common_properties! { for HomeRegion;
+    EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+}
 
 properties! { for HomeRegion;
 
@@ -101,7 +102,7 @@ properties! { for HomeRegion;
         "whoever-is-heard-is-not-suspected",
         |before, after| {
             after.running().all(|(id, replica)| {
-                let earlier = remembered(before, id);
+                let earlier = durable_of(before, id);
                 after.ids().filter(|other| *other != id).all(|other| {
                     let was = earlier.map_or(0, |earlier| earlier.applied(other));
                     replica.durable.applied(other) == was || !replica.suspected.contains(other)
@@ -115,7 +116,7 @@ properties! { for HomeRegion;
         "only-silent-homes-are-replaced",
         |before, after| {
             after.running().all(|(id, replica)| {
-                let Some(earlier) = remembered(before, id) else { return true };
+                let Some(earlier) = durable_of(before, id) else { return true };
                 let decides = earlier.applied(id) < replica.durable.applied(id);
                 keys(after).all(|key| {
                     let old = earlier.record(after.protocol(), key).home;
@@ -125,18 +126,6 @@ properties! { for HomeRegion;
             })
         }
     );
-
-    /// At rest, all running replicas hold the same.
-    pub const QUIET_MEANS_AGREED = invariant("quiet-means-agreed", |view| {
-        has_converged(view) || !view.is_quiescent()
-    });
-
-    /// Everything that a replica has applied is on its disk.
-    pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
-        view.running().all(|(id, replica)| {
-            view.disk(id).synced.as_deref().is_some_and(|kept| *kept == replica.durable)
-        })
-    });
 
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
@@ -158,7 +147,7 @@ properties! { for HomeRegion;
     pub const NOTHING_APPLIED_IS_FORGOTTEN = transition(
         "nothing-applied-is-forgotten",
         |before, after| {
-            before.ids().all(|id| match (remembered(before, id), remembered(after, id)) {
+            before.ids().all(|id| match (durable_of(before, id), durable_of(after, id)) {
                 (Some(before), Some(after)) => {
                     before.applied.iter().all(|(maker, count)| *count <= after.applied(*maker))
                         && before.records.iter().all(|(key, record)| {
@@ -175,9 +164,6 @@ properties! { for HomeRegion;
     pub const DOUBTS_END = eventually("doubts-end", |view| {
         view.running().all(|(_, replica)| replica.durable.doubt.is_none())
     });
-
-    /// All running replicas eventually hold the same.
-    pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", has_converged);
 }
 
 /// Invariants of acknowledged updates.

@@ -1,14 +1,14 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::HomeRegion;
-use super::judging::{has_converged, homes};
+use super::judging::homes;
 use holdfast_cluster::judging::{keys, was_answered};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Epoch, Outcome, Refusal};
 
 common_properties! { for HomeRegion;
-    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_COMES_TOO_LATE
-    A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED EVERY_CLIENT_IS_DONE
+    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_A_VALUE
+    A_READ_IS_ANSWERED EVERY_CLIENT_IS_DONE ALL_AGREE_AT_REST A_REPLICA_IS_IN_DOUBT A_DOUBT_ENDS
 }
 
 properties! { for HomeRegion;
@@ -54,20 +54,5 @@ properties! { for HomeRegion;
         view.running().any(|(_, replica)| {
             replica.durable.records.iter().any(|(_, record)| record.versions.len() >= 2)
         })
-    });
-
-    /// All clients are done, the cluster is at rest, and all replicas hold the same.
-    pub const ALL_AGREE_AT_REST = witness("all-agree-at-rest", |view| {
-        view.clients_are_done() && has_converged(view) && view.is_quiescent()
-    });
-
-    /// A replica is in doubt whether its disk has forgotten something.
-    pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        view.running().any(|(_, replica)| replica.durable.doubt.is_some())
-    });
-
-    /// A replica that was in doubt takes part again.
-    pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
-        view.running().any(|(id, replica)| replica.durable.doubt.is_none() && view.doubts(id) > 0)
     });
 }

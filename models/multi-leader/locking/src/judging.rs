@@ -3,17 +3,19 @@
 use super::state::{Durable, Transaction};
 use super::{Locking, Replica};
 use holdfast_cluster::View;
-use holdfast_cluster::judging::{self, counted, pairs};
-use holdfast_contract::vocabulary::{Key, ReplicaId};
+use holdfast_cluster::judging::{Converging, Remembering, counted, pairs};
+use holdfast_contract::vocabulary::Key;
 
 pub(super) type Moment<'a> = View<'a, Locking>;
 
-/// Durable state of every replica, also of those that are down.
-pub(super) fn remembered<'a>(
-    view: &'a Moment<'_>,
-) -> impl Iterator<Item = (ReplicaId, &'a Durable)> {
-    let of = |id| judging::remembered(view, id, |replica: &Replica| &replica.durable);
-    view.ids().filter_map(move |id| Some((id, of(id)?)))
+impl Remembering for Locking {
+    fn durable(replica: &Replica) -> &Durable {
+        &replica.durable
+    }
+
+    fn is_in_doubt(replica: &Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
 }
 
 /// The transaction that holds `key` at a replica, prepared or by a lock.
@@ -44,14 +46,15 @@ pub(super) fn is_free(view: &Moment<'_>) -> bool {
     })
 }
 
-/// Whether all running replicas hold the same.
-pub(super) fn has_converged(view: &Moment<'_>) -> bool {
-    let shown = |replica: &Replica| {
-        let cells = replica.durable.cells.iter();
-        let values = cells.filter_map(|(key, cell)| Some((key.clone(), cell.value.clone()?)));
-        values.collect::<Vec<_>>()
-    };
-    pairs(view).all(|(left, right)| shown(left) == shown(right))
+impl Converging for Locking {
+    fn has_converged(view: &Moment<'_>) -> bool {
+        let shown = |replica: &Replica| {
+            let cells = replica.durable.cells.iter();
+            let values = cells.filter_map(|(key, cell)| Some((key.clone(), cell.value.clone()?)));
+            values.collect::<Vec<_>>()
+        };
+        pairs(view).all(|(left, right)| shown(left) == shown(right))
+    }
 }
 
 /// The number at `key`.

@@ -3,6 +3,7 @@
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use super::state::Cell;
 use super::{Locking, Message, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
 
 impl Narrate for Locking {
@@ -46,14 +47,7 @@ impl Narrate for Locking {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = Vec::new();
-        match (before.and_then(|before| before.durable.doubt), after.durable.doubt) {
-            (None, Some(_)) => {
-                told.push("is in doubt: its disk may have forgotten promises".to_owned());
-            }
-            (Some(_), None) => told.push("is no longer in doubt".to_owned()),
-            (None, None) | (Some(_), Some(_)) => {}
-        }
+        let mut told = doubt_change::<Self>(before, after, "promises");
         for (key, cell) in after.durable.cells.iter() {
             let was = before.map_or_else(Cell::default, |before| before.durable.cell(key));
             if was.value != cell.value {

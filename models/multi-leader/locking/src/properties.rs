@@ -1,20 +1,22 @@
 //! Properties of replicas: invariants, transition invariants and liveness.
 
 use super::Locking;
-use super::judging::{
-    has_converged, holder, is_free, is_on_disk, names, number, promised, remembered,
-};
+use super::judging::{holder, is_free, is_on_disk, names, number, promised};
 pub use super::steps::STEPS_ARE_PROVED;
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys, only_counts};
+use holdfast_cluster::judging::{
+    acknowledged_total, asked_at_most, durable_of, durables, keys, only_counts,
+};
 use holdfast_cluster::{Property, common_properties, properties};
 
-common_properties! { for Locking; EVERY_REQUEST_IS_ANSWERED }
+common_properties! { for Locking;
+    EVERY_REQUEST_IS_ANSWERED DOUBTS_END QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+}
 
 properties! { for Locking;
 
     /// At most one transaction is prepared for a key, across all replicas.
     pub const ONE_PROMISE_A_KEY = invariant("one-promise-a-key", |view| {
-        let all = || remembered(view).flat_map(|(_, durable)| durable.prepared.iter());
+        let all = || durables(view).flat_map(|(_, durable)| durable.prepared.iter());
         all().all(|(key, promise)| {
             all().all(|(other, rival)| key != other || promise.transaction == rival.transaction)
         })
@@ -35,7 +37,7 @@ properties! { for Locking;
         "everybody-has-what-was-acknowledged",
         |view| {
             keys(view).filter(|key| only_counts(view, key)).all(|key| {
-                remembered(view).all(|(_, durable)| {
+                durables(view).all(|(_, durable)| {
                     let total = acknowledged_total(view, key);
                     number(durable, key) >= total || promised(durable, key) >= Some(total)
                 })
@@ -54,11 +56,6 @@ properties! { for Locking;
             })
         }
     );
-
-    /// At rest, all running replicas hold the same.
-    pub const QUIET_MEANS_AGREED = invariant("quiet-means-agreed", |view| {
-        has_converged(view) || !view.is_quiescent()
-    });
 
     /// Everything that a replica has applied is on its disk.
     pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
@@ -99,21 +96,12 @@ properties! { for Locking;
     pub const GRANTS_ONLY_GROW = transition("grants-only-grow", |before, after| {
         before.ids().all(|id| {
             let grants = |view: &super::judging::Moment<'_>| {
-                let of = remembered(view).find(|(other, _)| *other == id);
-                let cells = of.into_iter().flat_map(|(_, durable)| durable.cells.iter());
+                let cells = durable_of(view, id).into_iter().flat_map(|durable| durable.cells.iter());
                 cells.map(|(_, cell)| cell.grants).sum::<u64>()
             };
             grants(before) <= grants(after)
         })
     });
-
-    /// No replica stays in doubt.
-    pub const DOUBTS_END = eventually("doubts-end", |view| {
-        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
-    });
-
-    /// All running replicas eventually hold the same.
-    pub const REPLICAS_AGREE_IN_THE_END = eventually("replicas-agree-in-the-end", has_converged);
 
     /// Every lock is released eventually.
     pub const EVERY_KEY_IS_FREE_IN_THE_END = eventually("every-key-is-free-in-the-end", is_free);

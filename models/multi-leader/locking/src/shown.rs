@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::judging::{Moment, remembered};
+use super::judging::Moment;
 use super::{Transaction, proof};
+use holdfast_cluster::judging::durables;
 use holdfast_contract::vocabulary::Key;
 use holdfast_prove::facts::Facts;
 
@@ -19,7 +20,7 @@ pub fn facts(view: &Moment<'_>, facts: &mut Facts) {
         locks.map(|(id, (key, lock))| (id, lock.holder, key))
     };
     let prepared = || {
-        let kept = remembered(view).flat_map(|(id, of)| of.prepared.iter().map(move |of| (id, of)));
+        let kept = durables(view).flat_map(|(id, of)| of.prepared.iter().map(move |of| (id, of)));
         kept.map(|(id, (key, prepared))| (id, prepared.transaction, key))
     };
     let coordinated = view.running().flat_map(|(_, replica)| &replica.pending);
@@ -29,7 +30,7 @@ pub fn facts(view: &Moment<'_>, facts: &mut Facts) {
     let keys: BTreeMap<Transaction, &Key> = coordinated.chain(holding).collect();
     let is_granted = |(transaction, key): (&Transaction, &&Key)| {
         let (transaction, key) = (*transaction, *key);
-        let granted = remembered(view).filter(move |(_, durable)| {
+        let granted = durables(view).filter(move |(_, durable)| {
             let cell = durable.cell(key);
             let youngest = cell.granted.get(&transaction.coordinator);
             youngest.is_some_and(|youngest| *youngest >= transaction.time)

@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 use super::judging::Moment;
 use super::{Cell, Durable, Locking, Pending, Prepared, Replica, Transaction};
-use holdfast_cluster::{judging, properties};
+use holdfast_cluster::judging::durable_of;
+use holdfast_cluster::properties;
 use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 properties! { for Locking;
@@ -16,8 +17,8 @@ properties! { for Locking;
     pub const STEPS_ARE_PROVED = transition("steps-are-proved", |before, after| {
         before.ids().all(|id| {
             let nothing = Durable::default();
-            let was = durable(before, id).unwrap_or(&nothing);
-            let is = durable(after, id).unwrap_or(&nothing);
+            let was = durable_of(before, id).unwrap_or(&nothing);
+            let is = durable_of(after, id).unwrap_or(&nothing);
             let (ran, runs) = (before.replica(id), after.replica(id));
             Step { before, id, was, is, ran, runs }.is_proved()
         })
@@ -33,10 +34,6 @@ struct Step<'a, 'b> {
     /// The replica before the step, and after it, if it runs.
     ran: Option<&'a Replica>,
     runs: Option<&'a Replica>,
-}
-
-fn durable<'a>(view: &Moment<'a>, id: ReplicaId) -> Option<&'a Durable> {
-    judging::remembered(view, id, |replica| &replica.durable)
 }
 
 fn holder(replica: Option<&Replica>, key: &Key) -> Option<Transaction> {
@@ -145,13 +142,13 @@ impl Step<'_, '_> {
 
     fn is_committed(&self, transaction: Transaction) -> bool {
         let coordinator = transaction.coordinator;
-        let durable =
-            if coordinator == self.id { Some(self.is) } else { durable(self.before, coordinator) };
+        let is_own = coordinator == self.id;
+        let durable = if is_own { Some(self.is) } else { durable_of(self.before, coordinator) };
         durable.is_some_and(|durable| durable.decided.get(&transaction).is_some())
     }
 
     fn others(&self) -> impl Iterator<Item = &Durable> {
         let others = self.before.ids().filter(|id| *id != self.id);
-        others.filter_map(|id| durable(self.before, id))
+        others.filter_map(|id| durable_of(self.before, id))
     }
 }

@@ -1,14 +1,14 @@
 //! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
 
 use super::Locking;
-use super::judging::{has_converged, is_free};
-use holdfast_cluster::judging::records;
+use super::judging::is_free;
+use holdfast_cluster::judging::{Converging, records};
 use holdfast_cluster::{common_properties, properties};
 
 common_properties! { for Locking;
-    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED
-    AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED A_READ_IS_REFUSED
-    EVERY_CLIENT_IS_DONE
+    AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_IS_REFUSED AN_UPDATE_COMES_TOO_LATE
+    A_READ_FINDS_A_VALUE A_READ_IS_ANSWERED A_READ_IS_REFUSED EVERY_CLIENT_IS_DONE A_REPLICA_IS_IN_DOUBT
+    A_DOUBT_ENDS
 }
 
 properties! { for Locking;
@@ -54,16 +54,6 @@ properties! { for Locking;
 
     /// All clients are done, every lock is released, and all replicas hold the same.
     pub const ALL_IS_FREE_AT_REST = witness("all-is-free-at-rest", |view| {
-        view.clients_are_done() && is_free(view) && has_converged(view) && view.is_quiescent()
-    });
-
-    /// A replica is in doubt whether its disk has forgotten something.
-    pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        view.running().any(|(_, replica)| replica.durable.doubt.is_some())
-    });
-
-    /// A replica that was in doubt takes part again.
-    pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
-        view.running().any(|(id, replica)| replica.durable.doubt.is_none() && view.doubts(id) > 0)
+        view.clients_are_done() && is_free(view) && Locking::has_converged(view) && view.is_quiescent()
     });
 }
