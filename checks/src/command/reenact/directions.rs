@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_cluster::{Act, Address, Ask, Client, Crash, Session, Story};
 use holdfast_contract::vocabulary::{ClientId, Key, Operation};
-use toml::{Table, Value};
+use toml::{Table, Value, toml};
 
 use super::redis::{answer, command};
 use crate::ask::asks;
@@ -47,11 +47,11 @@ pub(super) fn directions(
         }
         match step(entry, act, &asked, &sets) {
             Ok(None) => {}
-            Ok(Some(done)) => steps.push(Value::Table(Table::from_iter([
-                ("number".to_owned(), integer(index + 1)),
-                ("text".to_owned(), Value::String(moment.headline.clone())),
-                ("act".to_owned(), done),
-            ]))),
+            Ok(Some(done)) => steps.push(toml! {
+                number = (index + 1)
+                text = (moment.headline.as_str())
+                act = done
+            }),
             Err(reason) if !reasons.contains(&reason) => reasons.push(reason),
             Err(_) => {}
         }
@@ -62,16 +62,16 @@ pub(super) fn directions(
     let is_replica =
         |participant: &&(Address, String)| matches!(participant.0, Address::Replica(_));
     let replicas = story.participants.iter().filter(is_replica).count();
-    let down = entry.environment.down.iter().map(|id| integer(id.0));
-    Ok(Table::from_iter([
-        ("protocol".to_owned(), Value::String(protocol(entry.family))),
-        ("replicas".to_owned(), integer(replicas)),
-        ("down".to_owned(), Value::Array(down.collect())),
-        ("finally".to_owned(), Value::Array(looks(entry, &sets))),
-        ("policies".to_owned(), Value::Table(policies(entry))),
-        ("timers".to_owned(), Value::Table(timers(acts))),
-        ("steps".to_owned(), Value::Array(steps)),
-    ]))
+    let down: Vec<_> = entry.environment.down.iter().map(|id| id.0).collect();
+    Ok(toml! {
+        protocol = (protocol(entry.family))
+        replicas = replicas
+        down = down
+        finally = (looks(entry, &sets))
+        policies = (policies(entry))
+        timers = (timers(acts))
+        steps = steps
+    })
 }
 
 /// The protocol's name in a cluster file.
@@ -89,68 +89,51 @@ fn step(
     act: &Act,
     asked: &BTreeMap<ClientId, Operation>,
     sets: &[Key],
-) -> Result<Option<Value>, String> {
+) -> Result<Option<Table>, String> {
     let no = |reason: &str| Err(reason.to_owned());
-    let done = |name: &str, fields: Vec<(&str, Value)>| {
-        let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value));
-        let fields = Value::Table(fields.collect());
-        Ok(Some(Value::Table(Table::from_iter([(name.to_owned(), fields)]))))
-    };
-    match act {
+    Ok(Some(match act {
         Act::Request { client, at, operation, .. } => {
             let Some(words) = command(operation, sets) else {
                 return Err(format!("no command of the Redis protocol asks to {operation}"));
             };
-            let words = words.into_iter().map(Value::String).collect();
             let session = entry.clients.get(client.0 as usize).map(|client| client.session);
             let keeps = matches!(session, Some(Session::WithToken | Session::WithContext));
-            done(
-                "ask",
-                vec![
-                    ("client", integer(client.0)),
-                    ("replica", integer(at.0)),
-                    ("command", Value::Array(words)),
-                    ("session", Value::Boolean(keeps)),
-                ],
-            )
+            toml! { ask = { client = (client.0), replica = (at.0), command = words, session = keeps } }
         }
         Act::Reply { client, outcome } => {
-            let shown = asked.get(client).and_then(|operation| answer(operation, outcome));
-            let shown = shown.map(|shown| ("expected", Value::String(shown)));
-            done("answer", [("client", integer(client.0))].into_iter().chain(shown).collect())
+            match asked.get(client).and_then(|operation| answer(operation, outcome)) {
+                Some(shown) => toml! { answer = { client = (client.0), expected = shown } },
+                None => toml! { answer = { client = (client.0) } },
+            }
         }
-        Act::Message { from, to, sent_after } => done(
-            "deliver",
-            vec![("from", integer(from.0)), ("to", integer(to.0)), ("sent", integer(*sent_after))],
-        ),
+        Act::Message { from, to, sent_after } => {
+            toml! { deliver = { from = (from.0), to = (to.0), sent = (*sent_after) } }
+        }
         Act::Timer { replica, timer } => {
-            let waits = ["Deadline", "Fallback"].contains(&timer.as_str());
-            let after = Value::Integer(if waits { DEADLINE } else { 0 });
-            let timer = Value::String(timer.clone());
-            done("fire", vec![("replica", integer(replica.0)), ("timer", timer), ("after", after)])
+            let timer = timer.as_str();
+            let after = if ["Deadline", "Fallback"].contains(&timer) { DEADLINE } else { 0 };
+            toml! { fire = { replica = (replica.0), timer = timer, after = after } }
         }
         Act::Crash { during: true, .. } => {
-            no("a replica goes down in the middle of a step, and no signal hits a process there")
+            no("a replica goes down in the middle of a step, and no signal hits a process there")?
         }
         Act::Crash { crash: Crash::Amnesia | Crash::Forgetful, .. } => {
-            no("a disk forgets what was synced, and a node notices that")
+            no("a disk forgets what was synced, and a node notices that")?
         }
-        Act::Crash {
-            replica,
-            crash: crash @ (Crash::Clean | Crash::Unclean | Crash::Permanent),
-            ..
-        } => {
-            let power = Value::Boolean(*crash != Crash::Unclean);
-            done("kill", vec![("replica", integer(replica.0)), ("power", power)])
+        Act::Crash { replica, crash: Crash::Clean | Crash::Permanent, .. } => {
+            toml! { kill = { replica = (replica.0), power = true } }
         }
-        Act::Restart(replica) => done("start", vec![("replica", integer(replica.0))]),
-        Act::GiveUp(client) => done("give-up", vec![("client", integer(client.0))]),
+        Act::Crash { replica, crash: Crash::Unclean, .. } => {
+            toml! { kill = { replica = (replica.0), power = false } }
+        }
+        Act::Restart(replica) => toml! { start = { replica = (replica.0) } },
+        Act::GiveUp(client) => toml! { give-up = { client = (client.0) } },
         Act::Retry(_) => {
-            no("a client sends its request again, and a Redis client makes a new one of it")
+            no("a client sends its request again, and a Redis client makes a new one of it")?
         }
-        Act::Tick => no("clocks differ, and all nodes here read the clock of this machine"),
-        Act::Aside => Ok(None),
-    }
+        Act::Tick => no("clocks differ, and all nodes here read the clock of this machine")?,
+        Act::Aside => return Ok(None),
+    }))
 }
 
 /// Whether a single client writes and numbers its writes itself. Then a clock orders them alike.
@@ -253,13 +236,8 @@ fn sets(entry: &Entry) -> Vec<Key> {
 }
 
 /// A read of each key in the clients' scripts.
-fn looks(entry: &Entry, sets: &[Key]) -> Vec<Value> {
+fn looks(entry: &Entry, sets: &[Key]) -> Vec<Vec<String>> {
     let keys: BTreeSet<_> =
         operations(entry).filter_map(|operation| operation.key().cloned()).collect();
-    let reads = keys.into_iter().filter_map(|key| command(&Operation::Read { key }, sets));
-    reads.map(|words| Value::Array(words.into_iter().map(Value::String).collect())).collect()
-}
-
-fn integer(number: impl TryInto<i64>) -> Value {
-    Value::Integer(number.try_into().unwrap_or(i64::MAX))
+    keys.into_iter().filter_map(|key| command(&Operation::Read { key }, sets)).collect()
 }

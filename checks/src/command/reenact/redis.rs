@@ -1,37 +1,32 @@
 //! Operations as Redis commands, and their results as `redis-cli` prints them.
 
-use holdfast_contract::vocabulary::{Edit, Key, Operation, Outcome, Value};
+use holdfast_contract::vocabulary::{Edit, Key, Operation, Outcome};
 
 /// The command for `operation`, if there is one. Keys in `sets` hold sets.
 pub(super) fn command(operation: &Operation, sets: &[Key]) -> Option<Vec<String>> {
-    let words: Vec<String> = match operation {
-        Operation::Read { key } if sets.contains(key) => vec!["SMEMBERS".to_owned(), said(key)],
-        Operation::Read { key } => vec!["GET".to_owned(), said(key)],
-        Operation::Write { key, value } => vec!["SET".to_owned(), said(key), text(value)],
-        Operation::Delete { key } => vec!["DEL".to_owned(), said(key)],
-        Operation::Add { key, amount } => vec!["INCRBY".to_owned(), said(key), amount.to_string()],
-        Operation::CompareAndSet { key, expected: None, value } => {
-            vec!["SETNX".to_owned(), said(key), text(value)]
+    let (name, argument) = match operation {
+        Operation::Read { key } if sets.contains(key) => ("SMEMBERS", None),
+        Operation::Read { .. } => ("GET", None),
+        Operation::Write { value, .. } => ("SET", Some(text(value.as_bytes()))),
+        Operation::Delete { .. } => ("DEL", None),
+        Operation::Add { amount, .. } => ("INCRBY", Some(amount.to_string())),
+        Operation::CompareAndSet { expected: None, value, .. } => {
+            ("SETNX", Some(text(value.as_bytes())))
         }
-        Operation::Take { key } => vec!["GETDEL".to_owned(), said(key)],
-        Operation::Clear => vec!["FLUSHALL".to_owned()],
-        Operation::Edit { key, edit: Edit::Include(element) } => {
-            vec!["SADD".to_owned(), said(key), text(element)]
-        }
-        Operation::Edit { key, edit: Edit::Exclude(element) } => {
-            vec!["SREM".to_owned(), said(key), text(element)]
-        }
+        Operation::Take { .. } => ("GETDEL", None),
+        Operation::Clear => ("FLUSHALL", None),
+        Operation::Edit { edit: Edit::Include(one), .. } => ("SADD", Some(text(one.as_bytes()))),
+        Operation::Edit { edit: Edit::Exclude(one), .. } => ("SREM", Some(text(one.as_bytes()))),
+        Operation::Custom(request) => ("CALL", Some(text(request.as_bytes()))),
         Operation::CompareAndSet { expected: Some(_), .. }
         | Operation::Edit { edit: Edit::Insert { .. } | Edit::Erase { .. }, .. }
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Transact { .. }
         | Operation::Certify(_) => return None,
-        Operation::Custom(request) => {
-            vec!["CALL".to_owned(), String::from_utf8_lossy(request.as_bytes()).into_owned()]
-        }
     };
-    Some(words)
+    let key = operation.key().map(|key| text(key.as_bytes()));
+    Some([name.to_owned()].into_iter().chain(key).chain(argument).collect())
 }
 
 /// The output of `redis-cli` for `outcome`, if it depends on nothing else.
@@ -42,7 +37,7 @@ pub(super) fn answer(operation: &Operation, outcome: &Outcome) -> Option<String>
             matches!(operation, Operation::Write { .. } | Operation::Clear).then(|| "OK".to_owned())
         }
         Outcome::Found(None) => is_read.then(|| "(nil)".to_owned()),
-        Outcome::Found(Some(value)) => is_read.then(|| format!("{:?}", text(value))),
+        Outcome::Found(Some(value)) => is_read.then(|| format!("{:?}", text(value.as_bytes()))),
         Outcome::Counted(number) if is_read => Some(format!("\"{number}\"")),
         Outcome::Counted(number) => Some(format!("(integer) {number}")),
         Outcome::Swapped(changed) => Some(format!("(integer) {}", u8::from(*changed))),
@@ -51,16 +46,10 @@ pub(super) fn answer(operation: &Operation, outcome: &Outcome) -> Option<String>
         | Outcome::Transacted(_)
         | Outcome::Indeterminate
         | Outcome::Refused(_) => None,
-        Outcome::Custom(answer) => {
-            Some(format!("{:?}", String::from_utf8_lossy(answer.as_bytes())))
-        }
+        Outcome::Custom(answer) => Some(format!("{:?}", text(answer.as_bytes()))),
     }
 }
 
-fn said(key: &Key) -> String {
-    String::from_utf8_lossy(key.as_bytes()).into_owned()
-}
-
-fn text(value: &Value) -> String {
-    String::from_utf8_lossy(value.as_bytes()).into_owned()
+fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
 }

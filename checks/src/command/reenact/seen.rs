@@ -32,8 +32,6 @@ const NOT_OFFERED: &str = "(error) NOTSUPPORTED";
 /// Clients with greater numbers read from every replica after the trace.
 const LAST_CLIENT: u64 = 100;
 
-type Judged = Result<(History, Judgement), Unusable>;
-
 /// What `check judge` says about `history`, in one line.
 pub(super) fn verdict(history: &str) -> String {
     let judged = parse(history).and_then(|mut history| judge(&mut history, &Question::default()));
@@ -71,7 +69,8 @@ pub(super) fn tell_judged(
     let healed = looks.split_once(HEAL).map_or("", |(_, healed)| healed);
     let healed = healed.split_once('\n').map_or("", |(_, lines)| lines);
     let parts = [trace.to_owned(), format!("{trace}{healed}"), history.to_owned()];
-    let broken = parts.iter().find_map(|part| broken(judged(part, statement)));
+    let mut judged = parts.iter().filter_map(|part| judged(part, statement).ok());
+    let broken = judged.find(|(_, judgement)| matches!(judgement.overall(), Verdict::Broken(_)));
     let Some((history, judgement)) = broken else { return Ok(false) };
     let verdict = report::line(&judgement);
     let verdict = verdict.trim_start_matches("broken: ");
@@ -98,7 +97,7 @@ pub(super) fn tell_unseen(
 }
 
 /// The judgement about a history, by the promise that `statement` makes.
-fn judged(history: &str, statement: &Statement) -> Judged {
+fn judged(history: &str, statement: &Statement) -> Result<(History, Judgement), Unusable> {
     let question = Question { guarantee: statement.name.parse().ok(), ..Question::default() };
     let mut history = parse(history)?;
     let judgement = judge(&mut history, &question)?;
@@ -148,10 +147,6 @@ fn missed(history: &str) -> Option<String> {
         let values: Vec<_> = values.into_iter().collect();
         Some(format!("replicas showed different values of {key}: {}", values.join(", ")))
     })
-}
-
-fn broken(judged: Judged) -> Option<(History, Judgement)> {
-    judged.ok().filter(|(_, judgement)| matches!(judgement.overall(), Verdict::Broken(_)))
 }
 
 /// The evidence in a report, without line numbers: the history's file is temporary.
