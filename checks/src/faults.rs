@@ -159,36 +159,31 @@ fn judge(explored: &Output) -> Result<Fate, String> {
     })?;
     let scenarios = report["scenarios"].as_array().ok_or("a report without scenarios")?;
     let of_status = |status| scenarios.iter().find(move |scenario| scenario["status"] == status);
-    let name = |scenario: &Value| scenario["scenario"].as_str().unwrap_or_default().to_owned();
-    if let Some(scenario) = of_status("panicked") {
-        let because = format!("panicked: {}", scenario["panicked"]["message"]);
-        return Ok(Fate::Caught { scenario: name(scenario), because });
-    }
-    if let Some(scenario) = of_status("not-as-expected") {
-        let properties = scenario["properties"].as_array().map_or(&[][..], Vec::as_slice);
-        let differs = |property: &&Value| {
-            property["as_expected"] == false && property["found"]["verdict"] != "undecided"
-        };
-        let because = properties.iter().find(differs).map_or_else(String::new, difference);
-        return Ok(Fate::Caught { scenario: name(scenario), because });
-    }
-    // A search that ends early never passes.
-    Ok(match of_status("truncated") {
-        Some(scenario) => {
-            let because = "its search does not end within the limits".to_owned();
-            Fate::Caught { scenario: name(scenario), because }
-        }
-        None => Fate::Survived("every scenario came out as claimed".to_owned()),
-    })
+    let (scenario, because) = if let Some(scenario) = of_status("panicked") {
+        (scenario, format!("panicked: {}", scenario["panicked"]["message"]))
+    } else if let Some(scenario) = of_status("not-as-expected") {
+        (scenario, difference(scenario).unwrap_or_default())
+    } else if let Some(scenario) = of_status("truncated") {
+        // A search that ends early never passes.
+        (scenario, "its search does not end within the limits".to_owned())
+    } else {
+        return Ok(Fate::Survived("every scenario came out as claimed".to_owned()));
+    };
+    let scenario = scenario["scenario"].as_str().unwrap_or_default().to_owned();
+    Ok(Fate::Caught { scenario, because })
 }
 
-fn difference(property: &Value) -> String {
+/// The first decided property of `scenario` that differs from its claim, in words.
+fn difference(scenario: &Value) -> Option<String> {
+    let property = scenario["properties"].as_array()?.iter().find(|property| {
+        property["as_expected"] == false && property["found"]["verdict"] != "undecided"
+    })?;
     let words = |verdict: &Value| match verdict["steps"].as_u64() {
         Some(steps) => format!("{} in {steps}", verdict["verdict"].as_str().unwrap_or_default()),
         None => verdict["verdict"].as_str().unwrap_or_default().to_owned(),
     };
     let name = property["property"].as_str().unwrap_or_default();
-    format!("{name}: {}, not {}", words(&property["found"]), words(&property["expected"]))
+    Some(format!("{name}: {}, not {}", words(&property["found"]), words(&property["expected"])))
 }
 
 /// Prints the result of a fault. Returns its exit code.

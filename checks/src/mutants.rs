@@ -61,29 +61,19 @@ fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
 fn of_text(file: &Path, text: &str) -> Vec<Fault> {
     let code = text.split("#[cfg(test)]").next().unwrap_or_default();
     let lines: Vec<_> = code.split_inclusive('\n').collect();
+    let name = file.file_name().unwrap_or_default().display();
     let mut faults = Vec::new();
     for (at, line) in lines.iter().enumerate() {
-        for (what, edited) in edits(line) {
-            let name = file.file_name().map(|name| name.display().to_string()).unwrap_or_default();
-            let number = at + 1;
-            let earlier =
-                faults.iter().filter(|fault: &&Fault| fault.id == format!("{name}:{number}"));
-            let variant =
-                if earlier.count() > 0 { format!("-{}", faults.len()) } else { String::new() };
+        for (earlier, (what, edited)) in edits(line).into_iter().enumerate() {
             // So much before it that the place is the only one.
-            let find = (0..=MOST_CONTEXT.min(at)).find_map(|context| {
-                let before = lines[at - context..at].concat();
-                let find = format!("{before}{line}");
-                (text.matches(&find).count() == 1).then_some((before, find))
-            });
-            let Some((before, find)) = find else { continue };
-            faults.push(Fault {
-                id: format!("{name}:{number}{variant}"),
-                what,
-                file: file.to_owned(),
-                find,
-                replace: format!("{before}{edited}"),
-            });
+            let before = (0..=MOST_CONTEXT.min(at))
+                .map(|context| lines[at - context..at].concat())
+                .find(|before| text.matches(&format!("{before}{line}")).count() == 1);
+            let Some(before) = before else { continue };
+            let variant = if earlier > 0 { format!("-{}", faults.len()) } else { String::new() };
+            let id = format!("{name}:{}{variant}", at + 1);
+            let (find, replace) = (format!("{before}{line}"), format!("{before}{edited}"));
+            faults.push(Fault { id, what, file: file.to_owned(), find, replace });
         }
     }
     faults

@@ -3,6 +3,7 @@
 //! `cargo bench -p holdfast-node --bench nodes -- staleness --write` measures nodes, and writes the counts to a file.
 //! Expected values are always computed.
 
+use std::iter::once;
 use std::path::Path;
 
 use holdfast_models::leaderless::staleness::{
@@ -12,6 +13,7 @@ use serde::Deserialize;
 
 use crate::error::Failure;
 use crate::files;
+use crate::report::markdown_table;
 use crate::units::thousands;
 
 const FILE: &str = "checks/staleness.json";
@@ -102,15 +104,12 @@ fn table<'a>(
     rows: impl Iterator<Item = (&'a Counted, Vec<f64>, &'a Vec<u32>)>,
     reads: u32,
 ) -> String {
-    let row = |first: String, rest: Vec<String>| format!("| {first} | {} |\n", rest.join(" | "));
-    let heads: Vec<_> = heads.collect();
-    let rule = format!("|---|{}\n", "--:|".repeat(heads.len()));
-    let mut table = row("n, w, r".to_owned(), heads) + &rule;
-    for (Counted { copies, write, read, .. }, expected, counted) in rows {
+    let heads: Vec<_> = once("n, w, r".to_owned()).chain(heads).collect();
+    let rows = rows.map(|(Counted { copies, write, read, .. }, expected, counted)| {
         let shares = expected.iter().zip(counted).map(|(expected, counted)| {
             format!("{expected:.3} / {:.3}", f64::from(*counted) / f64::from(reads))
         });
-        table += &row(format!("{copies}, {write}, {read}"), shares.collect());
-    }
-    table
+        once(format!("{copies}, {write}, {read}")).chain(shares).collect::<Vec<_>>()
+    });
+    markdown_table(&heads, 1..heads.len(), rows)
 }

@@ -113,11 +113,12 @@ impl Plan {
         }
         let mut verdicts = None;
         if self.quick_tier {
-            let [ours, stateright] = Verdicts::SEARCHES.map(|search| {
-                let each = Duration::from_secs(Verdicts::SECONDS_EACH);
-                measure(Task::Verdicts { search, each })
-            });
-            verdicts = Some(Verdicts::of(&ours?, &stateright?));
+            let each = Duration::from_secs(Verdicts::SECONDS_EACH);
+            let [ours, stateright] =
+                Verdicts::SEARCHES.map(|search| measure(Task::Verdicts { search, each }));
+            let seconds = ours?.computed;
+            let Measurement { computed: by_stateright, unfinished, .. } = stateright?;
+            verdicts = Some(Verdicts { seconds, by_stateright, unfinished });
         }
         let compared =
             |of: &Turns<'_>| Compared::of(&of.comparison.scenario, &of.searches, &of.floor);

@@ -105,14 +105,6 @@ impl Verdicts {
     /// The time limit of a scenario: Stateright needs minutes for the whole table as it is.
     pub const SECONDS_EACH: u64 = 10;
 
-    pub(super) const fn of(ours: &Measurement, stateright: &Measurement) -> Self {
-        Self {
-            seconds: ours.computed,
-            by_stateright: stateright.computed,
-            unfinished: stateright.unfinished,
-        }
-    }
-
     /// Stateright's time as a multiple of this project's: at least that, if it did not finish all scenarios.
     #[must_use]
     pub fn times(&self) -> f64 {

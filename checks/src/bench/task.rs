@@ -106,7 +106,8 @@ impl Request {
         }
         let counted = explored.generated.unwrap_or_default();
         // Stateright counts the first state as a step.
-        let steps = if search.is_stateright() { counted.saturating_sub(1) } else { counted };
+        let is_stateright = matches!(search, Search::BreadthFirst | Search::DepthFirst);
+        let steps = counted.saturating_sub(usize::from(is_stateright));
         let (columns, truncated) = (entry.cluster.columns(), ticket.cause());
         let Exploration { states, depth, bytes, .. } = explored;
         Ok(Measurement { columns, states, steps, depth, bytes, truncated, ..taken })
@@ -160,10 +161,6 @@ impl Search {
     /// The searches that are compared in memory.
     pub const IN_MEMORY: [Self; 3] =
         [Self::Engine { threads: 1 }, Self::Engine { threads: 2 }, Self::Compressed];
-
-    const fn is_stateright(self) -> bool {
-        matches!(self, Self::BreadthFirst | Self::DepthFirst)
-    }
 
     /// Explores until all verdicts are known, as `check run` does: with symmetry reduction, if the search has it.
     fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {

@@ -18,6 +18,8 @@ const HEADS: [&str; 7] = [
     "processor",
 ];
 
+const BAR_HEADS: [&str; 4] = ["asked of it", "bar", "found", ""];
+
 /// Writes the report for a terminal.
 ///
 /// # Errors
@@ -26,7 +28,7 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{}", styled(Tone::Quiet, &machine(report)))?;
     for compared in &report.compared {
         writeln!(out, "\n{}", styled(Tone::Loud, &heading(compared)))?;
-        writeln!(out, "{}", lined_up(HEADS, compared.rows.iter().map(cells)))?;
+        writeln!(out, "{}", lined_up(&HEADS, compared.rows.iter().map(cells)))?;
         for sentence in sentences(compared) {
             writeln!(out, " {sentence}")?;
         }
@@ -42,15 +44,14 @@ pub fn table(report: &Report, out: &mut dyn Write) -> io::Result<()> {
     let bars = Bar::all(report);
     if !bars.is_empty() {
         let rows = bars.iter().map(|bar| {
-            let [what, asked, found] = bar.told();
             let tone = match bar.verdict {
                 Verdict::Met => Tone::Good,
                 Verdict::Missed => Tone::Bad,
                 Verdict::TooNoisy => Tone::Open,
             };
-            [what, asked, found, styled(tone, &bar.verdict.to_string())]
+            bar_cells(bar, styled(tone, &bar.verdict.to_string()))
         });
-        writeln!(out, "\n{}", lined_up(["asked of it", "bar", "found", ""], rows))?;
+        writeln!(out, "\n{}", lined_up(&BAR_HEADS, rows))?;
     }
     writeln!(out, "\n{}", styled(Tone::Quiet, &noise(report)))
 }
@@ -61,7 +62,7 @@ pub fn markdown(report: &Report) -> String {
     let mut text = format!("{}\n\n", machine(report));
     for compared in &report.compared {
         text.push_str(&format!("**{}**\n\n", heading(compared)));
-        text.push_str(&ruled(HEADS, compared.rows.iter().map(cells)));
+        text.push_str(&ruled(&HEADS, compared.rows.iter().map(cells)));
         let sentences: Vec<_> = sentences(compared).collect();
         if !sentences.is_empty() {
             text.push_str(&format!("\n{}\n", sentences.join(" ")));
@@ -73,11 +74,8 @@ pub fn markdown(report: &Report) -> String {
     }
     let bars = Bar::all(report);
     if !bars.is_empty() {
-        let rows = bars.iter().map(|bar| {
-            let [what, asked, found] = bar.told();
-            [what, asked, found, bar.verdict.to_string()]
-        });
-        text.push_str(&ruled(["asked of it", "bar", "found", ""], rows));
+        let rows = bars.iter().map(|bar| bar_cells(bar, bar.verdict.to_string()));
+        text.push_str(&ruled(&BAR_HEADS, rows));
         text.push('\n');
     }
     text + &noise(report) + "\n"
@@ -98,7 +96,11 @@ fn heading(compared: &Compared) -> String {
     format!("{scenario}: {states} states of {columns} numbers, {steps} steps{depth}")
 }
 
-fn cells(row: &Row) -> [String; 7] {
+fn bar_cells(bar: &Bar, verdict: String) -> Vec<String> {
+    bar.told().into_iter().chain([verdict]).collect()
+}
+
+fn cells(row: &Row) -> Vec<String> {
     let or_none = |told: Option<String>| told.unwrap_or_else(|| "-".to_owned());
     let with =
         |digits: usize, unit: &'static str| move |value: f64| format!("{value:.digits$}{unit}");
@@ -109,7 +111,7 @@ fn cells(row: &Row) -> [String; 7] {
     } else {
         row.seconds.told(with(2, " s"))
     };
-    [
+    vec![
         row.name.clone(),
         row.rate.told(|rate| format!("{:.2}", rate / 1e6)),
         or_none(row.times_reference.map(|times| times.told(with(1, "")))),
@@ -169,11 +171,8 @@ fn others(report: &Report) -> impl Iterator<Item = String> {
 fn noise(report: &Report) -> String {
     let percent = |value: f64| format!("{:.0} %", value * 100.0);
     let spread = report.noisiest().filter(|_| report.repetitions > 1).map(|(compared, row)| {
-        let spread = percent(row.rate.spread());
-        format!(
-            "The ends of a rate are at most {spread} of it apart ({}: {}).",
-            compared.scenario, row.name
-        )
+        let (spread, scenario) = (percent(row.rate.spread()), &compared.scenario);
+        format!("The ends of a rate are at most {spread} of it apart ({scenario}: {}).", row.name)
     });
     let share = report.share().map(|share| {
         let share = share.told(percent);
@@ -184,17 +183,12 @@ fn noise(report: &Report) -> String {
 }
 
 /// A table without lines. Columns after the first are right-aligned.
-fn lined_up<const COLUMNS: usize>(
-    heads: [&str; COLUMNS],
-    rows: impl Iterator<Item = [String; COLUMNS]>,
-) -> String {
-    let rows = once(heads.map(|head| styled(Tone::Quiet, head))).chain(rows);
-    columns(&rows.map(Vec::from).collect::<Vec<_>>(), |_, column| column > 0)
+fn lined_up(heads: &[&str], rows: impl Iterator<Item = Vec<String>>) -> String {
+    let heads = heads.iter().map(|head| styled(Tone::Quiet, head)).collect();
+    columns(&once(heads).chain(rows).collect::<Vec<_>>(), |_, column| column > 0)
 }
 
-fn ruled<const COLUMNS: usize>(
-    heads: [&str; COLUMNS],
-    rows: impl Iterator<Item = [String; COLUMNS]>,
-) -> String {
-    markdown_table(heads, 1..COLUMNS, rows.map(|row| row.map(|text| cell(&text))).collect())
+fn ruled(heads: &[&str], rows: impl Iterator<Item = Vec<String>>) -> String {
+    let rows = rows.map(|row| row.iter().map(|text| cell(text)).collect::<Vec<_>>());
+    markdown_table(heads, 1..heads.len(), rows)
 }

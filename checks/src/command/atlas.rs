@@ -5,13 +5,13 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 
 use super::Limits;
 use crate::atlas::leaderless::{self, Cell, LARGEST};
 use crate::atlas::multi_leader::{self, Chart, Mark, Row, charts};
 use crate::catalog::families;
-use crate::command::document::{nearest_root, record_atlases};
+use crate::command::document::{Mapped, nearest_root, record_atlases};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::verdict::Status;
@@ -55,35 +55,21 @@ pub struct Atlas {
     limits: Limits,
 }
 
-/// The families that have an atlas.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum Mapped {
-    /// Grids over n, w and r, repairs, versions, faults.
-    Leaderless,
-    /// Grids over conflict rules, data types, home regions, locks, certification, faults.
-    MultiLeader,
-}
-
 impl Atlas {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         if self.recorded {
-            let root = nearest_root()?;
-            let grids = match self.family {
-                Mapped::Leaderless => leaderless::grid(&leaderless::Atlas::read(&root)?),
-                Mapped::MultiLeader => {
-                    multi_leader::grid(&families(), &multi_leader::Atlas::read(&root)?)
-                }
-            };
-            write!(out, "{grids}")?;
+            write!(out, "{}", self.family.recorded(&nearest_root()?, &families())?)?;
             return Ok(Status::Fine);
         }
-        match self.family {
-            Mapped::Leaderless => self.leaderless(out),
-            Mapped::MultiLeader => self.multi_leader(out),
-        }
+        let is_truncated = match self.family {
+            Mapped::Leaderless => self.leaderless(out)?,
+            Mapped::MultiLeader => self.multi_leader(out)?,
+        };
+        Ok(if is_truncated { Status::Truncated } else { Status::Fine })
     }
 
-    fn leaderless(self, out: &mut dyn Write) -> Result<Status, Failure> {
+    /// Explores the cells, and prints their grids. Returns whether a search ended early.
+    fn leaderless(self, out: &mut dyn Write) -> Result<bool, Failure> {
         let (from, n) = (self.from.unwrap_or(SMALLEST), self.n.unwrap_or(USUALLY_LARGEST));
         if from > n {
             return Err(Failure::Usage(format!("--from {from} is more than --n {n}")));
@@ -103,11 +89,11 @@ impl Atlas {
             noted(leaderless::Atlas::read(&root)?).write(&root)?;
             rewrite(&root, out)?;
         }
-        let is_truncated = grades.iter().any(|grade| grade.letters().contains('?'));
-        Ok(if is_truncated { Status::Truncated } else { Status::Fine })
+        Ok(grades.iter().any(|grade| grade.letters().contains('?')))
     }
 
-    fn multi_leader(self, out: &mut dyn Write) -> Result<Status, Failure> {
+    /// The same for the lines of all charts.
+    fn multi_leader(self, out: &mut dyn Write) -> Result<bool, Failure> {
         if self.from.is_some() || self.n.is_some() {
             let said = "--from and --n are of leaderless replication: the charts of multi-leader replication have their own sizes";
             return Err(Failure::Usage(said.to_owned()));
@@ -118,8 +104,6 @@ impl Atlas {
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
         let found = multi_leader::survey(&families, &rows, self.time(), resources)?;
-        let is_truncated =
-            found.iter().any(|marks| marks.0.values().any(|mark| *mark == Mark::Undecided));
         let noted = |mut atlas: multi_leader::Atlas| {
             rows.iter().zip(&found).for_each(|(row, marks)| atlas.note(row, marks.clone()));
             atlas
@@ -135,7 +119,7 @@ impl Atlas {
             atlas.write(&root)?;
             rewrite(&root, out)?;
         }
-        Ok(if is_truncated { Status::Truncated } else { Status::Fine })
+        Ok(found.iter().any(|marks| marks.0.values().any(|mark| *mark == Mark::Undecided)))
     }
 
     /// The elements of `all` with the fault that the command line names, or all of them.
@@ -148,9 +132,8 @@ impl Atlas {
         let known: BTreeSet<_> = all.iter().map(fault).collect();
         if !known.contains(wanted.as_str()) {
             let known = known.into_iter().collect::<Vec<_>>().join(", ");
-            return Err(Failure::Usage(format!(
-                "no fault is called \"{wanted}\": there are {known}"
-            )));
+            let said = format!("no fault is called \"{wanted}\": there are {known}");
+            return Err(Failure::Usage(said));
         }
         all.retain(|one| fault(one) == wanted);
         Ok(all)

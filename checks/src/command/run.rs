@@ -9,7 +9,7 @@ use clap::Args;
 use holdfast_search::may_resume;
 
 use super::prove::tell_proved;
-use super::together::Together;
+use super::together::{Joined, Together};
 use super::{Limits, Tiers};
 use crate::catalog::{Entry, Family, families};
 
@@ -87,8 +87,8 @@ impl Run {
         }
         interrupt::listen();
         let begun = Instant::now();
-        if self.together.is_asked_for() {
-            let joined = self.together.explore(&wanted, self.filter.as_deref(), &self.limits)?;
+        if let Some(part) = self.together.part(&self.limits)? {
+            let joined = Joined::explore(part, &wanted, self.filter.as_deref(), &self.limits)?;
             if joined.reports() {
                 self.report(slice::from_ref(&joined.outcome), begun, &families, out)?;
             }
@@ -113,7 +113,8 @@ impl Run {
         families: &[Family],
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let format = self.format_of(outcomes);
+        let usual = if outcomes.len() == 1 { Format::Table } else { Format::Summary };
+        let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
         if format == Format::Summary {
             summary(outcomes, begun.elapsed(), width(), out)?;
             if self.filter.is_none() {
@@ -130,11 +131,6 @@ impl Run {
             anstream::eprintln!("{}: written", folder.join("index.html").display());
         }
         Ok(())
-    }
-
-    fn format_of(&self, outcomes: &[Outcome<'_>]) -> Format {
-        let usual = if outcomes.len() == 1 { Format::Table } else { Format::Summary };
-        if self.all { Format::Table } else { self.format.unwrap_or(usual) }
     }
 
     /// The plan for checkpoints, if they were asked for.

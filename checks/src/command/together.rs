@@ -11,7 +11,7 @@ use clap::Args;
 use super::Limits;
 use crate::catalog::Entry;
 use crate::error::Failure;
-use crate::explore::{Exploration, Supervisor, Ticket};
+use crate::explore::Supervisor;
 use crate::report::{Outcome, Progress};
 use crate::scale_out::{Hosts, Part, Share, Team};
 use crate::units::{duration, thousands};
@@ -49,22 +49,34 @@ pub(super) struct Joined<'a> {
 }
 
 impl Together {
-    /// Whether several processes were asked for.
-    pub(super) const fn is_asked_for(&self) -> bool {
-        self.hosts.is_some()
+    /// The part of this process, if several were asked for.
+    ///
+    /// # Errors
+    /// If the file of hosts is invalid, or has no line for this process.
+    pub(super) fn part(&self, limits: &Limits) -> Result<Option<Part>, Failure> {
+        let (Some(file), Some(process)) = (&self.hosts, self.process) else { return Ok(None) };
+        let hosts = Hosts::read(file)?;
+        if process >= hosts.count() {
+            let (file, last) = (file.display(), hosts.count() - 1);
+            let said = format!("there is no process {process}: {file} has those from 0 to {last}");
+            return Err(Failure::Usage(said));
+        }
+        let threads = limits.threads.unwrap_or(1);
+        Ok(Some(Part { hosts, process, threads, within: self.patience.unwrap_or(PATIENCE) }))
     }
+}
 
+impl<'a> Joined<'a> {
     /// Explores one of `entries`: the only one, or the one called `name`.
     ///
     /// # Errors
     /// If it is unclear which, or if the processes do not match.
-    pub(super) fn explore<'a>(
-        &self,
+    pub(super) fn explore(
+        part: Part,
         entries: &[&'a Entry],
         name: Option<&str>,
         limits: &Limits,
-    ) -> Result<Joined<'a>, Failure> {
-        let part = self.part(limits)?;
+    ) -> Result<Self, Failure> {
         let is_meant = |entry: &&&Entry| entries.len() == 1 || Some(entry.name) == name;
         let entry = *entries.iter().find(is_meant).ok_or_else(|| {
             let count = entries.len();
@@ -73,47 +85,23 @@ impl Together {
         let resources = limits.resources([entry.tier].into_iter(), false);
         let supervisor = Supervisor::new(resources.memory);
         let ticket = supervisor.watch(limits.time(entry.tier));
-        let (exploration, share) = explore(entry, &part, &ticket)?;
+        let properties = entry.claims.iter().map(|(what, _)| what.name);
+        let put_as = format!("{} {:?}", entry.put_as, properties.collect::<Vec<_>>());
+        let team = Team::Processes { part: &part, scenario: entry.name, put_as: &put_as };
+        let mut progress = Progress::new(1);
+        progress.start(0, entry.name, Arc::clone(&ticket));
+        let (exploration, share) = thread::scope(|scope| {
+            let explored = scope.spawn(|| entry.cluster.explore_together(&team, &ticket));
+            while !explored.is_finished() {
+                progress.refresh();
+                thread::sleep(REFRESH);
+            }
+            explored.join().unwrap_or_else(|payload| std::panic::resume_unwind(payload))
+        })?;
         let judgement = entry.judgement(exploration);
-        Ok(Joined { outcome: Outcome { entry, judgement }, part, share })
+        Ok(Self { outcome: Outcome { entry, judgement }, part, share })
     }
 
-    fn part(&self, limits: &Limits) -> Result<Part, Failure> {
-        let file = self.hosts.clone().unwrap_or_default();
-        let hosts = Hosts::read(&file)?;
-        let (process, count) = (self.process.unwrap_or_default(), hosts.count());
-        if process >= count {
-            let last = count - 1;
-            let file = file.display();
-            let said = format!("there is no process {process}: {file} has those from 0 to {last}");
-            return Err(Failure::Usage(said));
-        }
-        let threads = limits.threads.unwrap_or(1);
-        Ok(Part { hosts, process, threads, within: self.patience.unwrap_or(PATIENCE) })
-    }
-}
-
-fn explore(
-    entry: &Entry,
-    part: &Part,
-    ticket: &Arc<Ticket>,
-) -> Result<(Exploration, Share), Failure> {
-    let properties = entry.claims.iter().map(|(what, _)| what.name);
-    let put_as = format!("{} {:?}", entry.put_as, properties.collect::<Vec<_>>());
-    let team = Team::Processes { part, scenario: entry.name, put_as: &put_as };
-    let mut progress = Progress::new(1);
-    progress.start(0, entry.name, Arc::clone(ticket));
-    thread::scope(|scope| {
-        let explored = scope.spawn(|| entry.cluster.explore_together(&team, ticket));
-        while !explored.is_finished() {
-            progress.refresh();
-            thread::sleep(REFRESH);
-        }
-        explored.join().unwrap_or_else(|payload| std::panic::resume_unwind(payload))
-    })
-}
-
-impl Joined<'_> {
     /// Whether this process prints the report.
     pub(super) const fn reports(&self) -> bool {
         self.part.process == 0

@@ -1,5 +1,7 @@
 //! Differences from claims, grouped by their common cause.
 
+use std::collections::BTreeSet;
+
 use holdfast_cluster::Verdict;
 
 use super::Outcome;
@@ -59,34 +61,24 @@ impl<'a> Difference<'a> {
 
 /// Assigns each scenario with a difference to its nearest cause.
 pub(super) fn causes<'a>(outcomes: &'a [Outcome<'a>]) -> Vec<Cause<'a>> {
-    let mut all: Vec<_> = outcomes
-        .iter()
-        .flat_map(|outcome| differences(outcome).into_iter().map(move |one| (outcome, one)))
-        .collect();
+    let mut all = Vec::new();
+    for outcome @ Outcome { judgement, .. } in outcomes {
+        if let End::Panicked { message, trace } = &judgement.exploration.end {
+            all.push((outcome, Difference::Panic { message, trace: trace.as_ref() }));
+        }
+        let wrong = judgement.judged.iter().filter(|judged| judged.is_wrong());
+        all.extend(wrong.map(|judged| (outcome, Difference::Property(judged))));
+    }
     all.sort_by_key(|(_, difference)| difference.distance());
     let mut causes = Vec::new();
     while let Some((first, nearest)) = all.first().copied() {
         let shares = |(outcome, other): &&(&Outcome<'_>, Difference<'_>)| {
             outcome.entry.family == first.entry.family && other.name() == nearest.name()
         };
-        let mut explained: Vec<_> =
+        let explained: BTreeSet<_> =
             all.iter().filter(shares).map(|(outcome, _)| outcome.entry.name).collect();
-        explained.sort_unstable();
-        explained.dedup();
-        all.retain(|(outcome, _)| explained.binary_search(&outcome.entry.name).is_err());
+        all.retain(|(outcome, _)| !explained.contains(outcome.entry.name));
         causes.push(Cause { outcome: first, difference: nearest, others: explained.len() - 1 });
     }
     causes
-}
-
-fn differences<'a>(outcome: &'a Outcome<'_>) -> Vec<Difference<'a>> {
-    let judgement = &outcome.judgement;
-    let panic = match &judgement.exploration.end {
-        End::Panicked { message, trace } => {
-            Some(Difference::Panic { message, trace: trace.as_ref() })
-        }
-        End::Exhausted | End::Satisfied | End::Truncated(_) => None,
-    };
-    let wrong = judgement.judged.iter().filter(|judged| judged.is_wrong());
-    panic.into_iter().chain(wrong.map(Difference::Property)).collect()
 }

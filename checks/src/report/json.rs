@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use holdfast_cluster::{Kind, Verdict};
+use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
 use super::{Outcome, status};
@@ -27,13 +27,13 @@ pub(crate) const fn word(status: Status) -> &'static str {
 
 fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
     let exploration = &judgement.exploration;
-    let (truncated, panicked) = match &exploration.end {
-        End::Exhausted | End::Satisfied => (Value::Null, Value::Null),
-        End::Truncated(cause) => (json!(cause.to_string()), Value::Null),
+    let panicked = match &exploration.end {
+        End::Exhausted | End::Satisfied | End::Truncated(_) => Value::Null,
         End::Panicked { message, trace } => {
-            (Value::Null, json!({ "message": message, "trace": told(trace.as_ref()) }))
+            json!({ "message": message, "trace": told(trace.as_ref()) })
         }
     };
+    let coverage = exploration.coverage.iter().map(|(kind, steps)| (kind.to_string(), *steps));
     json!({
         "family": entry.family,
         "section": entry.section,
@@ -48,17 +48,13 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
         "bytes_a_state": exploration.bytes_a_state(),
         "compressed": exploration.kept.compressed,
         "bytes_on_disk": exploration.kept.on_disk,
-        "coverage": coverage(&exploration.coverage),
+        "coverage": coverage.collect::<Value>(),
         "seconds": exploration.time.as_secs_f64(),
-        "truncated": truncated,
+        "truncated": judgement.truncated().map(|cause| cause.to_string()),
         "growing": exploration.growing,
         "panicked": panicked,
         "properties": judgement.told().map(property).collect::<Vec<_>>(),
     })
-}
-
-fn coverage(kinds: &[(Kind, usize)]) -> Value {
-    kinds.iter().map(|(kind, steps)| (kind.to_string(), json!(steps))).collect()
 }
 
 fn property(judged: &Judged) -> Value {
@@ -69,7 +65,7 @@ fn property(judged: &Judged) -> Value {
     json!({
         "property": judged.statement.name,
         "sentence": judged.statement.sentence,
-        "expected": judged.claimed.map(verdict),
+        "expected": judged.claimed.map(Finding::Decided).map(finding),
         "found": finding(judged.finding),
         "as_expected": judged.is_fine(),
         "path": path,
@@ -80,18 +76,14 @@ fn property(judged: &Judged) -> Value {
 
 pub(crate) fn finding(finding: Finding) -> Value {
     match finding {
-        Finding::Decided(decided) => verdict(decided),
+        Finding::Decided(Verdict::Holds) => json!({ "verdict": "holds" }),
+        Finding::Decided(Verdict::Violated { steps }) => {
+            json!({ "verdict": "violated", "steps": steps })
+        }
+        Finding::Decided(Verdict::Reached) => json!({ "verdict": "reached" }),
+        Finding::Decided(Verdict::Unreachable) => json!({ "verdict": "unreachable" }),
         Finding::ReachedIn(steps) => json!({ "verdict": "reached", "steps": steps }),
         Finding::Undecided => json!({ "verdict": "undecided" }),
-    }
-}
-
-fn verdict(verdict: Verdict) -> Value {
-    match verdict {
-        Verdict::Holds => json!({ "verdict": "holds" }),
-        Verdict::Violated { steps } => json!({ "verdict": "violated", "steps": steps }),
-        Verdict::Reached => json!({ "verdict": "reached" }),
-        Verdict::Unreachable => json!({ "verdict": "unreachable" }),
     }
 }
 

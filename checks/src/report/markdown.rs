@@ -36,7 +36,7 @@ pub fn verdicts<'a>(outcomes: impl IntoIterator<Item = &'a Outcome<'a>>) -> Stri
             ]);
         }
     }
-    table(["question", "configuration", "faults", "property", "verdict", "states"], 5..6, rows)
+    table(&["question", "configuration", "faults", "property", "verdict", "states"], 5..6, rows)
 }
 
 /// The number of states. After a truncated search it is a lower bound.
@@ -58,18 +58,24 @@ pub fn verdict(finding: Finding, judgement: &Judgement) -> String {
 }
 
 /// A table. The columns in `numbers` are aligned on the right.
-pub(crate) fn table<const COLUMNS: usize>(
-    heads: [&str; COLUMNS],
+pub(crate) fn table(
+    heads: &[impl AsRef<str>],
     numbers: Range<usize>,
-    rows: Vec<[String; COLUMNS]>,
+    rows: impl IntoIterator<Item: AsRef<[String]>>,
 ) -> String {
     let side = |column| if numbers.contains(&column) { "--:|" } else { "---|" };
-    let rule: String = (0..COLUMNS).map(side).collect();
-    format!("{}|{rule}\n{}", row(heads.map(cell)), rows.into_iter().map(row).collect::<String>())
+    let rule: String = (0..heads.len()).map(side).collect();
+    let heads: Vec<_> = heads.iter().map(|head| cell(head.as_ref())).collect();
+    let rows: String = rows.into_iter().map(|cells| line(cells.as_ref())).collect();
+    format!("{}|{rule}\n{rows}", line(&heads))
 }
 
 /// One row of a table.
 pub fn row<const COLUMNS: usize>(cells: [String; COLUMNS]) -> String {
+    line(&cells)
+}
+
+fn line(cells: &[String]) -> String {
     format!("| {} |\n", cells.join(" | "))
 }
 

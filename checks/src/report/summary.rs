@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use super::causes::{Cause, Difference, causes};
 use super::known_for::known_for;
-use super::{Outcome, Tone, by_family, count, rule, status, styled, trace, wrap_whole as wrap};
+use super::{
+    Outcome, Tone, by_family, columns, count, rule, status, styled, trace, wrap_whole as wrap,
+};
 use crate::catalog::program;
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
@@ -104,12 +106,9 @@ fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::
         rows.push(row("all", outcomes));
     }
     let heads = ["protocol", "scenarios", "as claimed", "states", "search time"].map(str::to_owned);
-    let longest = |column: usize| {
-        let cells = rows.iter().chain([&heads]).map(|row| row[column].chars().count());
-        cells.max().unwrap_or_default()
-    };
-    let widths: [usize; 5] = std::array::from_fn(longest);
-    if widths.iter().sum::<usize>() + 2 * widths.len() > width {
+    let cells: Vec<_> = [&heads].into_iter().chain(&rows).map(|row| row.to_vec()).collect();
+    let table = columns(&cells, |_, column| column > 0);
+    if table.lines().any(|line| line.chars().count() >= width) {
         for [name, scenarios, fine, states, time] in rows {
             writeln!(out, "{}", styled(Tone::Loud, &name))?;
             writeln!(out, "  {fine} of {scenarios} scenarios as claimed")?;
@@ -117,14 +116,9 @@ fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::
         }
         return writeln!(out);
     }
-    let line = |row: &[String; 5]| {
-        let (name, numbers) = (&row[0], row[1..].iter().zip(&widths[1..]));
-        let numbers: String = numbers.map(|(cell, width)| format!("  {cell:>width$}")).collect();
-        format!("{name:first$}{numbers}", first = widths[0])
-    };
-    writeln!(out, "{}", styled(Tone::Quiet, &line(&heads)))?;
-    for row in &rows {
-        writeln!(out, "{}", line(row))?;
+    for (index, line) in table.lines().map(str::trim_start).enumerate() {
+        let line = if index == 0 { &styled(Tone::Quiet, line) } else { line };
+        writeln!(out, "{line}")?;
     }
     writeln!(out)
 }

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
+use console::measure_text_width;
 use holdfast_cluster::Verdict;
 
 use super::{Outcome, by_section, columns, count, rule, status, terminal_width, trace};
@@ -52,7 +53,8 @@ pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result
     for (heading, chunk) in by_section(outcomes) {
         writeln!(out, "{}", styled(Tone::Loud, &heading))?;
         let table = section(chunk);
-        match terminal_width().filter(|width| *width < widest(&table)) {
+        let widest = table.lines().map(measure_text_width).max().unwrap_or_default();
+        match terminal_width().filter(|width| *width < widest) {
             Some(width) => stacked(chunk, width, out)?,
             None => writeln!(out, "{table}\n")?,
         }
@@ -61,12 +63,6 @@ pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result
         unexpected(outcome, out)?;
     }
     summary(outcomes, out)
-}
-
-/// The width of the longest line, without colour codes.
-fn widest(table: &str) -> usize {
-    let plain = anstream::adapter::strip_str(table).to_string();
-    plain.lines().map(|line| line.chars().count()).max().unwrap_or_default()
 }
 
 /// The same for a terminal that is too narrow for a table. Names are never cut.

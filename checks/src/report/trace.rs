@@ -10,13 +10,27 @@ const FEW_STEPS: usize = 8;
 /// The steps for a terminal. Effects are on lines of their own.
 #[must_use]
 pub fn steps(trace: &Trace) -> String {
-    let width = trace.story.moments.len().to_string().len();
+    signed(trace, " ")
+}
+
+/// The same with the violation or witness marked.
+#[must_use]
+pub fn steps_to(trace: &Trace, finding: &str) -> String {
+    let sign: String = finding.chars().take(1).collect();
+    format!("{}{finding}\n", signed(trace, &sign))
+}
+
+/// The steps with `sign` before the last one, unless steps repeat for ever.
+fn signed(trace: &Trace, sign: &str) -> String {
+    let last = trace.story.moments.len();
+    let width = last.to_string().len();
     let mut out = String::new();
     for (index, moment) in trace.story.moments.iter().enumerate() {
         if trace.story.begins_cycle(index) {
             out.push_str("  and then for ever:\n");
         }
-        out += &format!("  {:>width$}. {}.\n", index + 1, moment.headline);
+        let sign = if index + 1 == last && trace.story.cycle == 0 { sign } else { " " };
+        out += &format!("{sign} {:>width$}. {}.\n", index + 1, moment.headline);
         for detail in moment.details() {
             out += &format!("  {:width$}    {detail}\n", "");
         }
@@ -25,25 +39,6 @@ pub fn steps(trace: &Trace) -> String {
         out += &format!("  {ending}\n");
     }
     out
-}
-
-/// The same with the violation or witness marked.
-#[must_use]
-pub fn steps_to(trace: &Trace, finding: &str) -> String {
-    let told = steps(trace);
-    // Aligned with the text after the step's number.
-    let last = trace.story.moments.len();
-    let width = last.to_string().len();
-    let sign: String = finding.chars().take(1).collect();
-    let number = format!("  {last:>width$}. ");
-    let marked = format!("{sign} {last:>width$}. ");
-    match told.rfind(&number) {
-        Some(at) if trace.story.cycle == 0 && last > 0 => {
-            let (before, rest) = told.split_at(at);
-            format!("{before}{marked}{}{finding}\n", &rest[number.len()..])
-        }
-        Some(_) | None => format!("{told}{finding}\n"),
-    }
 }
 
 /// The steps in lines of `width` characters, with changed states but without sent messages. Long traces have neither.

@@ -3,39 +3,29 @@
 /// Breaks text into lines of at most `width` characters. Longer words are cut.
 #[must_use]
 pub fn wrap(words: &str, width: usize) -> Vec<String> {
-    wrapped(words, width.max(1), true)
+    wrapped(words, width, width.max(1))
 }
 
 /// The same, but a longer word, such as a name, stays whole on a line of its own.
 #[must_use]
 pub fn wrap_whole(words: &str, width: usize) -> Vec<String> {
-    wrapped(words, width.max(1), false)
+    wrapped(words, width, usize::MAX)
 }
 
-fn wrapped(words: &str, width: usize, cuts: bool) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    let mut length = 0;
+/// Words of more than `longest` characters are cut.
+fn wrapped(words: &str, width: usize, longest: usize) -> Vec<String> {
+    let mut lines: Vec<Vec<char>> = Vec::new();
     for word in words.split(' ') {
-        let mut letters: Vec<_> = word.chars().collect();
-        if length > 0 && length + 1 + letters.len() > width {
-            lines.push(String::new());
-            length = 0;
+        let letters: Vec<_> = word.chars().collect();
+        match lines.last_mut() {
+            Some(line) if line.len() + 1 + letters.len() <= width => {
+                line.push(' ');
+                line.extend(letters);
+            }
+            Some(_) | None => lines.extend(letters.chunks(longest).map(Vec::from)),
         }
-        while cuts && letters.len() > width {
-            let rest = letters.split_off(width);
-            lines.extend([letters.into_iter().collect(), String::new()]);
-            letters = rest;
-        }
-        let line = lines.last_mut().expect("there is a line from the beginning");
-        if length > 0 {
-            line.push(' ');
-            length += 1;
-        }
-        length += letters.len();
-        line.extend(letters);
     }
-    lines.retain(|line| !line.is_empty());
-    lines
+    lines.into_iter().map(String::from_iter).collect()
 }
 
 #[cfg(test)]

@@ -36,24 +36,16 @@ pub struct Cell {
     pub w: u8,
 }
 
-/// A fault besides delayed and lost messages.
-struct Fault {
-    name: &'static str,
-    flags: &'static str,
-    /// Whether it only matters to rules that read clocks.
-    concerns_clocks: bool,
-}
-
-const FAULTS: &[Fault] = &[
-    Fault { name: "nothing", flags: "", concerns_clocks: false },
-    Fault { name: "a crash", flags: "--crashes 1", concerns_clocks: false },
-    Fault { name: "a lost disk", flags: "--amnesias 1", concerns_clocks: false },
-    Fault {
-        name: "a clock that is ahead",
-        flags: "--ticks 1 --clock-skew 1",
-        concerns_clocks: true,
-    },
+/// The faults besides delayed and lost messages, with their flags.
+const FAULTS: &[(&str, &str)] = &[
+    ("nothing", ""),
+    ("a crash", "--crashes 1"),
+    ("a lost disk", "--amnesias 1"),
+    (CLOCK_AHEAD, "--ticks 1 --clock-skew 1"),
 ];
+
+/// The fault that only matters to rules that read clocks.
+const CLOCK_AHEAD: &str = "a clock that is ahead";
 
 /// The versioning rules, and whether each reads a clock.
 const VERSIONS: &[(&str, bool)] =
@@ -66,8 +58,8 @@ impl Cell {
     /// All cells with this n, in the order of the grid.
     pub fn all(n: u8) -> impl Iterator<Item = Self> {
         let faulty = VERSIONS.iter().flat_map(|(versions, reads_clock)| {
-            let faults = FAULTS.iter().filter(|fault| *reads_clock || !fault.concerns_clocks);
-            faults.map(|fault| (*versions, fault.name))
+            let faults = FAULTS.iter().filter(|(fault, _)| *reads_clock || *fault != CLOCK_AHEAD);
+            faults.map(|(fault, _)| (*versions, *fault))
         });
         faulty.flat_map(move |(versions, fault)| {
             WRITE_BACKS.iter().flat_map(move |(write_back, _)| {
@@ -106,7 +98,7 @@ impl Cell {
 
     fn flags(&self, w: &str, r: &str, write_back: &str) -> Vec<String> {
         let Self { n, versions, fault, .. } = *self;
-        let fault = FAULTS.iter().find(|known| known.name == fault).map_or("", |known| known.flags);
+        let fault = FAULTS.iter().find(|(name, _)| *name == fault).map_or("", |(_, flags)| flags);
         let flags = format!(
             "--n {n} --w {w} --r {r} --write-back {write_back} --versions {versions} --suspicions 0 {fault}"
         );

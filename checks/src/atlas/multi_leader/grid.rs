@@ -26,46 +26,33 @@ pub fn grid(families: &[Family], atlas: &Atlas) -> String {
         let rows: Vec<_> = chart.all_rows().collect();
         let known: Vec<_> = rows.iter().filter_map(|row| atlas.marks(row)).collect();
         if !known.is_empty() {
-            let promises = Promises::of(families, &chart, &known);
-            text.push_str(&promises.legend(&chart));
-            let faults = chart.faults.iter();
-            text.extend(faults.map(|fault| block(&chart, fault, &promises, atlas)));
+            let (kept, broken) = promises(families, &chart, &known);
+            text.push_str(&legend(&chart, &kept, &broken));
+            text.extend(chart.faults.iter().map(|fault| block(&chart, fault, &broken, atlas)));
         }
     }
     text
 }
 
-/// The properties of a chart.
-struct Promises<'a> {
-    /// Those that hold in every line.
-    kept: Vec<&'a str>,
-    /// Those that some line violates: the columns.
-    broken: Vec<&'a str>,
+/// The properties of a chart: those that hold in every line, and the others, which are its columns.
+fn promises(families: &[Family], chart: &Chart, known: &[&Marks]) -> (Vec<String>, Vec<String>) {
+    let names: BTreeSet<_> = known.iter().flat_map(|marks| marks.0.keys().cloned()).collect();
+    let mut names = Vec::from_iter(names);
+    names.sort_by_key(|name| place(families, chart.family, name));
+    names.into_iter().partition(|name| {
+        known.iter().filter_map(|marks| marks.0.get(name)).all(|mark| *mark == Mark::Holds)
+    })
 }
 
-impl<'a> Promises<'a> {
-    fn of(families: &[Family], chart: &Chart, known: &[&'a Marks]) -> Self {
-        let names: BTreeSet<_> = known.iter().flat_map(|marks| marks.0.keys()).collect();
-        let mut names: Vec<_> = names.into_iter().map(String::as_str).collect();
-        names.sort_by_key(|name| place(families, chart.family, name));
-        let is_kept = |name: &&str| {
-            let marks = known.iter().filter_map(|marks| marks.0.get(*name));
-            marks.into_iter().all(|mark| *mark == Mark::Holds)
-        };
-        let (kept, broken) = names.into_iter().partition(is_kept);
-        Self { kept, broken }
+fn legend(chart: &Chart, kept: &[String], broken: &[String]) -> String {
+    let mut text = format!("\n== {} ==\n", chart.title);
+    for (letter, name) in ('a'..).zip(broken) {
+        let _ = writeln!(text, "{letter}  {name}");
     }
-
-    fn legend(&self, chart: &Chart) -> String {
-        let mut text = format!("\n== {} ==\n", chart.title);
-        for (letter, name) in ('a'..).zip(&self.broken) {
-            let _ = writeln!(text, "{letter}  {name}");
-        }
-        if !self.kept.is_empty() {
-            let _ = writeln!(text, "kept in every line: {}", self.kept.join(", "));
-        }
-        text
+    if !kept.is_empty() {
+        let _ = writeln!(text, "kept in every line: {}", kept.join(", "));
     }
+    text
 }
 
 /// The order of properties: those of replicas first, then guarantees of clients from strong to weak.
@@ -78,7 +65,7 @@ fn place(families: &[Family], family: &str, promise: &str) -> (usize, usize) {
 }
 
 /// The lines of a chart with one fault. For all but the first fault, only lines that differ.
-fn block(chart: &Chart, fault: &Fault, promises: &Promises<'_>, atlas: &Atlas) -> String {
+fn block(chart: &Chart, fault: &Fault, broken: &[String], atlas: &Atlas) -> String {
     let first = chart.rows(&chart.faults[0]);
     let rows = chart.rows(fault);
     let known = rows.iter().zip(&first).filter_map(|(row, usual)| {
@@ -95,17 +82,16 @@ fn block(chart: &Chart, fault: &Fault, promises: &Promises<'_>, atlas: &Atlas) -
         let _ = writeln!(text, "{usual} of {all} lines are as under \"{name}\"");
     }
     if !lines.is_empty() {
-        text.push_str(&table(&heads, &lines, promises));
+        text.push_str(&table(&heads, &lines, broken));
     }
-    let varied = heads.iter().map(|flag| format!("--{flag} {}", flag.to_uppercase()));
-    let words = chart.base.iter().map(ToString::to_string).chain(varied);
-    let words = words.chain(fault.flags.iter().map(ToString::to_string));
-    let _ = writeln!(text, "check ask {} {}", chart.family, words.collect::<Vec<_>>().join(" "));
+    let varied: Vec<_> = heads.iter().map(|it| format!("--{it} {}", it.to_uppercase())).collect();
+    let words = [chart.base, &[varied.join(" ").as_str()], fault.flags].concat().join(" ");
+    let _ = writeln!(text, "check ask {} {words}", chart.family);
     text
 }
 
 /// A table with a line for each configuration and a column for each property.
-fn table(heads: &[&str], lines: &[(&Row, &Marks)], promises: &Promises<'_>) -> String {
+fn table(heads: &[&str], lines: &[(&Row, &Marks)], broken: &[String]) -> String {
     let width = |index: usize| {
         let values = lines.iter().map(|(row, _)| row.values[index].len());
         values.chain([heads[index].len()]).max().unwrap_or_default()
@@ -115,12 +101,12 @@ fn table(heads: &[&str], lines: &[(&Row, &Marks)], promises: &Promises<'_>) -> S
         let padded = words.iter().zip(&widths);
         padded.map(|(word, width)| format!("{word:width$}  ")).collect::<String>()
     };
-    let letters = ('a'..).take(promises.broken.len());
+    let letters = ('a'..).take(broken.len());
     let letters = letters.map(|letter| format!("{letter:>3}")).collect::<String>();
     let mut text = format!("{}{letters}\n", labels(heads));
     for (row, marks) in lines {
-        let marks = promises.broken.iter().map(|name| {
-            marks.0.get(*name).map_or_else(|| "   ".to_owned(), |mark| format!("{mark:>3}"))
+        let marks = broken.iter().map(|name| {
+            marks.0.get(name).map_or_else(|| "   ".to_owned(), |mark| format!("{mark:>3}"))
         });
         let line = format!("{}{}", labels(&row.values), marks.collect::<String>());
         let _ = writeln!(text, "{}", line.trim_end());

@@ -82,7 +82,9 @@ struct Way {
     why: String,
     /// Whose story it is.
     example: String,
-    story: Vec<String>,
+    steps: Vec<String>,
+    /// What happened in the end.
+    end: String,
     /// The names of the products that it concerns.
     concerns: BTreeSet<&'static str>,
 }
@@ -129,8 +131,12 @@ pub(super) fn execute(
             out.flush()?;
         }
     }
+    // `check reenact` needs the judge.
     #[cfg(feature = "judge")]
-    tell_servers(out)?;
+    {
+        let servers = crate::command::reenact::servers::names().map(|name| format!("`{name}`"));
+        write!(out, "\n{}", REAL.replace("SERVERS", &servers.collect::<Vec<_>>().join(", ")))?;
+    }
     writeln!(out, "\n## How promises break\n")?;
     for way in &ways {
         write(way, out)?;
@@ -140,14 +146,6 @@ pub(super) fn execute(
         writeln!(out, "| {} | {} |", product.title, product.not_covered)?;
     }
     Ok(if is_open { Status::Truncated } else { Status::Fine })
-}
-
-/// Which servers `check reenact` can start. It needs the judge.
-#[cfg(feature = "judge")]
-fn tell_servers(out: &mut dyn Write) -> Result<(), Failure> {
-    let servers = crate::command::reenact::servers::names().map(|name| format!("`{name}`"));
-    let servers = servers.collect::<Vec<_>>().join(", ");
-    Ok(write!(out, "\n{}", REAL.replace("SERVERS", &servers))?)
 }
 
 const OPEN: &str = "not decided";
@@ -220,8 +218,7 @@ fn broken(
     let known = ways.iter().position(|way| way.why == why);
     let at = known.unwrap_or_else(|| {
         let words = Words::of_product(product, chosen);
-        let mut story = words.story(trace);
-        story.push(words.told(happened(statement, Some(trace)).trim_end_matches('.')));
+        let end = words.told(happened(statement, Some(trace)).trim_end_matches('.'));
         let settings = chosen.written().join(", ");
         let settings = if settings.is_empty() {
             "its usual settings".to_owned()
@@ -229,7 +226,7 @@ fn broken(
             format!("`{settings}`")
         };
         let example = format!("{} with {settings}", product.words.name);
-        ways.push(Way { why, example, story, concerns: BTreeSet::new() });
+        ways.push(Way { why, example, steps: words.story(trace), end, concerns: BTreeSet::new() });
         ways.len() - 1
     });
     ways[at].concerns.insert(product.words.name);
@@ -240,10 +237,8 @@ fn write(way: &Way, out: &mut dyn Write) -> Result<(), Failure> {
     writeln!(out, "### {}\n", capitalised(&way.why))?;
     let concerns: Vec<_> = way.concerns.iter().copied().collect();
     writeln!(out, "Concerns {}. In {}:\n", concerns.join(", "), way.example)?;
-    let (last, steps) =
-        way.story.split_last().map_or(("", &[][..]), |(last, steps)| (last.as_str(), steps));
-    for (index, step) in steps.iter().enumerate() {
+    for (index, step) in way.steps.iter().enumerate() {
         writeln!(out, "{}. {step}.", index + 1)?;
     }
-    Ok(writeln!(out, "\n**{last}.**\n")?)
+    Ok(writeln!(out, "\n**{}.**\n", way.end)?)
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use holdfast_products::file::{Content, pasted, read};
+use holdfast_products::file::{self, Content, pasted};
 use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
@@ -166,7 +166,10 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         said.extend(older.iter().map(|(setting, usual)| (setting.name.into(), (*usual).into())));
     }
     for file in matches.get_many::<PathBuf>(CONFIG).into_iter().flatten() {
-        let content = contents(product, file)?;
+        let bytes = std::fs::read(file).map_err(failed("reading", file))?;
+        // Comments are often in other encodings, settings are in ASCII.
+        let content = file::read(product, &String::from_utf8_lossy(&bytes))
+            .map_err(|wrong| Failure::Usage(format!("{}, {wrong}", file.display())))?;
         read.push(told(product, file, &content));
         let found = content.found.into_iter();
         said.extend(found.map(|found| (found.setting.name.to_owned(), found.value)));
@@ -191,14 +194,6 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         }
     }
     Ok(Asked { chosen: Chosen::new(product, said), read })
-}
-
-/// The settings in a configuration file.
-fn contents(product: &Product, file: &Path) -> Result<Content, Failure> {
-    let bytes = std::fs::read(file).map_err(failed("reading", file))?;
-    // Comments are often in other encodings, settings are in ASCII.
-    read(product, &String::from_utf8_lossy(&bytes))
-        .map_err(|wrong| Failure::Usage(format!("{}, {wrong}", file.display())))
 }
 
 /// What was read from a file, as sentences.

@@ -19,7 +19,7 @@ pub(super) fn delays(outcomes: &[&Outcome<'_>]) -> String {
         [entry.family.to_owned(), settings, delay, format!("`{}`", entry.name)]
     });
     let heads = ["protocol", "configuration", "messages, one after the other", "scenario"];
-    markdown_table(heads, 2..3, rows.collect())
+    markdown_table(&heads, 2..3, rows)
 }
 
 /// The number of consecutive messages between the last request and the last event, which is at the same client.

@@ -46,11 +46,9 @@ pub(super) enum Generator {
     Table(fn(&[&Outcome<'_>]) -> String, Vec<&'static str>),
     /// The counterexample to a property of a scenario: as a diagram, or as a list of steps.
     Counterexample(fn(&Judged, &Trace) -> String, &'static str, usize),
-    /// Text from recorded results: of `check bench`, of an atlas, how often reads are stale, or how many seeded faults are
-    /// noticed.
-    Recorded(String),
-    /// The help of all commands.
-    Commands,
+    /// Text that needs no search: the help of all commands, or recorded results of `check bench`, of an atlas, how often
+    /// reads are stale, or how many seeded faults are noticed.
+    Known(String),
 }
 
 impl Generator {
@@ -77,16 +75,16 @@ impl Generator {
                 let form = if name == "steps" { steps } else { diagram };
                 Ok(Self::Counterexample(form, entry.name, entry.property(property)?))
             }
-            (MEASURED, []) => measured(root).map(Self::Recorded),
+            (MEASURED, []) => measured(root).map(Self::Known),
             (ATLAS, [family]) => atlas(root, families, family)?
-                .map(Self::Recorded)
+                .map(Self::Known)
                 .ok_or_else(|| Failure::Usage(format!("{family} has no atlas"))),
-            ("staleness", []) => Ok(Self::Recorded(match Staleness::read(root)? {
+            ("staleness", []) => Ok(Self::Known(match Staleness::read(root)? {
                 Some(counts) => staleness::markdown(&counts),
                 None => "Nothing was counted.\n".to_owned(),
             })),
-            ("seeded", []) => Ok(Self::Recorded(Seeded::read(root)?.sentence())),
-            ("commands", []) => Ok(Self::Commands),
+            ("seeded", []) => Ok(Self::Known(Seeded::read(root)?.sentence())),
+            ("commands", []) => Ok(Self::Known(commands())),
             (name, _) if NAMES.contains(&name) => {
                 let said = format!("{name} takes other arguments than: {}", arguments.join(" "));
                 Err(Failure::Usage(said))
@@ -100,7 +98,7 @@ impl Generator {
         match self {
             Self::Explained(scenario) | Self::Counterexample(_, scenario, _) => vec![scenario],
             Self::Table(_, scenarios) => scenarios.clone(),
-            Self::Asked(_) | Self::Recorded(_) | Self::Commands => Vec::new(),
+            Self::Asked(_) | Self::Known(_) => Vec::new(),
         }
     }
 
@@ -122,8 +120,7 @@ impl Generator {
                 let (name, finding) = (judged.statement.name, judged.finding);
                 format!("`check explain {scenario} {name}`: {finding}.\n\n{}", form(judged, trace))
             }
-            Self::Recorded(text) => text.clone(),
-            Self::Commands => commands(),
+            Self::Known(text) => text.clone(),
         }
     }
 }

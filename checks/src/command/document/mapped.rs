@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::ValueEnum;
+
 use super::pages;
 use crate::atlas::{leaderless, multi_leader};
 use crate::catalog::{Family, families};
@@ -11,18 +13,29 @@ use crate::files;
 /// The name of the section that `check atlas --write` updates.
 pub(super) const ATLAS: &str = "atlas";
 
-/// The text of the section with the recorded atlas of `family`, if it has one.
-pub(super) fn atlas(
-    root: &Path,
-    families: &[Family],
-    family: &str,
-) -> Result<Option<String>, Failure> {
-    let grids = match family {
-        "leaderless" => leaderless::grid(&leaderless::Atlas::read(root)?),
-        "multi-leader" => multi_leader::grid(families, &multi_leader::Atlas::read(root)?),
-        _ => return Ok(None),
-    };
-    Ok(Some(format!("```text\n{grids}```\n")))
+/// The families that have an atlas.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Mapped {
+    /// Grids over n, w and r, repairs, versions, faults.
+    Leaderless,
+    /// Grids over conflict rules, data types, home regions, locks, certification, faults.
+    MultiLeader,
+}
+
+impl Mapped {
+    /// The grids of its recorded atlas.
+    pub(crate) fn recorded(self, root: &Path, families: &[Family]) -> Result<String, Failure> {
+        Ok(match self {
+            Self::Leaderless => leaderless::grid(&leaderless::Atlas::read(root)?),
+            Self::MultiLeader => multi_leader::grid(families, &multi_leader::Atlas::read(root)?),
+        })
+    }
+}
+
+/// The text of the section with the recorded atlas of the family `of`, if it has one.
+pub(super) fn atlas(root: &Path, families: &[Family], of: &str) -> Result<Option<String>, Failure> {
+    let Ok(family) = Mapped::from_str(of, false) else { return Ok(None) };
+    Ok(Some(format!("```text\n{}```\n", family.recorded(root, families)?)))
 }
 
 /// Updates the atlases in the documents. Returns the files that changed.

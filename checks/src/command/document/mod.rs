@@ -26,7 +26,7 @@ use crate::limits::{Limits, Tiers, explore};
 use crate::report::{Outcome, status};
 use crate::verdict::Status;
 use generate::Generator;
-pub(crate) use mapped::record_atlases;
+pub(crate) use mapped::{Mapped, record_atlases};
 use markers::{Page, Section};
 pub use measured::record_measured;
 pub use recorded::Records;

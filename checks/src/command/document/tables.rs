@@ -11,7 +11,7 @@ pub(super) fn answers(outcomes: &[&Outcome<'_>]) -> String {
         let scenario = format!("`{}`", entry.name);
         Some([cell(entry.question), answer(outcome)?, states(judgement), scenario])
     });
-    markdown_table(["question", "answer", "states", "scenario"], 2..3, rows.collect())
+    markdown_table(&["question", "answer", "states", "scenario"], 2..3, rows)
 }
 
 /// A table of answers of several families, with their configurations.
@@ -26,7 +26,7 @@ pub(super) fn comparison(outcomes: &[&Outcome<'_>]) -> String {
         ])
     });
     let heads = ["protocol", "question", "configuration", "answer", "scenario"];
-    markdown_table(heads, 0..0, rows.collect())
+    markdown_table(&heads, 0..0, rows)
 }
 
 /// The property that answers a scenario's question, with its verdict.

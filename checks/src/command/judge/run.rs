@@ -7,6 +7,7 @@ use serde::Deserialize;
 use crate::command::ask::cluster::Settings;
 use crate::command::program;
 use crate::error::Failure;
+use crate::files::failed;
 
 /// The files of a run.
 pub(super) struct Run {
@@ -41,10 +42,9 @@ impl Run {
     /// Joins the traces. They have to be a run of the model.
     pub(super) fn faults(&self) -> Result<Faults, Failure> {
         let folder = self.traces.display();
-        let reading = || Failure::while_doing(format!("reading the traces in {folder}"));
-        let files = std::fs::read_dir(&self.traces).map_err(reading())?;
-        let files = files.map(|file| file.map(|file| file.path())).collect::<Result<Vec<_>, _>>();
-        let files = files.map_err(reading())?;
+        let files: Vec<_> = std::fs::read_dir(&self.traces)
+            .and_then(|files| files.map(|file| Ok(file?.path())).collect())
+            .map_err(failed("reading the traces in", &self.traces))?;
         if files.is_empty() {
             return Err(Failure::Usage(format!(
                 "{folder} has no traces: nodes write them with --traces"
