@@ -94,10 +94,8 @@ fn explain(history: &History, evidence: &mut Evidence, initial: &Initial) {
 
 /// Adds the failed write whose value was read.
 fn name_failure(history: &History, evidence: &mut Evidence, read: &Operation, value: &Value) {
-    let is_it = |one: &Operation| {
-        let written = one.input.elements().and_then(|pair| pair.get(1)).unwrap_or(&one.input);
-        one.is_failed() && one.key == read.key && written == value
-    };
+    let is_it =
+        |one: &Operation| one.is_failed() && one.key == read.key && attempted(one) == Some(value);
     let Some(failed) = history.operations.iter().position(is_it) else { return };
     if !evidence.operations.contains(&failed) {
         evidence.operations.insert(0, failed);

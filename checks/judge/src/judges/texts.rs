@@ -34,6 +34,7 @@ impl<'h> Letters<'h> {
 /// The operations on one key, as the search needs them.
 struct Key {
     values: TextValues,
+    initial: Vec<u32>,
     parts: Vec<Vec<u32>>,
     steps: Vec<(usize, Step)>,
 }
@@ -48,12 +49,13 @@ pub(super) fn judge(case: &mut Case<'_>) {
     let empty = Value::text("");
     let initial = case.question.initial.clone().unwrap_or(empty);
     case.assumed.push(format!("The initial value is {initial}."));
-    let keys: Vec<Key> =
-        history.by_key().into_iter().map(|operations| key(history, &operations)).collect();
-    let mut letters = Letters::default();
-    let initial = letters.whole(&initial);
+    let keys: Vec<Key> = history
+        .by_key()
+        .into_iter()
+        .map(|operations| key(history, &operations, &initial))
+        .collect();
     let mut parts = keys.iter().map(|key| {
-        let mut part = Part::new(Text::new(&key.values, &key.parts, &initial));
+        let mut part = Part::new(Text::new(&key.values, &key.parts, &key.initial));
         for (index, step) in &key.steps {
             part.add(*index, &history.operations[*index], *step);
         }
@@ -75,11 +77,13 @@ pub(super) fn judge(case: &mut Case<'_>) {
     case.answer(&[Guarantee::Linearizable], &verdict);
 }
 
-fn key(history: &History, operations: &[usize]) -> Key {
+fn key(history: &History, operations: &[usize], initial: &Value) -> Key {
     let mut letters = Letters::default();
     // If lists are read, appended values are elements; otherwise they are text.
     let reads_lists =
         history.pick(operations).any(|one| matches!(one.answer(), Some(Value::List(_))));
+    let is_element = reads_lists && initial.word().is_some_and(|word| !word.is_empty());
+    let initial = if is_element { vec![letters.element(initial)] } else { letters.whole(initial) };
     let mut parts = Vec::new();
     // Equal parts get the same number, since they have the same effect.
     let mut known: FxHashMap<Vec<u32>, u32> = FxHashMap::default();
@@ -116,5 +120,5 @@ fn key(history: &History, operations: &[usize]) -> Key {
             *place = values.place(&read[*place as usize]).unwrap_or_default();
         }
     }
-    Key { values, parts, steps }
+    Key { values, initial, parts, steps }
 }

@@ -5,6 +5,7 @@ use crate::verdicts::{entries, expect, expect_of};
 use holdfast_judge::guarantee::Guarantee as G;
 use holdfast_judge::judgement::{Question, Verdict};
 use holdfast_judge::report;
+use holdfast_judge::value::Value;
 
 #[test]
 fn anomalies_of_transactions_have_their_usual_names() {
@@ -131,8 +132,7 @@ fn operations_with_intervals_are_closed() {
     };
     let put = line(0, r#""put","Key":"a","Value":"1""#, 10, "null", 20);
     let get = |call| line(1, r#""get","Key":"a""#, call, r#""""#, 30);
-    let question =
-        Question { initial: Some(holdfast_judge::value::Value::text("")), ..Question::default() };
+    let question = Question { initial: Some(Value::text("")), ..Question::default() };
     expect_of(&(put.clone() + &get(20)), &question, &[(G::Linearizable, "kept")]);
     expect_of(&(put.clone() + &get(21)), &question, &[(G::Linearizable, "broken")]);
     // Two writes that touch are concurrent.
@@ -167,6 +167,34 @@ fn text_is_appended_in_one_order() {
     };
     for (read, word) in [("ab", "kept"), ("ba", "kept"), ("a", "broken"), ("aab", "broken")] {
         expect_of(&history(read), &Question::default(), &[(G::Linearizable, word)]);
+    }
+}
+
+#[test]
+fn a_list_begins_with_its_initial_element() {
+    for (initial, read, word) in [
+        (Value::Int(5), "5 1", "kept"),
+        (Value::Int(5), "1 1", "broken"),
+        (Value::Int(5), "1", "broken"),
+        (Value::text("a"), "\"a\" 1", "kept"),
+        (Value::Nil, "1", "kept"),
+    ] {
+        let log = format!("0 invoke append 1\n 0 ok append 1\n 1 invoke read\n 1 ok read [{read}]");
+        let question = Question { initial: Some(initial), ..Question::default() };
+        expect_of(&entries(&log), &question, &[(G::Linearizable, word)]);
+    }
+}
+
+#[test]
+fn an_aborted_read_names_the_failed_write_of_any_value() {
+    for value in ["5", "[1 2]"] {
+        let log = format!(
+            "0 invoke write {value}\n 0 fail write {value}\n 1 invoke read\n 1 ok read {value}"
+        );
+        let mut history = holdfast_judge::formats::parse(&entries(&log)).expect("it can be read");
+        let judgement = holdfast_judge::judge(&mut history, &Question::default()).expect("judged");
+        let report = report::text(&history, &judgement);
+        assert!(report.contains(&format!("{value} is read, and its write failed")), "{report}");
     }
 }
 
