@@ -111,7 +111,7 @@ pub fn asked_at_most<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
 /// Whether clients only count up at `key`.
 pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
     records(view).all(|record| match &record.operation {
-        Operation::Add { amount, .. } => *amount >= 0,
+        Operation::Add { key: other, amount } => other != key || *amount >= 0,
         Operation::Read { .. } | Operation::AddReplica(_) | Operation::RemoveReplica(_) => true,
         Operation::Clear | Operation::Certify(_) | Operation::Custom(_) => false,
         Operation::Transact { writes, .. } => writes.iter().all(|(other, _)| other != key),

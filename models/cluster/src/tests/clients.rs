@@ -151,3 +151,14 @@ fn every_operation_of_a_script_is_the_one_that_is_asked() {
         assert!(is_update(&ask.operation()));
     }
 }
+
+#[test]
+fn a_subtraction_ends_counting_at_its_own_key_only() {
+    const SUBTRACT: Step = Step::Ask(Ask::Add("x", -1), At::Replica(0));
+    let mut cluster = counter(DONE, Environment::CALM);
+    cluster.clients = &[Client { session: Session::Plain, script: &[SUBTRACT] }];
+    let states = all(&cluster);
+    let asked = states.iter().find(|state| first(state).is_some()).expect("the client asks");
+    let counts = |key| judging::only_counts(&View::new(&cluster, asked), &Key::from(key));
+    assert_eq!((counts("x"), counts("y")), (false, true));
+}
