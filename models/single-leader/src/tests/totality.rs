@@ -51,7 +51,10 @@ proptest! {
 #[test]
 fn obsolete_messages_stay_obsolete() {
     let lives = lives().prop_map(|life: Life<SingleLeader>| {
-        let protocol = SingleLeader { persistence: Persistence::BeforeAck, ..life.protocol };
+        // Settings refuse 0, with which every acknowledgement would compact an empty log.
+        let compact_after = life.protocol.compact_after.map(|entries| entries.max(1));
+        let persistence = Persistence::BeforeAck;
+        let protocol = SingleLeader { persistence, compact_after, ..life.protocol };
         let may_happen = |event: &Event<_>| protocol.controller().is_some() || !appoints(event);
         Life { protocol, events: life.events.into_iter().filter(may_happen).collect(), ..life }
     });
