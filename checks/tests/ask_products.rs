@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use holdfast_check::ask::{Answer, Growth, Patience};
-use holdfast_check::catalog::{families, family};
+use clap::ArgMatches;
+use holdfast_check::ask::{Growth, Patience, What};
+use holdfast_check::catalog::{Family, families, family};
+use holdfast_check::command::ask::decide::Decision;
 use holdfast_check::command::ask::product::flags;
 use holdfast_check::explore::Storage;
 use holdfast_check::schedule::Resources;
@@ -27,52 +29,62 @@ fn chosen(product: &'static Product, said: &[(&str, &str)]) -> Chosen<'static> {
     Chosen::new(product, read)
 }
 
-/// The finding for the property of a known configuration.
-fn found(known: &Known, time: Duration) -> String {
-    let families = families();
+const RESOURCES: Resources = Resources {
+    threads: 1,
+    memory: 2 << 30,
+    whole: false,
+    fail_fast: false,
+    storage: Storage::PLAIN,
+};
+
+/// As long as `check ask` takes at most.
+const TIME: Duration = Duration::from_mins(1);
+
+/// The family of a known configuration, and its flags.
+fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, ArgMatches) {
     let product = find(known.product).expect(known.product);
     let translation = (product.translate)(&chosen(product, known.settings)).expect(known.product);
     let more = known.faults.split_whitespace().map(str::to_owned);
-    let flags = flags(&families, &translation, more).expect(known.product);
-    let family = family(&families, translation.family).expect(translation.family);
-    let mut workloads = (family.ask)(&flags).expect(known.product);
-    workloads.extend((family.situations)(&flags, None).expect(known.product));
-    let judged = workloads.iter().flat_map(|workload| &workload.statements);
-    let judged = judged.map(|statement| statement.name).find(|name| *name == known.property);
-    let property = judged.unwrap_or_else(|| panic!("{known:?}: is not judged"));
-    let mut growth =
-        Growth::new(&workloads, Patience { time, once_violated: time }).only([property]);
-    let resources = Resources {
-        threads: 1,
-        memory: 2 << 30,
-        whole: false,
-        fail_fast: false,
-        storage: Storage::PLAIN,
-    };
-    growth.run(&resources, |_| {});
-    let answers = growth.answers();
-    let answer = answers.iter().find(|answer| answer.judged.statement.name == property);
-    answer.map_or_else(|| "undecided".to_owned(), Answer::words)
+    let flags = flags(families, &translation, more).expect(known.product);
+    (family(families, translation.family).expect(translation.family), flags)
 }
 
-/// Within the time limit a property may stay undecided, but most are decided.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn what_is_known_of_a_product_is_not_contradicted() {
-    let asked = some(answers::all(), USUALLY_ASKED);
-    let (mut wrong, mut found_violated) = (Vec::new(), 0);
-    for known in &asked {
-        // A violation is found quickly; that a property holds takes the whole time.
-        let found = found(known, Duration::from_secs(if known.holds { 1 } else { 4 }));
-        let is_violated = found.contains("violated");
-        found_violated += usize::from(is_violated);
-        if is_violated && known.holds || found == "holds" && !known.holds {
-            wrong.push(format!("{known:?}: {found}"));
+fn what_is_known_of_a_product_is_decided_so() {
+    let families = families();
+    let mut wrong = Vec::new();
+    for known in some(answers::all(), USUALLY_ASKED) {
+        let (family, flags) = translated(&families, known);
+        let configuration = (family.read)(&flags).expect(known.product);
+        let mut decision =
+            Decision::about(family, &configuration, &[known.property]).expect(known.product);
+        decision.run(TIME, &RESOURCES);
+        let (holds, is_violated) =
+            (decision.holds(known.property), decision.is_violated(known.property));
+        if (holds, is_violated) != (known.holds, !known.holds) {
+            wrong.push(format!("{known:?}: holds: {holds}, violated: {is_violated}"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    let violated = asked.iter().filter(|known| !known.holds).count();
-    assert!(found_violated >= violated / 3, "only {found_violated} of {violated} were found");
+}
+
+#[test]
+fn a_search_in_rounds_finds_the_loss_of_an_asynchronous_standby() {
+    let is_it =
+        |known: &&Known| known.product == "postgresql" && known.settings.is_empty() && !known.holds;
+    let known = answers::all().find(is_it).expect("the defaults are known");
+    let families = families();
+    let (family, flags) = translated(&families, known);
+    let workloads = (family.ask)(&flags).expect(known.product);
+    let patience = Patience { time: TIME, once_violated: Duration::ZERO };
+    let mut growth = Growth::new(&workloads, patience).only([known.property]);
+    let mut violated = Vec::new();
+    growth.run(&RESOURCES, |news| match news.what {
+        What::Violated(property, _) => violated.push(property),
+        What::NothingYet(_) => {}
+    });
+    assert_eq!(violated, [known.property]);
 }
 
 #[test]
