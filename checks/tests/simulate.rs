@@ -4,7 +4,7 @@ use crate::support::binary::check;
 
 #[test]
 fn a_walk_finds_a_known_violation_and_is_shortened_to_the_minimum() {
-    let walk = || check(&["simulate", "--threads", "1", "--time", "2s", "asynchronous-failover"]);
+    let walk = || check(&["simulate", "--threads", "1", "--walks", "300", "asynchronous-failover"]);
     let walked = walk();
     assert_eq!((walked.code, walked.err.as_str()), (1, ""), "{}", walked.out);
     // The shortest trace has four steps.
@@ -16,7 +16,7 @@ fn a_walk_finds_a_known_violation_and_is_shortened_to_the_minimum() {
 
 #[test]
 fn a_run_without_violations_is_no_proof() {
-    let walked = check(&["simulate", "--time", "1s", "majority-elects"]);
+    let walked = check(&["simulate", "--walks", "300", "majority-elects"]);
     assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
     assert!(walked.out.contains("which proves nothing"), "{}", walked.out);
     assert!(!walked.out.starts_with("0 walks"), "{}", walked.out);
@@ -25,7 +25,8 @@ fn a_run_without_violations_is_no_proof() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn configurations_have_the_flags_of_ask() {
-    let words = "simulate --time 5s single-leader --replicas 5 --ack k=1 --election best-reachable";
+    let words = "simulate --walks 8 --property no-acknowledged-update-is-lost \
+                 single-leader --replicas 5 --ack k=1 --election best-reachable";
     let walked = check(&words.split(' ').collect::<Vec<_>>());
     assert!(walked.out.contains("no-acknowledged-update-is-lost violated"), "{}", walked.out);
     let refused = check(&["simulate", "single-leaders"]);
@@ -35,7 +36,7 @@ fn configurations_have_the_flags_of_ask() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_violation_becomes_a_scenario_without_faults_that_it_does_not_need() {
-    let walked = check(&["simulate", "--time", "5s", "--save", "found", "longest-log-wins"]);
+    let walked = check(&["simulate", "--walks", "2000", "--save", "found", "longest-log-wins"]);
     assert_eq!((walked.code, walked.err.as_str()), (1, ""), "{}", walked.out);
     for part in [
         "\"found\"\n",
