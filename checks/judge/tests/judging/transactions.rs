@@ -34,7 +34,7 @@ fn registers(transactions: &[Accesses]) -> (String, History) {
         let (mut reads, mut found, mut writes) = (Vec::new(), Vec::new(), Vec::new());
         for (key, (is_read, version, _)) in transaction.iter().enumerate().filter(|(_, one)| one.0)
         {
-            debug_assert!(is_read);
+            assert!(is_read);
             let others: Vec<usize> =
                 writers[key].iter().copied().filter(|writer| *writer != index).collect();
             let shown = others.get(*version).map(|writer| value(*writer));
