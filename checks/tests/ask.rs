@@ -108,6 +108,8 @@ fn what_no_client_could_see_broken_is_not_asked() {
     assert!(answer(&asked, "bounded-staleness").contains("holds"), "{}", asked.out);
     let asked = check(&["ask", "single-leader", "--replicas", "3", "--read", "follower"]);
     assert!(answer(&asked, "monotonic-reads").contains("violated in 10 steps"), "{}", asked.out);
+    let asked =
+        run(&["ask", "single-leader", "--read", "follower", "--property", "monotonic-reads"]);
     assert!(asked.out.contains("To prevent it: --read token."), "{}", asked.out);
     assert!(!asked.out.contains("writes wait while a replica is down"), "{}", asked.out);
 }

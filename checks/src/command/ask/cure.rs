@@ -72,7 +72,7 @@ pub(super) struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// The change of one setting that costs least.
+    /// The change of one setting that costs least, among those that are proved or decided in time.
     pub(super) fn one_setting(&self, configuration: &Configuration) -> Option<Cure> {
         let price = self.price(configuration);
         if let Ok(safe) = configuration.with_usual("without")

@@ -19,7 +19,7 @@ mod ways;
 mod words;
 
 use std::io::Write;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
@@ -43,7 +43,7 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 
 /// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
-const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_millis(500);
+const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
 
 /// The limit of a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
@@ -182,10 +182,8 @@ impl Ask {
             decision = decision.first(kept);
         }
         let resources = self.limits.of_a_question();
-        let time = self.limits.time.unwrap_or(USUAL_TIME);
-        decision.run(time, &resources);
-        let for_a_cure =
-            if self.options.only_small { TIME_FOR_A_QUICK_CURE } else { TIME_FOR_A_CURE };
+        let begun = Instant::now();
+        decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
         let is_kept = asked.iter().all(|name| decision.holds(name));
         let is_own_choice = words.product.is_none() && !self.options.only_small;
         // Nothing is explored of what is proved.
@@ -208,13 +206,19 @@ impl Ask {
             notes,
             asked: &asked,
             cure,
-            time_for_a_cure: time.min(for_a_cure),
+            time_for_a_cure: self.time_for_a_cure(begun.elapsed()),
             resources: &resources,
             subjects: configuration.subjects(),
             idle,
             options: &self.options,
         };
         report.write(out)
+    }
+
+    /// The time for finding what to change, if deciding has `used` so much. Both share the limit of `--time`.
+    fn time_for_a_cure(&self, used: Duration) -> Duration {
+        let usual = if self.options.only_small { TIME_FOR_A_QUICK_CURE } else { TIME_FOR_A_CURE };
+        self.limits.time.map_or(usual, |time| time.saturating_sub(used).min(usual))
     }
 
     /// The properties that the answer is about.
