@@ -66,6 +66,8 @@ impl Exploration {
         let mut ways =
             Ways { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
         let cluster = &parts.judged;
+        // Before the traces: the time limit may pass while they are written.
+        let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket);
         let traces = routes.iter().enumerate().map(|(property, route)| {
             let route = route.as_ref()?;
             told(cluster, &ways.route(route), route.then, Some(property))
@@ -79,7 +81,7 @@ impl Exploration {
             kept: found.kept,
             coverage: parts.kinds.with(found.counts),
             traces: traces.collect(),
-            end: End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket),
+            end,
             growing: latest.iter().find_map(|rows| growth(cluster, &ways.along(rows, true))),
             time: Duration::ZERO,
         }

@@ -114,10 +114,10 @@ fn saturate(
     let counts = |fact: &Fact| session.is_none_or(|session| fact.session == session);
     let writes = writes_by_key(facts);
     // The time limit counts between rounds only.
-    let memory = Budget::new(None, budget.memory);
+    let untimed = Budget::new(None, budget.memory);
     loop {
         let Some(sorted) = order.0.sorted() else { return broken(history, facts, last) };
-        let past = Closure::new(&order.0, &sorted, &memory);
+        let past = Closure::new(&order.0, &sorted, &untimed);
         let Some(past) = past.filter(|_| !budget.is_spent()) else { return spent() };
         let precedes = |first: usize, second: usize| past.leads(second as u32, first as u32);
         let mut grew = false;
@@ -189,8 +189,8 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<Required>,
     }
     let sorted = order.0.sorted().ok_or_else(cycle)?;
     // One pass is judged even after the time limit.
-    let memory = Budget::new(None, budget.memory);
-    let past = Closure::new(&order.0, &sorted, &memory).ok_or_else(spent)?;
+    let untimed = Budget::new(None, budget.memory);
+    let past = Closure::new(&order.0, &sorted, &untimed).ok_or_else(spent)?;
     let writes = writes_by_key(facts);
     let mut required = Vec::new();
     // The causal past of the session.

@@ -115,10 +115,12 @@ fn step(
             toml! { fire = { replica = (replica.0), timer = timer, after = after } }
         }
         Act::Crash { during: true, .. } => {
-            no("a replica goes down in the middle of a step, and no signal hits a process there")?
+            return no(
+                "a replica goes down in the middle of a step, and no signal hits a process there",
+            );
         }
         Act::Crash { crash: Crash::Amnesia | Crash::Forgetful, .. } => {
-            no("a disk forgets what was synced, and a node notices that")?
+            return no("a disk forgets what was synced, and a node notices that");
         }
         Act::Crash { replica, crash: Crash::Clean | Crash::Permanent, .. } => {
             toml! { kill = { replica = (replica.0), power = true } }
@@ -129,9 +131,11 @@ fn step(
         Act::Restart(replica) => toml! { start = { replica = (replica.0) } },
         Act::GiveUp(client) => toml! { give-up = { client = (client.0) } },
         Act::Retry(_) => {
-            no("a client sends its request again, and a Redis client makes a new one of it")?
+            return no(
+                "a client sends its request again, and a Redis client makes a new one of it",
+            );
         }
-        Act::Tick => no("clocks differ, and all nodes here read the clock of this machine")?,
+        Act::Tick => return no("clocks differ, and all nodes here read the clock of this machine"),
         Act::Aside => return Ok(None),
     }))
 }
