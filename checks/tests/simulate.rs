@@ -4,7 +4,7 @@ use crate::support::binary::check;
 
 #[test]
 fn a_walk_finds_a_known_violation_and_is_shortened_to_the_minimum() {
-    let walk = || check(&["simulate", "--threads", "1", "--walks", "300", "asynchronous-failover"]);
+    let walk = || check(&["simulate", "--walks", "300", "asynchronous-failover"]);
     let walked = walk();
     assert_eq!((walked.code, walked.err.as_str()), (1, ""), "{}", walked.out);
     // The shortest trace has four steps.

@@ -40,7 +40,7 @@ pub(crate) fn some<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> 
     all.into_iter().map(|(_, case)| case).collect()
 }
 
-/// A number below `of` that changes every day.
+/// A number below `of` that changes every day, or with `SAMPLE`.
 pub(crate) fn turn(of: u64) -> usize {
     let today = std::env::var("SAMPLE").map_or_else(|_| now() / 86_400, |_| *SEED);
     (today % of) as usize
