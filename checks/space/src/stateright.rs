@@ -44,11 +44,13 @@ pub(crate) fn search_breadth_first<P: Narrate>(
         Some((index, message)) => paths[*index].take().map(|path| ending_in_panic(path, message)),
         None => path_to(Property::<P>::NO_HANDLER_PANICS.name),
     };
+    // Before the traces: the time limit may pass while they are written.
+    let counted = counted(&checker, panic);
     let trace = |(index, path): (usize, Option<_>)| told(cluster, &path?, Then::Found, Some(index));
     let traces = paths.into_iter().enumerate().map(trace).collect();
     // Stateright's parallel searches do not report the depth.
     let depth = (threads == 1).then(|| checker.max_depth().saturating_sub(1));
-    Exploration { depth, traces, ..counted(&checker, panic) }
+    Exploration { depth, traces, ..counted }
 }
 
 /// Replaces the traces that several threads found by the shortest ones, which need a search with one thread.
