@@ -66,17 +66,21 @@ fn judge_repeated(case: &mut Case<'_>, initial: &Initial, reason: &str) {
 }
 
 fn keeps(history: &History, facts: &[Fact], rule: Guarantee, budget: &Budget) -> Verdict {
-    let (required, order) = match rule {
+    let required = match rule {
         Guarantee::WritesFollowReads => match causal::followed(facts, budget) {
-            Ok(required) => (required, Order::of_followers(facts)),
+            Ok(required) => required,
             Err(verdict) => return verdict,
         },
-        _ => (required(facts, rule), Order::of_writes(facts)),
+        _ => required(facts, rule),
     };
     let reads_initial = |(_, reader): &&Required| facts[*reader].read == Some(Source::Initial);
     if let Some(first) = required.iter().find(reads_initial) {
         return missed(history, facts, rule, *first);
     }
+    let order = match rule {
+        Guarantee::WritesFollowReads => Order::of_followers(facts),
+        _ => Order::of_writes(facts),
+    };
     if is_acyclic(&order, facts, &required) {
         return Verdict::Kept;
     }

@@ -92,7 +92,8 @@ impl Search<'_> {
                 .map(|(change, other)| (self.price(other), change, other))
                 .collect();
             changes.sort_by_key(|(price, ..)| *price);
-            let (new, change, _) = changes.into_iter().find(|(.., other)| self.keeps(other))?;
+            let (new, change, _) =
+                changes.into_iter().find(|(.., other)| self.is_decided_so(other))?;
             let written = vec![format!("--{} {}", change.flag, change.value)];
             Some(Cure { written, costs: new.above(price).into_iter().collect() })
         })
@@ -137,9 +138,11 @@ impl Search<'_> {
 
     /// Whether `configuration` keeps the promise, as far as it can be decided in time.
     pub(super) fn keeps(&self, configuration: &Configuration) -> bool {
-        if !self.may_keep(configuration) {
-            return false;
-        }
+        self.may_keep(configuration) && self.is_decided_so(configuration)
+    }
+
+    /// The same for a configuration that [may keep](Self::may_keep) it.
+    fn is_decided_so(&self, configuration: &Configuration) -> bool {
         let decision = Decision::about(self.family, configuration, &[self.property]);
         decision.is_ok_and(|mut decision| {
             decision.run(self.until.saturating_duration_since(Instant::now()), self.resources);
