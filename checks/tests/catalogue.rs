@@ -70,7 +70,6 @@ const WITHOUT_TWIN: &[(&str, &str)] = &[
     ("single-leader", "duplicates-recognised"),
     ("single-leader", "one-change-at-a-time"),
     ("single-leader", "reads-after-own-commit"),
-    ("single-leader", "reads-await-next-round"),
     ("single-leader", "lease-honoured"),
     ("single-leader", "unclean-leaves-in-sync"),
 ];

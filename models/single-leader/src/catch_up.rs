@@ -1,8 +1,9 @@
 //! Catching up: log repair, truncation, snapshots and compaction.
 
+use super::leading::Leading;
 use super::replayed::apply_to;
-use super::transition::Turn;
-use super::{Durable, Message, Replayed, Role, Truncation};
+use super::turn::Turn;
+use super::{Durable, Message, Replayed, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogEntry, LogMark, LogPosition, ReplicaId, Sequence, StateMachine,
@@ -76,25 +77,6 @@ impl Turn<'_> {
         self.persist(SyncPolicy::BeforeRelease);
     }
 
-    /// Sends `follower` a snapshot and the whole log after it.
-    pub(super) fn send_snapshot(&mut self, follower: ReplicaId) {
-        let commit = self.shared_position();
-        let durable = &self.replica.durable;
-        let message = Message::Snapshot {
-            epoch: durable.epoch,
-            snapshot: durable.snapshot.clone(),
-            entries: durable.log.entries().clone(),
-            commit,
-        };
-        let next = durable.log.last_position().next();
-        if let Role::Leader(leader) = &mut self.replica.role
-            && let Some(progress) = leader.followers.get_mut(&follower)
-        {
-            progress.next = next;
-        }
-        self.send(follower, message);
-    }
-
     /// Installs a snapshot from the leader, unless this log already holds everything in it.
     ///
     /// A delayed snapshot may be a prefix of a log that has grown since under the same leader. It must
@@ -138,10 +120,31 @@ impl Turn<'_> {
         replica.members = replica.durable.members();
         self.persist(SyncPolicy::BeforeRelease);
     }
+}
 
+impl Leading<'_> {
+    /// Sends `follower` a snapshot and the whole log after it.
+    pub(super) fn send_snapshot(&mut self, follower: ReplicaId) {
+        let commit = self.shared_position();
+        let durable = &self.replica.durable;
+        let message = Message::Snapshot {
+            epoch: durable.epoch,
+            snapshot: durable.snapshot.clone(),
+            entries: durable.log.entries().clone(),
+            commit,
+        };
+        let next = durable.log.last_position().next();
+        if let Some(progress) = self.leader.followers.get_mut(&follower) {
+            progress.next = next;
+        }
+        self.send(follower, message);
+    }
+}
+
+impl<L> Turn<'_, L> {
     /// Replaces applied entries by a snapshot, once there are enough of them and enough follow. Only
     /// what is acknowledged is compacted: the rest may have to be truncated.
-    pub(super) fn compact(&mut self) {
+    pub(super) fn compact(&mut self, sync: SyncPolicy) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;
         let applied = replica.exposed.applied.position;
@@ -158,6 +161,6 @@ impl Turn<'_> {
         let Some(store) = replica.compacts_to.take_if(is_followed) else { return };
         replica.durable.log.compact_to(store.applied.position);
         replica.durable.snapshot = store;
-        self.persist(self.sync_of_compaction());
+        self.persist(sync);
     }
 }

@@ -4,7 +4,7 @@
 //! votes for no candidate whose log ends before that. An arbiter keeps no mark. It votes for any candidate, so it must
 //! not acknowledge.
 
-use super::transition::Turn;
+use super::turn::Turn;
 use super::{AckRule, Contact, FIRST_LEADER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,

@@ -5,11 +5,12 @@
 //! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
 //! that they helped has lost, or this replica holds its log.
 
-use super::transition::Turn;
-use super::{AckRule, Rejoin, Remembered, Role, Safeguard, SingleLeader};
+use super::leading::Leading;
+use super::turn::Turn;
+use super::{AckRule, Rejoin, Remembered, Safeguard, SingleLeader};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, RequestId,
+    ClientId, Command, LogPosition, Operation, ReplicaId, RequestId,
 };
 
 impl SingleLeader {
@@ -62,18 +63,20 @@ impl Turn<'_> {
             self.persist(SyncPolicy::BeforeRelease);
         }
     }
+}
 
+impl Leading<'_> {
     /// A follower in doubt holds our log up to `position`. This is no acknowledgement, and the log has to
     /// record the follower's return.
     pub(super) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
-        epoch: Epoch,
-        (position, incarnation): (LogPosition, u64),
+        position: LogPosition,
+        incarnation: u64,
         nonce: u64,
     ) {
         let last = self.replica.durable.log.last_position();
-        let Some(progress) = self.heard_from(from, epoch, incarnation) else { return };
+        let Some(progress) = self.heard_from(from, incarnation) else { return };
         let held = position.min(last);
         let is_news = held > progress.held;
         progress.held = progress.held.max(held);
@@ -83,8 +86,7 @@ impl Turn<'_> {
         }
         self.watch_follower(from);
         let (client, request) = (ClientId::of(from), RequestId(nonce));
-        let Role::Leader(leader) = &self.replica.role else { return };
-        if leader.tip.answered(client).is_none_or(|last| last.request != request) {
+        if self.leader.tip.answered(client).is_none_or(|last| last.request != request) {
             self.append(Command::Update { client, request, operation: NOTHING });
             self.acknowledge();
             self.replicate();

@@ -1,6 +1,6 @@
 //! Leader election: timeouts, votes, takeover.
 
-use super::transition::Turn;
+use super::turn::Turn;
 use super::{Candidate, Contact, Election, Eviction, Message, ReadRule, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Command, Epoch, LogMark, ReplicaId, ReplicaSet};
@@ -179,9 +179,11 @@ impl Turn<'_> {
         };
         let epoch_start = self.replica.durable.log.last_position().next();
         self.lead(epoch_start, in_sync);
-        self.append(Command::NewEpoch);
-        self.acknowledge();
-        self.replicate();
+        self.as_leader(|turn| {
+            turn.append(Command::NewEpoch);
+            turn.acknowledge();
+            turn.replicate();
+        });
     }
 
     /// Whether a lease that this replica promised to honour is still running.

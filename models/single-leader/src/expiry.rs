@@ -1,10 +1,10 @@
 //! Keys with deadlines: the leader decides by its clock, and logs what it decided.
 
-use super::transition::Turn;
-use super::{Role, Safeguard};
+use super::Safeguard;
+use super::leading::Leading;
 use holdfast_contract::vocabulary::{ClientId, Executed, Operation, Request, Token};
 
-impl Turn<'_> {
+impl Leading<'_> {
     /// Handles a client's request. A read that finds an expired key becomes an update: it is answered once the deletion
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
     pub(super) fn on_request(&mut self, client: ClientId, mut request: Request) {
@@ -30,9 +30,8 @@ impl Turn<'_> {
     /// What the leader has to log instead of the operation, if it concerns a deadline. It decides at the end of its log:
     /// a deadline may have been extended by an entry that is not committed yet.
     fn settled(&self, operation: &Operation) -> Option<Executed> {
-        let Role::Leader(leader) = &self.replica.role else { return None };
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
-        let store = if is_current { &leader.tip } else { &self.replica.exposed };
+        let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
         store.settled(operation, self.now)
     }
 }

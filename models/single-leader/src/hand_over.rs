@@ -4,23 +4,25 @@
 //! The leader steps down before it asks. So it appends nothing that the next leader lacks, and reads by no lease that
 //! the next leader knows nothing of. The vote is the usual one: a lost or late request costs time, or an election.
 
-use super::transition::Turn;
+use super::leading::Leading;
+use super::turn::Turn;
 use super::{Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
 
-impl Turn<'_> {
+impl<L> Turn<'_, L> {
     /// Lets the leader choose this follower when it stops.
     pub(super) fn may_hand_over(&mut self, follower: ReplicaId) {
         if self.policy.hands_over() && !self.policy.without_data().contains(follower) {
             self.effects.arm.push(Timer::HandOver(follower));
         }
     }
+}
 
+impl Leading<'_> {
     /// This replica is about to stop. Any choice of a successor is safe, and one with the whole log is quick.
     pub(super) fn on_hand_over(&mut self, successor: ReplicaId) {
-        let leads = matches!(self.replica.role, Role::Leader(_));
         let successors = self.others().difference(self.policy.without_data());
-        if !leads || !self.policy.hands_over() || !successors.contains(successor) {
+        if !self.policy.hands_over() || !successors.contains(successor) {
             // ignored: there is nothing to hand over, or the successor has been removed.
             return;
         }
@@ -28,13 +30,14 @@ impl Turn<'_> {
         let last = self.replica.durable.log.last_mark();
         self.send(successor, Message::TakeOver { epoch, last });
         if self.policy.has(Safeguard::HandOverEndsLeadership) {
-            self.replica.leader = Some(successor);
-            self.follow_quietly();
+            self.step_down(Some(successor));
         } else {
             self.may_hand_over(successor);
         }
     }
+}
 
+impl Turn<'_> {
     /// The leader asks this replica to take over.
     pub(super) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
         if !self.policy.elects_by_majority() || !self.adopt(epoch) {

@@ -1,12 +1,13 @@
 //! The in-sync set at the leader: which replicas acknowledgements wait for, and how that set changes.
 
-use super::transition::Turn;
+use super::leading::Leading;
+use super::turn::Turn;
 use super::{
     Eviction, Leader, Message, Registry, RegistryView, Role, Safeguard, SingleLeader, Timer,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-impl Turn<'_> {
+impl<L> Turn<'_, L> {
     /// Starts the silence timeout of a follower that may be evicted.
     pub(super) fn watch_follower(&mut self, follower: ReplicaId) {
         match self.policy.eviction {
@@ -16,24 +17,25 @@ impl Turn<'_> {
             }
         }
     }
+}
 
+impl Leading<'_> {
     /// Silence timeout: nothing was heard from `follower` for too long.
     pub(super) fn on_evict(&mut self, follower: ReplicaId) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
         self.effects.arm.push(Timer::Evict(follower));
-        if !leader.in_sync.contains(follower) {
+        if !self.leader.in_sync.contains(follower) {
             // ignored: it has been evicted already.
             return;
         }
-        let remaining = leader.in_sync.without(follower);
+        let remaining = self.leader.in_sync.without(follower);
         match self.policy.eviction {
             Eviction::Never | Eviction::Deposed => {}
             Eviction::Local => {
-                leader.in_sync = remaining;
+                self.leader.in_sync = remaining;
                 self.acknowledge();
             }
             Eviction::Registered => {
-                self.effects.send.extend(leader.propose(self.policy, remaining))
+                self.effects.send.extend(self.leader.propose(self.policy, remaining))
             }
         }
     }
@@ -46,26 +48,29 @@ impl Turn<'_> {
     /// wait for it in vain.
     pub(super) fn consider_in_sync(&mut self, follower: ReplicaId) {
         let committed = self.replica.commit_position;
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        if leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
+        if self.leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
             return;
         }
         let needed = if self.policy.has(Safeguard::CaughtUpBeforeInSync) {
-            committed.max(leader.epoch_start)
+            committed.max(self.leader.epoch_start)
         } else {
             committed
         };
-        if leader.matched(follower) < needed {
+        if self.leader.matched(follower) < needed {
             return;
         }
-        let joined = leader.in_sync.with(follower);
+        let joined = self.leader.in_sync.with(follower);
         match self.policy.eviction {
             Eviction::Never => {}
-            Eviction::Deposed | Eviction::Local => leader.in_sync = joined,
-            Eviction::Registered => self.effects.send.extend(leader.propose(self.policy, joined)),
+            Eviction::Deposed | Eviction::Local => self.leader.in_sync = joined,
+            Eviction::Registered => {
+                self.effects.send.extend(self.leader.propose(self.policy, joined))
+            }
         }
     }
+}
 
+impl Turn<'_> {
     /// Handles an announcement by the registry's controller.
     pub(super) fn on_announce(&mut self, registry: &Registry) {
         if registry.incarnation(self.me) != self.replica.durable.incarnation {
@@ -77,10 +82,12 @@ impl Turn<'_> {
             return;
         }
         let is_blank = self.keeps_no_data();
-        match &mut self.replica.role {
+        match &self.replica.role {
             Role::Leader(leader) if registry.version > leader.registry.version => {
-                leader.learn(registry);
-                self.acknowledge();
+                self.as_leader(|turn| {
+                    turn.leader.learn(registry);
+                    turn.acknowledge();
+                });
             }
             // ignored: it is what this leader knew when it last proposed, or older.
             Role::Leader(_) => {}
@@ -88,9 +95,7 @@ impl Turn<'_> {
                 if registry.leader == Some(self.me) && !is_blank =>
             {
                 self.take_over(registry.in_sync);
-                if let Role::Leader(leader) = &mut self.replica.role {
-                    leader.learn(registry);
-                }
+                self.as_leader(|turn| turn.leader.learn(registry));
             }
             Role::Follower | Role::Candidate(_) => self.replica.leader = registry.leader,
         }

@@ -7,7 +7,8 @@
 //! A new leader commits an entry of its own epoch before it ends a change, and before it adds to one that an earlier
 //! leader began. Otherwise an earlier leader, whose log has other changes, may be elected by other members.
 
-use super::transition::Turn;
+use super::leading::Leading;
+use super::turn::Turn;
 use super::{Changing, Durable, Replica, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Command, LogPosition, ReplicaSet, is_majority};
 
@@ -115,7 +116,7 @@ impl SingleLeader {
     }
 }
 
-impl Turn<'_> {
+impl<L> Turn<'_, L> {
     /// The members and, during a joint change, the outgoing ones.
     pub(super) fn voters(&self) -> ReplicaSet {
         self.policy.voters(self.replica)
@@ -125,7 +126,9 @@ impl Turn<'_> {
     pub(super) fn can_decide(&self, some: ReplicaSet) -> bool {
         self.policy.can_decide(self.replica, some)
     }
+}
 
+impl Leading<'_> {
     /// Ends a joint change whose entries are committed. Returns whether there was one.
     pub(super) fn end_joint_change(&mut self) -> bool {
         // First: this runs for each update, and looking for uncommitted changes takes longer the more updates wait.

@@ -17,14 +17,17 @@ mod safeguard; // §1 mechanisms that a model can switch off
 mod state; // §2 state of participants, volatile and durable
 mod message; // §3 messages
 mod transition; // §4 which handler gets which input
+mod turn; // §4 what all handlers share
 mod start; // §4 starting
 mod replayed; // §4 the log at a restart, replayed
+mod leading; // §4 the leader's turn
 mod update; // §4 updates: appending, acknowledging, exposing
 mod commit; // §4 the commit index
 mod quorum; // §4 what a majority has reached
 mod membership; // §4 membership changes
 mod joint; // §4 joint consensus
-mod replication; // §4 log replication
+mod replication; // §4 log replication at the leader
+mod following; // §4 log replication at a follower
 mod own_disk; // §4 the leader's own disk, counted as a follower's
 mod coalesce; // §4 message coalescing
 mod doubt; // §4 replicas whose disk may have forgotten

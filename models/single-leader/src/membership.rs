@@ -1,20 +1,20 @@
 //! Membership changes, by entries of the log: one member at a time, or [jointly](super::joint).
 
-use super::transition::Turn;
-use super::{Durable, Joining, Leader, Role, Safeguard};
+use super::leading::Leading;
+use super::{Durable, Joining, Leader, Safeguard};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Refusal, ReplicaSet};
 
-impl Turn<'_> {
+impl Leading<'_> {
     /// Two majorities intersect if their sets differ by one member. So a change waits until the last one
     /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
     /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
-    pub(super) fn change_refusal(&self, leader: &Leader, operation: &Operation) -> Option<Refusal> {
+    pub(super) fn change_refusal(&self, operation: &Operation) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
         }
         let waits = if self.policy.changes_jointly() {
-            self.awaits_own_commit() && self.policy.is_joint(self.replica, leader.epoch_start)
+            self.awaits_own_commit() && self.policy.is_joint(self.replica, self.leader.epoch_start)
         } else {
             self.is_changing() && self.policy.has(Safeguard::OneChangeAtATime)
                 || self.awaits_own_commit()
@@ -24,8 +24,7 @@ impl Turn<'_> {
 
     /// Whether this leader has committed no entry of its own epoch, and has to before it changes who decides.
     pub(super) fn awaits_own_commit(&self) -> bool {
-        let Role::Leader(leader) = &self.replica.role else { return false };
-        self.replica.commit_position < leader.epoch_start
+        self.replica.commit_position < self.leader.epoch_start
             && self.policy.has(Safeguard::ChangesAfterOwnCommit)
     }
 
@@ -72,24 +71,15 @@ impl Turn<'_> {
             return false;
         }
         let committed = self.replica.commit_position;
-        let Role::Leader(leader) = &mut self.replica.role else { return false };
-        let learns = leader.learners.contains(added);
-        if learns && leader.matched(added) >= committed {
+        let learns = self.leader.learners.contains(added);
+        if learns && self.leader.matched(added) >= committed {
             return false;
         }
-        leader.learners = leader.learners.with(added);
+        self.leader.learners = self.leader.learners.with(added);
         if !learns {
             self.send_entries(added);
         }
         true
-    }
-
-    /// The learners of this leader.
-    pub(super) fn learners(&self) -> ReplicaSet {
-        match &self.replica.role {
-            Role::Leader(leader) => leader.learners,
-            Role::Follower | Role::Candidate(_) => ReplicaSet::EMPTY,
-        }
     }
 
     /// A removed leader steps down once its removal is acknowledged (Ongaro, *Consensus*, 2014, §4.2.2):
@@ -100,8 +90,7 @@ impl Turn<'_> {
         let is_committed = exposed.applied.position <= self.replica.commit_position;
         if is_removed && is_committed && !self.awaits_end() {
             self.replicate();
-            self.replica.leader = None;
-            self.follow_quietly();
+            self.step_down(None);
         }
     }
 }

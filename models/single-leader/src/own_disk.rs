@@ -1,9 +1,9 @@
 //! The leader's own disk. Under [`super::Persistence::InParallel`] a leader sends entries while its disk syncs them, and
 //! counts that disk as it counts a follower (Ongaro, *Consensus*, 2014, §10.2.1).
 
-use super::transition::Turn;
-use super::{Leader, Message, Notice, Remembered, Role, Safeguard, SingleLeader};
-use holdfast_contract::protocol::SyncPolicy;
+use super::leading::Leading;
+use super::{Message, Notice, Remembered, Safeguard, SingleLeader};
+use holdfast_contract::protocol::{Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, LogPosition};
 
 impl SingleLeader {
@@ -15,27 +15,25 @@ impl SingleLeader {
     }
 }
 
-impl Turn<'_> {
+impl Leading<'_> {
     /// Handles the acknowledgement of this replica's own disk: it holds the log up to `position`.
     pub(super) fn on_synced(&mut self, epoch: Epoch, position: LogPosition) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        if epoch != self.replica.durable.epoch || position <= leader.synced {
+        if epoch != self.replica.durable.epoch || position <= self.leader.synced {
             // ignored: the disk tells nothing new about the log of this epoch.
             return;
         }
-        leader.synced = position;
+        self.leader.synced = position;
         self.recover_from_degradation();
         self.acknowledge_more();
     }
 
-    /// Counts this disk for the whole log: what a leader says from this step on waits until that is synced. A replica alone
+    /// Counts this disk for the whole log, if what the leader says in this step waits until that is synced. A replica alone
     /// is elected in the step in which it votes and appends, and its disk has nothing to tell afterwards.
     pub(super) fn await_own_disk(&mut self) {
-        let last = self.replica.durable.log.last_position();
-        if let Role::Leader(leader) = &mut self.replica.role
-            && self.policy.awaits_own_disk()
-        {
-            leader.synced = last;
+        let waits =
+            matches!(self.effects.persist, Some(Persist { sync: SyncPolicy::BeforeRelease, .. }));
+        if waits && self.policy.awaits_own_disk() {
+            self.leader.synced = self.replica.durable.log.last_position();
         }
     }
 
@@ -49,9 +47,9 @@ impl Turn<'_> {
     }
 
     /// How much of its log this leader counts as acknowledged by itself.
-    pub(super) fn held_here(&self, leader: &Leader) -> LogPosition {
+    pub(super) fn held_here(&self) -> LogPosition {
         if self.policy.awaits_own_disk() && self.policy.has(Safeguard::OwnDiskAwaited) {
-            leader.synced
+            self.leader.synced
         } else {
             self.replica.durable.log.last_position()
         }
@@ -60,9 +58,6 @@ impl Turn<'_> {
     /// How safe a compacted log must be before the replica goes on. The entries that it replaces are on disk until it is
     /// synced, so a leader need not wait.
     pub(super) const fn sync_of_compaction(&self) -> SyncPolicy {
-        match self.replica.role {
-            Role::Leader(_) if self.policy.awaits_own_disk() => SyncPolicy::Lazy,
-            Role::Follower | Role::Candidate(_) | Role::Leader(_) => SyncPolicy::BeforeRelease,
-        }
+        if self.policy.awaits_own_disk() { SyncPolicy::Lazy } else { SyncPolicy::BeforeRelease }
     }
 }

@@ -4,7 +4,8 @@
 //! *Consensus*, 2014, §9.6). Those that hear the leader do not agree. So a leader that is heard and hears no follower would
 //! stay for ever, unless it steps down by itself (check-quorum, §6.2). Each of the rules does harm without the others.
 
-use super::transition::Turn;
+use super::leading::Leading;
+use super::turn::Turn;
 use super::{Contact, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
 
@@ -68,24 +69,22 @@ impl Turn<'_> {
             self.ask_for_votes(self.voters());
         }
     }
+}
 
+impl Leading<'_> {
     /// A follower answers this leader.
     pub(super) fn count_answer(&mut self, follower: ReplicaId) {
-        if let Role::Leader(leader) = &mut self.replica.role
-            && self.policy.election == Election::PreVote
-        {
-            leader.heard = leader.heard.with(follower);
+        if self.policy.election == Election::PreVote {
+            self.leader.heard = self.leader.heard.with(follower);
         }
     }
 
     /// A leader that no majority has answered since the last time steps down. Its followers then miss it.
     pub(super) fn on_check_quorum(&mut self) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        let heard = std::mem::replace(&mut leader.heard, ReplicaSet::EMPTY).with(self.me);
+        let heard = std::mem::replace(&mut self.leader.heard, ReplicaSet::EMPTY).with(self.me);
         if self.can_decide(heard) || !self.policy.has(Safeguard::UnheardLeaderLeaves) {
             return self.effects.arm.push(Timer::CheckQuorum);
         }
-        self.replica.leader = None;
-        self.follow_quietly();
+        self.step_down(None);
     }
 }

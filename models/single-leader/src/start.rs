@@ -1,7 +1,7 @@
 //! Start of a replica: for the first time, and after a crash.
 
 use super::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
-use super::transition::Turn;
+use super::turn::Turn;
 use super::{AckMeans, AckTimeout, Election, Replayed, SingleLeader, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
@@ -39,7 +39,7 @@ impl Turn<'_> {
                 let epoch_start = self.replica.durable.log.last_position();
                 self.replica.leader = Some(self.me);
                 self.lead(epoch_start, self.replica.members);
-                self.acknowledge();
+                self.as_leader(|turn| turn.acknowledge());
                 if self.policy.ack_timeout == AckTimeout::Expose {
                     // The crash has ended every wait, as in PostgreSQL.
                     self.expose_to(epoch_start);

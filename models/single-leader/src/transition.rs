@@ -1,16 +1,12 @@
 //! Transitions of a participant: starting, and dispatching each input to its section of the protocol.
 
-use super::state::{Contact, Controller, Durable, Replica, Role};
-use super::{
-    Election, Message, Monitor, Participant, Persistence, Registry, Rejoin, Remembered,
-    SingleLeader, Timer, Truncation,
-};
-use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use super::state::{Controller, Durable, Replica, Role};
+use super::turn::Turn;
+use super::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
-use holdfast_contract::vocabulary::{
-    ClientId, Epoch, Outcome, ReplicaId, ReplicaSet, Reply, RequestId, Timestamp, Token,
-};
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
 
 impl Protocol for SingleLeader {
     type Replica = Participant;
@@ -65,7 +61,7 @@ impl Protocol for SingleLeader {
         // Where disks are trusted again, an operator has decided so.
         let doubt = remembered.and_then(Remembered::doubt);
         replica.doubt = doubt.filter(|_| self.rejoin != Rejoin::Trusted);
-        let mut turn = Turn { policy: self, me, now, replica: &mut replica, effects };
+        let mut turn = Turn::new(self, me, now, &mut replica, effects);
         match remembered {
             None => turn.start_first(),
             Some(_) => turn.start_again(),
@@ -105,19 +101,10 @@ impl Protocol for SingleLeader {
             Participant::Controller(controller) => controller.step(self, input, effects),
             Participant::Monitor(monitor) => monitor.step(self, input, effects),
             Participant::Replica(replica) | Participant::Witness(replica) => {
-                Turn { policy: self, me, now, replica, effects }.step(input);
+                Turn::new(self, me, now, replica, effects).step(input);
             }
         }
     }
-}
-
-/// One replica handling one input.
-pub(super) struct Turn<'a> {
-    pub(super) policy: &'a SingleLeader,
-    pub(super) me: ReplicaId,
-    pub(super) now: Timestamp,
-    pub(super) replica: &'a mut Replica,
-    pub(super) effects: &'a mut Effects<SingleLeader>,
 }
 
 impl Turn<'_> {
@@ -126,6 +113,16 @@ impl Turn<'_> {
             Input::Request { from, request } => self.on_request(from, request),
             Input::Message { from, message } => self.on_message(from, message),
             Input::Timeout(timer) => self.on_timeout(timer),
+        }
+    }
+
+    fn on_request(&mut self, client: ClientId, request: Request) {
+        match self.replica.role {
+            Role::Leader(_) => self.as_leader(|turn| turn.on_request(client, request)),
+            Role::Follower | Role::Candidate(_) if request.operation.is_update() => {
+                self.redirect(client, request.id);
+            }
+            Role::Follower | Role::Candidate(_) => self.on_read(client, &request),
         }
     }
 
@@ -139,16 +136,18 @@ impl Turn<'_> {
                 self.on_append(from, epoch, previous, entries, commit);
             }
             Message::Appended { epoch, position, .. } if from == self.me => {
-                self.on_synced(epoch, position);
+                self.as_leader(|turn| turn.on_synced(epoch, position));
             }
             Message::Appended { epoch, position, incarnation } => {
-                self.on_appended(from, epoch, position, incarnation);
+                self.on_answer(from, epoch, |turn| turn.on_appended(from, position, incarnation));
             }
             Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
-                self.on_appended_in_doubt(from, epoch, (position, incarnation), nonce);
+                self.on_answer(from, epoch, |turn| {
+                    turn.on_appended_in_doubt(from, position, incarnation, nonce);
+                });
             }
             Message::NotAppended { epoch, resume, incarnation } => {
-                self.on_not_appended(from, epoch, resume, incarnation);
+                self.on_answer(from, epoch, |turn| turn.on_not_appended(from, resume, incarnation));
             }
             Message::Snapshot { epoch, snapshot, entries, commit } => {
                 self.on_snapshot(from, epoch, snapshot, entries, commit);
@@ -162,7 +161,7 @@ impl Turn<'_> {
                 self.on_confirm(from, epoch, round, asked_at);
             }
             Message::Confirmed { epoch, round, asked_at } => {
-                self.on_confirmed(from, epoch, round, asked_at);
+                self.on_answer(from, epoch, |turn| turn.on_confirmed(from, round, asked_at));
             }
             Message::Announce(registry) => self.on_announce(&registry),
             // ignored: only the controller keeps the registry.
@@ -172,145 +171,15 @@ impl Turn<'_> {
 
     fn on_timeout(&mut self, timer: Timer) {
         match timer {
-            Timer::Heartbeat => self.on_heartbeat(),
+            Timer::Heartbeat => self.as_leader(|turn| turn.on_heartbeat()),
             Timer::Suspect => self.on_suspect(),
             Timer::Decide => self.on_decide(),
-            Timer::AckTimeout => self.on_ack_timeout(),
-            Timer::Evict(follower) => self.on_evict(follower),
-            Timer::CheckQuorum => self.on_check_quorum(),
-            Timer::HandOver(successor) => self.on_hand_over(successor),
+            Timer::AckTimeout => self.as_leader(|turn| turn.on_ack_timeout()),
+            Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
+            Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),
+            Timer::HandOver(successor) => self.as_leader(|turn| turn.on_hand_over(successor)),
             // ignored: only the controller appoints.
             Timer::Appoint(_) => {}
         }
-    }
-
-    /// Becomes a follower, of the current leader or of the next one.
-    pub(super) fn follow_quietly(&mut self) {
-        self.replica.role = Role::Follower;
-        self.watch_leader();
-    }
-
-    /// Starts the election timeout.
-    fn watch_leader(&mut self) {
-        match self.policy.election {
-            Election::Never | Election::Appointed { .. } => {}
-            Election::Anyone
-            | Election::BestReachable
-            | Election::Fenced
-            | Election::Majority
-            | Election::PreVote => {
-                self.effects.arm.push(Timer::Suspect);
-            }
-        }
-    }
-
-    /// Takes part in `epoch` from now on, and in no older one. Returns whether that is possible.
-    ///
-    /// A newer epoch is persisted before any message in it is sent.
-    pub(super) fn adopt(&mut self, epoch: Epoch) -> bool {
-        if epoch > self.replica.durable.epoch {
-            self.replica.durable.epoch = epoch;
-            self.replica.durable.vote = None;
-            self.replica.contact = Contact::None;
-            if self.policy.controller().is_some() {
-                // The registry tells the epoch to a replica whose disk forgets it.
-                self.keep(SyncPolicy::BeforeRelease);
-            }
-            self.replica.leader = self.replica.leader.filter(|leader| *leader != self.me);
-            self.follow_quietly();
-            self.persist(SyncPolicy::BeforeRelease);
-        }
-        epoch == self.replica.durable.epoch
-    }
-
-    /// Recognises `leader` as the leader of `epoch`. Returns whether that is possible.
-    pub(super) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
-        if !self.adopt(epoch) {
-            return false;
-        }
-        match self.replica.role {
-            // Two leaders of one epoch: possible where elections need no promises.
-            Role::Leader(_) => return false,
-            Role::Candidate(_) => {
-                // Its candidacy is over, also after a restart.
-                self.replica.durable.vote = Some(leader);
-                self.follow_quietly();
-                self.persist(SyncPolicy::BeforeRelease);
-            }
-            Role::Follower => self.watch_leader(),
-        }
-        self.replica.leader = Some(leader);
-        self.hear_leader();
-        true
-    }
-
-    /// Keeps what the policy keeps, as safely as `sync` unless the policy is lazier.
-    pub(super) fn persist(&mut self, sync: SyncPolicy) {
-        match (self.policy.persistence, &self.effects.persist) {
-            // One step persists once, as safely as its most demanding part needs.
-            (_, Some(Persist { sync: SyncPolicy::BeforeRelease, .. })) => {
-                self.keep(SyncPolicy::BeforeRelease);
-            }
-            (Persistence::Lazy, _) => self.keep(SyncPolicy::Lazy),
-            (
-                Persistence::BeforeAck
-                | Persistence::WhileSending
-                | Persistence::InParallel
-                | Persistence::EpochOnly
-                | Persistence::LogOnly
-                | Persistence::Nothing,
-                _,
-            ) => self.keep(sync),
-        }
-    }
-
-    /// Keeps what the policy keeps, exactly as safely as `sync`.
-    pub(super) fn keep(&mut self, sync: SyncPolicy) {
-        if self.policy.truncation == Truncation::HighWatermark {
-            self.replica.durable.checkpoint = self.replica.commit_position;
-        }
-        let durable = &self.replica.durable;
-        let first = Durable::first(self.policy);
-        let kept = match self.policy.persistence {
-            Persistence::BeforeAck
-            | Persistence::WhileSending
-            | Persistence::InParallel
-            | Persistence::Lazy => durable.clone(),
-            Persistence::EpochOnly => {
-                let Durable { epoch, vote, incarnation, .. } = *durable;
-                Durable { epoch, vote, incarnation, ..first }
-            }
-            Persistence::LogOnly => {
-                Durable { epoch: first.epoch, vote: first.vote, ..durable.clone() }
-            }
-            Persistence::Nothing => return,
-        };
-        let durable = match self.replica.doubt {
-            Some(nonce) => Remembered::InDoubt { durable: kept, nonce },
-            None => Remembered::Replica(kept),
-        };
-        self.effects.persist = Some(Persist { durable, sync });
-        if sync == SyncPolicy::BeforeRelease {
-            self.await_own_disk();
-        }
-    }
-
-    pub(super) fn send(&mut self, to: ReplicaId, message: Message) {
-        self.effects.send.push((to, message));
-    }
-
-    pub(super) fn reply(
-        &mut self,
-        to: ClientId,
-        request: RequestId,
-        outcome: Outcome,
-        token: Token,
-    ) {
-        self.effects.reply.push((to, Reply { request, outcome, token, context: None }));
-    }
-
-    /// The members other than this replica, with the outgoing ones, and those that do not count yet.
-    pub(super) fn others(&self) -> ReplicaSet {
-        self.voters().union(self.replica.members).without(self.me)
     }
 }

@@ -1,7 +1,7 @@
 //! Trial steps for properties: a copy of a replica takes a step, and no other replica receives its messages.
 
 use super::judging::{Moment, replica_of, voter as voter_of};
-use super::transition::Turn;
+use super::turn::Turn;
 use super::{Election, Eviction, Message, Participant, Replica, Role, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
@@ -20,7 +20,7 @@ pub(super) fn has_acknowledged_all(
     let mut effects = Effects::none();
     // So late that no lease runs.
     let now = Timestamp(u64::MAX);
-    Turn { policy, me, now, replica: &mut again, effects: &mut effects }.acknowledge();
+    Turn::new(policy, me, now, &mut again, &mut effects).as_leader(|turn| turn.acknowledge());
     effects.reply.is_empty()
         && again.commit_position == replica.commit_position
         && again.exposed == replica.exposed
@@ -58,8 +58,8 @@ pub(super) fn silence_is_counted_anew(view: &Moment<'_>, leader: ReplicaId) -> b
 /// A replica after its next check-quorum timeout.
 pub(super) fn after_a_check(view: &Moment<'_>, me: ReplicaId, replica: &Replica) -> Replica {
     let (policy, mut checked, mut effects) = (view.protocol(), replica.clone(), Effects::none());
-    Turn { policy, me, now: Timestamp(0), replica: &mut checked, effects: &mut effects }
-        .on_check_quorum();
+    Turn::new(policy, me, Timestamp(0), &mut checked, &mut effects)
+        .as_leader(|turn| turn.on_check_quorum());
     checked
 }
 
@@ -87,7 +87,7 @@ pub(super) fn can_do_without(view: &Moment<'_>, leader: ReplicaId) -> bool {
         let voters = others().filter(|(_, other)| voter_of(other).is_some_and(agrees));
         let agree: ReplicaSet = voters.map(|(id, _)| id).collect();
         let (mut replica, mut effects) = (standing.clone(), Effects::none());
-        let turn = Turn { policy, me, now, replica: &mut replica, effects: &mut effects };
+        let turn = Turn::new(policy, me, now, &mut replica, &mut effects);
         !turn.is_outsider() && turn.can_decide(agree)
     })
 }

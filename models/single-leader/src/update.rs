@@ -1,10 +1,10 @@
 //! Updates at the leader: appending, acknowledging, exposing.
 
+use super::leading::Leading;
 use super::replayed::apply_to;
-use super::transition::Turn;
+use super::turn::Turn;
 use super::{
-    Accepting, AckMeans, AckRule, AckTimeout, PendingUpdate, Replayed, Role, Safeguard, Timer,
-    Visibility,
+    Accepting, AckRule, AckTimeout, PendingUpdate, Replayed, Safeguard, Timer, Visibility,
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
@@ -12,15 +12,11 @@ use holdfast_contract::vocabulary::{
     Request, RequestId, Token,
 };
 
-impl Turn<'_> {
+impl Leading<'_> {
     /// Handles a client's update: appends it, replicates it, and answers once the acknowledgement rule is
     /// satisfied.
     pub(super) fn on_update(&mut self, client: ClientId, request: Request) {
-        let Role::Leader(leader) = &self.replica.role else {
-            let refusal = Refusal::NotLeader { leader: self.replica.leader };
-            return self.refuse(client, request.id, refusal);
-        };
-        let known = leader.tip.answered(client).filter(|last| last.request >= request.id);
+        let known = self.leader.tip.answered(client).filter(|last| last.request >= request.id);
         if let Some(last) = known
             && self.policy.has(Safeguard::DuplicatesRecognised)
         {
@@ -56,16 +52,15 @@ impl Turn<'_> {
     }
 
     fn await_acknowledgement(&mut self, update: PendingUpdate) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        let is_first = leader.pending.is_empty();
-        let place = leader.pending.partition_point(|other| other.position <= update.position);
+        let is_first = self.leader.pending.is_empty();
+        let place = self.leader.pending.partition_point(|other| other.position <= update.position);
         // In the order of the log, equal ones are neighbours.
-        let same = leader.pending[..place].iter().rev();
+        let same = self.leader.pending[..place].iter().rev();
         if same.take_while(|other| other.position == update.position).any(|other| *other == update)
         {
             return;
         }
-        leader.pending.insert(place, update);
+        self.leader.pending.insert(place, update);
         if is_first && self.policy.ack_timeout != AckTimeout::Block {
             self.effects.arm.push(Timer::AckTimeout);
         }
@@ -73,26 +68,25 @@ impl Turn<'_> {
 
     /// Why the update cannot be appended now, if it cannot.
     pub(super) fn refusal(&self, operation: &Operation) -> Option<Refusal> {
-        let Role::Leader(leader) = &self.replica.role else { return None };
         if let AckRule::InSync { at_least } = self.policy.ack
-            && leader.surely_in_sync().len() < usize::from(at_least)
+            && self.leader.surely_in_sync().len() < usize::from(at_least)
         {
             return Some(Refusal::Unavailable);
         }
-        if self.policy.accepting == Accepting::WhileLeased && !self.lease_runs(leader) {
+        if self.policy.accepting == Accepting::WhileLeased && !self.lease_runs() {
             return Some(Refusal::Unavailable);
         }
         if let Some(limit) = self.policy.lag_limit {
             let last = self.replica.durable.log.last_position();
             let lags = |matched: LogPosition| last.0 - matched.0.min(last.0) >= limit;
             let followers = self.others().difference(self.policy.arbiters);
-            if followers.iter().any(|follower| lags(leader.matched(follower))) {
+            if followers.iter().any(|follower| lags(self.leader.matched(follower))) {
                 return Some(Refusal::Unavailable);
             }
         }
         match operation {
             Operation::AddReplica(_) | Operation::RemoveReplica(_) => {
-                self.change_refusal(leader, operation)
+                self.change_refusal(operation)
             }
             Operation::Read { .. }
             | Operation::Write { .. }
@@ -108,21 +102,16 @@ impl Turn<'_> {
         }
     }
 
-    pub(super) fn refuse(&mut self, client: ClientId, request: RequestId, refusal: Refusal) {
-        self.reply(client, request, Outcome::Refused(refusal), Token::default());
-    }
-
     /// Appends an entry of the leader's own epoch and keeps it.
     pub(super) fn append(&mut self, command: Command) -> LogPosition {
         let entry = LogEntry { epoch: self.replica.durable.epoch, command };
         let before = self.replica.members;
-        if let Role::Leader(leader) = &mut self.replica.role {
-            leader.tip.apply(&entry);
-            leader.wait_for_members(before);
-        }
+        self.leader.tip.apply(&entry);
+        self.leader.wait_for_members(before);
         let position = self.append_entry(entry);
         let sends_first = self.policy.sends_first();
         self.persist(if sends_first { SyncPolicy::Lazy } else { SyncPolicy::BeforeRelease });
+        self.await_own_disk();
         // A new member may never answer.
         let joined = self.others().difference(before);
         joined.iter().for_each(|follower| self.watch_follower(follower));
@@ -130,19 +119,11 @@ impl Turn<'_> {
         position
     }
 
-    /// Appends an entry to this replica's log. A change of members takes effect at once (Ongaro,
-    /// *Consensus*, 2014, §4.1).
-    pub(super) fn append_entry(&mut self, entry: LogEntry) -> LogPosition {
-        self.replica.members = entry.command.members_after(self.replica.members);
-        self.replica.durable.log.append(entry)
-    }
-
     /// Advances the commit index as far as the rule allows, answers the clients that waited for it, and
     /// exposes what readers may see.
     pub(super) fn acknowledge(&mut self) {
-        let Role::Leader(leader) = &self.replica.role else { return };
-        let (known, reached) = (self.replica.commit_position, self.acknowledged_position(leader));
-        let own_epoch = reached >= leader.epoch_start;
+        let (known, reached) = (self.replica.commit_position, self.acknowledged_position());
+        let own_epoch = reached >= self.leader.epoch_start;
         if own_epoch || !self.policy.has(Safeguard::OwnEpochCommits) {
             self.replica.commit_position = self.replica.commit_position.max(reached);
         }
@@ -163,12 +144,11 @@ impl Turn<'_> {
         let committed = self.replica.commit_position;
         let awaits_end = self.awaits_end();
         let durable = &self.replica.durable;
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        let done = leader.pending.partition_point(|update| update.position <= committed);
+        let done = self.leader.pending.partition_point(|update| update.position <= committed);
         let is_answered =
             |update: &mut PendingUpdate| !awaits_end || !durable.changes_members(update.position);
-        for update in leader.pending.extract_if(..done, is_answered) {
-            if let Some(last) = leader.tip.answered(update.client)
+        for update in self.leader.pending.extract_if(..done, is_answered) {
+            if let Some(last) = self.leader.tip.answered(update.client)
                 && last.request == update.request
             {
                 let Answered { request, outcome, token } = last.clone();
@@ -179,39 +159,26 @@ impl Turn<'_> {
     }
 
     /// Lets readers see what the policy allows. They never see less than before.
-    pub(super) fn expose(&mut self) {
+    fn expose(&mut self) {
         let last = self.replica.durable.log.last_position();
-        let leads = matches!(self.replica.role, Role::Leader(_));
-        let target = match (self.policy.visibility, self.policy.ack_means) {
-            (Visibility::Appended, _) => last,
-            (_, AckMeans::Applied) if !leads => last,
-            (Visibility::Committed, _) if leads => self.majority_position(),
-            (Visibility::Acknowledged | Visibility::Committed, _) => self.replica.commit_position,
+        let target = match self.policy.visibility {
+            Visibility::Appended => last,
+            Visibility::Acknowledged | Visibility::Committed => self.shared_position(),
         };
         self.expose_to(target.min(last));
-        self.compact();
-    }
-
-    pub(super) fn expose_to(&mut self, target: LogPosition) {
-        let replica = &mut *self.replica;
-        if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {
-            replica.exposed = store.clone();
-            replica.replayed = Replayed::default();
-        }
-        apply_to(&mut replica.exposed, &replica.durable.log, target);
+        self.compact(self.sync_of_compaction());
     }
 
     /// Acknowledgement timeout: the acknowledgements did not come in time.
     pub(super) fn on_ack_timeout(&mut self) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        if leader.pending.is_empty() {
+        if self.leader.pending.is_empty() {
             // ignored: they came.
             return;
         }
         match self.policy.ack_timeout {
             AckTimeout::Block => {}
             AckTimeout::Degrade => {
-                leader.degraded = true;
+                self.leader.degraded = true;
                 self.acknowledge();
             }
             AckTimeout::Indeterminate => self.answer_indeterminate(),
@@ -224,18 +191,32 @@ impl Turn<'_> {
 
     /// Waits for acknowledgements again once they have caught up with the log.
     pub(super) fn recover_from_degradation(&mut self) {
-        let Role::Leader(leader) = &self.replica.role else { return };
         let last = self.replica.durable.log.last_position();
-        let degraded = leader.degraded && self.held_by_rule(leader) != last;
-        if let Role::Leader(leader) = &mut self.replica.role {
-            leader.degraded = degraded;
-        }
+        self.leader.degraded = self.leader.degraded && self.held_by_rule() != last;
     }
 
     fn answer_indeterminate(&mut self) {
-        let Role::Leader(leader) = &mut self.replica.role else { return };
-        for update in std::mem::take(&mut leader.pending) {
+        for update in std::mem::take(&mut self.leader.pending) {
             self.reply(update.client, update.request, Outcome::Indeterminate, Token::default());
         }
+    }
+}
+
+impl<L> Turn<'_, L> {
+    /// Appends an entry to this replica's log. A change of members takes effect at once (Ongaro,
+    /// *Consensus*, 2014, §4.1).
+    pub(super) fn append_entry(&mut self, entry: LogEntry) -> LogPosition {
+        self.replica.members = entry.command.members_after(self.replica.members);
+        self.replica.durable.log.append(entry)
+    }
+
+    /// Lets readers see the log up to `target`.
+    pub(super) fn expose_to(&mut self, target: LogPosition) {
+        let replica = &mut *self.replica;
+        if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {
+            replica.exposed = store.clone();
+            replica.replayed = Replayed::default();
+        }
+        apply_to(&mut replica.exposed, &replica.durable.log, target);
     }
 }

@@ -67,6 +67,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         holds REPLICAS_ARE_WELL_FORMED;
         violated LINEARIZABLE 16;
 
+    "later-read-awaits-the-next-confirmation" [A51]
+        "Is a read linearizable if it arrives during a round of confirmations, and waits for the next one?"
+        reading(ReadRule::ReadIndex), suspicions(1).at_most_once(),
+        &[client(&[write("x", "1", 1)]), client(&[read("x", 0)]), client(&[read("x", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
+        holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
+
     "lease-outlives-its-promise" [A53]
         "Is a lease read linearizable if followers honour the lease for its duration plus one clock skew?"
         lease(2), skewed(5), WRITE_AND_READ;

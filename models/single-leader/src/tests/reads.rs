@@ -67,6 +67,14 @@ fn a_session_reads_at_least_what_it_has_seen() {
     assert_eq!(ask(3), replies(answer(2, 1, Outcome::Refused(Refusal::Behind), 0)));
 }
 
+#[test]
+fn a_local_read_ignores_the_token() {
+    let mut bench = Bench::start(reading(ReadRule::FollowerLocal), 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 1));
+    let request = Request { token: Token(LogPosition(2)), ..Request::new(RequestId(1), read()) };
+    assert_eq!(bench.request(2, request), replies(found(2, 1, Some(1), 1)));
+}
+
 /// Ongaro, *Consensus*, 2014, §6.4, step 3: it asks every server whether it still leads.
 #[test]
 fn a_read_asks_every_other_member_whether_the_leader_still_leads() {
