@@ -125,13 +125,15 @@ fn saturate(
             let Some(source) = fact.read else { continue };
             for &write in writes[fact.key].iter().filter(|write| precedes(**write, reader)) {
                 match source {
-                    Source::Initial => return broken(history, facts, Some((write, reader))),
+                    Source::Initial => {
+                        return broken(history, facts, Some(Required { write, reader }));
+                    }
                     Source::Write(shown) if shown == write || precedes(write, shown) => {}
                     Source::Write(shown) => {
                         order.add(write, shown);
                         grew = true;
                         if precedes(shown, write) {
-                            last = Some((write, reader));
+                            last = Some(Required { write, reader });
                         }
                     }
                 }
@@ -146,7 +148,7 @@ fn saturate(
 /// The verdict if a write precedes the read, and follows the write that it returns.
 fn broken(history: &History, facts: &[Fact], conflict: Option<Required>) -> Verdict {
     let all = &history.operations;
-    let Some((write, reader)) = conflict else { return cycle() };
+    let Some(Required { write, reader }) = conflict else { return cycle() };
     let mut operations = vec![facts[write].operation, facts[reader].operation];
     if let Some(Source::Write(shown)) = facts[reader].read {
         operations.insert(0, facts[shown].operation);
@@ -164,8 +166,12 @@ fn cycle() -> Verdict {
     Evidence::new("causal cycle", Vec::new(), reason).into()
 }
 
-/// A write, and a read that must not miss it.
-pub(super) type Required = (usize, usize);
+/// A write, and a read that must not miss it, as indices of facts.
+#[derive(Clone, Copy)]
+pub(super) struct Required {
+    pub(super) write: usize,
+    pub(super) reader: usize,
+}
 
 /// For "writes follow reads": pairs of a write and a read that must not miss it, since the client has seen a write
 /// whose author had seen the first. Or the verdict, if it is clear without them.
@@ -206,7 +212,7 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<Required>,
         let is_known = |write: &usize| known[write / 64] >> (write % 64) & 1 == 1;
         let missed = writes[fact.key].iter().copied().filter(is_known);
         let missed = missed.filter(|write| source != Source::Write(*write) && *write != index);
-        required.extend(missed.map(|write| (write, index)));
+        required.extend(missed.map(|write| Required { write, reader: index }));
     }
     Ok(required)
 }

@@ -76,15 +76,15 @@ fn explain(history: &History, evidence: &mut Evidence, initial: &Initial) {
         _ => return,
     };
     let is_initial = value == initial.of(last.key.as_ref());
-    let same_key = history.operations.iter().filter(|one| one.key == last.key);
-    let mut writers = same_key.filter(|one| attempted(one) == Some(value)).peekable();
-    let anomaly = if !is_initial && writers.peek().is_none() {
-        "unwritten read"
-    } else if !is_initial && writers.all(Operation::is_failed) {
-        name_failure(history, evidence, last, value);
-        "aborted read"
-    } else {
-        missed_write(history, evidence, last, value)
+    let writes = |one: &Operation| one.key == last.key && attempted(one) == Some(value);
+    let has_no_effect = |one: &Operation| !writes(one) || one.is_failed();
+    let anomaly = match history.operations.iter().position(writes) {
+        None if !is_initial => "unwritten read",
+        Some(first) if !is_initial && history.operations[first..].iter().all(has_no_effect) => {
+            name_failure(evidence, first, value);
+            "aborted read"
+        }
+        None | Some(_) => missed_write(history, evidence, last, value),
     };
     evidence.anomaly = anomaly.to_owned();
     if is_initial && !value.is_nil() {
@@ -93,10 +93,7 @@ fn explain(history: &History, evidence: &mut Evidence, initial: &Initial) {
 }
 
 /// Adds the failed write whose value was read.
-fn name_failure(history: &History, evidence: &mut Evidence, read: &Operation, value: &Value) {
-    let is_it =
-        |one: &Operation| one.is_failed() && one.key == read.key && attempted(one) == Some(value);
-    let Some(failed) = history.operations.iter().position(is_it) else { return };
+fn name_failure(evidence: &mut Evidence, failed: usize, value: &Value) {
     if !evidence.operations.contains(&failed) {
         evidence.operations.insert(0, failed);
     }

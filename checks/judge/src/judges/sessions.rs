@@ -73,7 +73,7 @@ fn keeps(history: &History, facts: &[Fact], rule: Guarantee, budget: &Budget) ->
         },
         _ => required(facts, rule),
     };
-    let reads_initial = |(_, reader): &&Required| facts[*reader].read == Some(Source::Initial);
+    let reads_initial = |one: &&Required| facts[one.reader].read == Some(Source::Initial);
     if let Some(first) = required.iter().find(reads_initial) {
         return missed(history, facts, rule, *first);
     }
@@ -84,7 +84,7 @@ fn keeps(history: &History, facts: &[Fact], rule: Guarantee, budget: &Budget) ->
     if is_acyclic(&order, facts, &required) {
         return Verdict::Kept;
     }
-    let session = |(_, reader): &Required| facts[*reader].session;
+    let session = |one: &Required| facts[one.reader].session;
     let mut sessions = required.chunk_by(|one, next| session(one) == session(next));
     let Some(own) = sessions.find(|own| !is_acyclic(&order, facts, own)) else {
         return Verdict::Kept;
@@ -122,7 +122,7 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<Required> {
         if fact.read.is_some() {
             let mut add = |write: usize| {
                 if Some(write) != shown && write != index {
-                    required.push((write, index));
+                    required.push(Required { write, reader: index });
                 }
             };
             last.get(&fact.key).copied().into_iter().for_each(&mut add);
@@ -146,7 +146,7 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<Required> {
 /// Whether `order` can be extended such that each required write precedes the one that was returned instead.
 fn is_acyclic(order: &Order, facts: &[Fact], required: &[Required]) -> bool {
     let mut graph = order.clone();
-    for (write, reader) in required {
+    for Required { write, reader } in required {
         if let Some(Source::Write(shown)) = facts[*reader].read {
             graph.add(*write, shown);
         }
@@ -155,7 +155,7 @@ fn is_acyclic(order: &Order, facts: &[Fact], required: &[Required]) -> bool {
 }
 
 fn missed(history: &History, facts: &[Fact], rule: Guarantee, required: Required) -> Verdict {
-    let (write, reader) = required;
+    let Required { write, reader } = required;
     let [write, reader] = [write, reader].map(|fact| facts[fact].operation);
     let why = match rule {
         Guarantee::ReadYourWrites => "the same client had written it before",

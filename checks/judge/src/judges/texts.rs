@@ -10,24 +10,35 @@ use crate::judgement::Verdict;
 use crate::linear::{Step, Text, TextValues};
 use crate::value::{Numbers, Value};
 
-/// Values as sequences of letters: characters of a text, or elements of a list.
-#[derive(Default)]
-struct Letters<'h>(Numbers<'h>);
+/// Values of one key as sequences of letters: characters of a text, or elements of a list.
+struct Letters<'h> {
+    numbers: Numbers<'h>,
+    /// Whether the key is read as a list. Then a text is one element.
+    is_list: bool,
+}
 
 impl<'h> Letters<'h> {
-    /// A value alone, as it is put or read.
+    /// A value alone, as it is put or read. Nil and the empty text have no letters.
     fn whole(&mut self, value: &'h Value) -> Vec<u32> {
         match value {
             Value::Nil => Vec::new(),
-            Value::Text(text) => text.chars().map(u32::from).collect(),
+            Value::Text(text) if !self.is_list || text.is_empty() => {
+                text.chars().map(u32::from).collect()
+            }
             Value::List(elements) => elements.iter().map(|element| self.element(element)).collect(),
             other => vec![self.element(other)],
         }
     }
 
+    /// What an append of `value` adds. Nil and the empty text are elements of a list, too.
+    fn appended(&mut self, value: &'h Value) -> Vec<u32> {
+        let is_element = self.is_list && !matches!(value, Value::List(_));
+        if is_element { vec![self.element(value)] } else { self.whole(value) }
+    }
+
     /// Elements are numbered beyond all characters.
     fn element(&mut self, value: &'h Value) -> u32 {
-        char::MAX as u32 + 1 + self.0.of(value)
+        char::MAX as u32 + 1 + self.numbers.of(value)
     }
 }
 
@@ -78,12 +89,9 @@ pub(super) fn judge(case: &mut Case<'_>) {
 }
 
 fn key(history: &History, operations: &[usize], initial: &Value) -> Key {
-    let mut letters = Letters::default();
-    // If lists are read, appended values are elements; otherwise they are text.
-    let reads_lists =
-        history.pick(operations).any(|one| matches!(one.answer(), Some(Value::List(_))));
-    let is_element = reads_lists && initial.word().is_some_and(|word| !word.is_empty());
-    let initial = if is_element { vec![letters.element(initial)] } else { letters.whole(initial) };
+    let is_list = history.pick(operations).any(|one| matches!(one.answer(), Some(Value::List(_))));
+    let mut letters = Letters { numbers: Numbers::default(), is_list };
+    let initial = letters.whole(initial);
     let mut parts = Vec::new();
     // Equal parts get the same number, since they have the same effect.
     let mut known: FxHashMap<Vec<u32>, u32> = FxHashMap::default();
@@ -100,10 +108,7 @@ fn key(history: &History, operations: &[usize], initial: &Value) -> Key {
         let input = &operation.input;
         let step = match &*operation.function {
             _ if operation.is_failed() => continue,
-            "append" if reads_lists && !matches!(input, Value::List(_)) => {
-                Step::Append(number(vec![letters.element(input)]))
-            }
-            "append" => Step::Append(number(letters.whole(input))),
+            "append" => Step::Append(number(letters.appended(input))),
             "put" | "write" | "set" => Step::Put(number(letters.whole(input))),
             "get" | "read" => {
                 let Some(answer) = operation.answer() else { continue };

@@ -186,6 +186,24 @@ fn a_list_begins_with_its_initial_element() {
 }
 
 #[test]
+fn a_text_is_one_element_of_a_key_that_is_read_as_a_list() {
+    let question = Question { initial: Some(Value::text("a")), ..Question::default() };
+    for (before, after, word) in [
+        (("read", "\"a\""), "\"a\" 1", "kept"),
+        (("read", "\"b\""), "\"a\" 1", "broken"),
+        (("put", "\"bc\""), "\"bc\" 1", "kept"),
+        (("put", "\"bc\""), "\"b\" \"c\" 1", "broken"),
+    ] {
+        let (function, value) = before;
+        let log = format!(
+            "0 invoke {function} {value}\n 0 ok {function} {value}\n 0 invoke append 1\n 0 ok append 1\n \
+             1 invoke read\n 1 ok read [{after}]"
+        );
+        expect_of(&entries(&log), &question, &[(G::Linearizable, word)]);
+    }
+}
+
+#[test]
 fn an_aborted_read_names_the_failed_write_of_any_value() {
     for value in ["5", "[1 2]"] {
         let log = format!(
