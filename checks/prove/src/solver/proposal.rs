@@ -24,7 +24,8 @@ pub(crate) struct Conflict {
 
 impl Proposal {
     pub(crate) fn of(solver: &Solver) -> Result<Self, Vec<Conflict>> {
-        let first = first_equal(solver);
+        let equalities = Equalities::of(solver);
+        let first = &equalities.first;
         let mut things = vec![Vec::new(); solver.vocabulary.sorts.len()];
         let mut element = vec![0; first.len()];
         for (thing, sort) in solver.things.iter().enumerate() {
@@ -39,13 +40,19 @@ impl Proposal {
         let structure = Structure { sizes, tables: Vec::new(), functions: Vec::new() };
         let mut proposal = Self { structure, element, things };
         let mut conflicts = Vec::new();
-        proposal.map_functions(solver, &first, &mut conflicts);
-        proposal.fill_tables(solver, &first, &mut conflicts);
+        proposal.map_functions(solver, &equalities, &mut conflicts);
+        proposal.fill_tables(solver, &equalities, &mut conflicts);
         if conflicts.is_empty() { Ok(proposal) } else { Err(conflicts) }
     }
 
     /// Equal things have equal images.
-    fn map_functions(&mut self, solver: &Solver, first: &[Thing], conflicts: &mut Vec<Conflict>) {
+    fn map_functions(
+        &mut self,
+        solver: &Solver,
+        equalities: &Equalities,
+        conflicts: &mut Vec<Conflict>,
+    ) {
+        let first = &equalities.first;
         for (function, (_, from, _)) in solver.vocabulary.functions.iter().enumerate() {
             let mut values = vec![0; self.structure.sizes[*from]];
             for (thing, same) in first.iter().enumerate() {
@@ -53,7 +60,7 @@ impl Proposal {
                 let other = solver.images[&(function, *same)];
                 values[self.element[thing]] = self.element[other];
                 if first[*image] != first[other] {
-                    let clause = path(solver, thing, *same);
+                    let clause = equalities.path(thing, *same);
                     conflicts.push(Conflict { clause, equal: Some((*image, other)) });
                 }
             }
@@ -62,7 +69,13 @@ impl Proposal {
     }
 
     /// A relation that holds for some things holds for equal ones.
-    fn fill_tables(&mut self, solver: &Solver, first: &[Thing], conflicts: &mut Vec<Conflict>) {
+    fn fill_tables(
+        &mut self,
+        solver: &Solver,
+        equalities: &Equalities,
+        conflicts: &mut Vec<Conflict>,
+    ) {
+        let first = &equalities.first;
         let size =
             |sorts: &Vec<usize>| sorts.iter().map(|sort| self.structure.sizes[*sort]).product();
         let relations = &solver.vocabulary.relations;
@@ -74,7 +87,7 @@ impl Proposal {
             if atom.relation == EQUAL {
                 let (one, other) = (atom.things[0], atom.things[1]);
                 if !holds && first[one] == first[other] {
-                    let mut clause = path(solver, one, other);
+                    let mut clause = equalities.path(one, other);
                     clause.push(atom.literal);
                     conflicts.push(Conflict { clause, equal: None });
                 }
@@ -88,7 +101,7 @@ impl Proposal {
             if solver.sat.is(literal) != holds {
                 let pairs = atom.things.iter().zip(others);
                 let mut clause: Vec<_> =
-                    pairs.flat_map(|(one, other)| path(solver, *one, *other)).collect();
+                    pairs.flat_map(|(one, other)| equalities.path(*one, *other)).collect();
                 clause.extend(if holds {
                     [!atom.literal, literal]
                 } else {
@@ -100,44 +113,44 @@ impl Proposal {
     }
 }
 
-/// For each thing, the first thing that is equal to it.
-fn first_equal(solver: &Solver) -> Vec<Thing> {
-    let mut first: Vec<Thing> = (0..solver.things.len()).collect();
-    let is_equality = |literal| solver.sat.is(literal);
-    for atom in solver.atoms.iter().filter(|atom| atom.relation == EQUAL) {
-        if !is_equality(atom.literal) {
-            continue;
-        }
-        let (one, other) = (first[atom.things[0]], first[atom.things[1]]);
-        for thing in &mut first {
-            if *thing == one.max(other) {
-                *thing = one.min(other);
-            }
-        }
-    }
-    first
+/// The equalities that the solution asserts, as a graph of things.
+struct Equalities {
+    /// For each thing, those that an atom says are equal to it, with the literal of that atom.
+    neighbours: Vec<Vec<(Thing, Lit)>>,
+    /// For each thing, the first thing that is equal to it.
+    first: Vec<Thing>,
 }
 
-/// Why two things are equal: the equalities on a way from one to the other, denied.
-fn path(solver: &Solver, from: Thing, to: Thing) -> Vec<Lit> {
-    let equalities = || solver.atoms.iter().filter(|atom| atom.relation == EQUAL);
-    let mut reached: Vec<(Thing, Vec<Lit>)> = vec![(from, Vec::new())];
-    let mut next = 0;
-    while let Some((here, path)) = reached.get(next).cloned() {
-        if here == to {
-            return path;
+impl Equalities {
+    fn of(solver: &Solver) -> Self {
+        let mut neighbours = vec![Vec::new(); solver.things.len()];
+        let mut first: Vec<Thing> = (0..solver.things.len()).collect();
+        let equalities = solver.atoms.iter().filter(|atom| atom.relation == EQUAL);
+        for atom in equalities.filter(|atom| solver.sat.is(atom.literal)) {
+            let (one, other) = (atom.things[0], atom.things[1]);
+            neighbours[one].push((other, atom.literal));
+            neighbours[other].push((one, atom.literal));
+            let (kept, merged) = (first[one].min(first[other]), first[one].max(first[other]));
+            first.iter_mut().filter(|thing| **thing == merged).for_each(|thing| *thing = kept);
         }
-        for atom in equalities().filter(|atom| solver.sat.is(atom.literal)) {
-            let there = match atom.things[..] {
-                [one, other] if one == here => other,
-                [one, other] if other == here => one,
-                _ => continue,
-            };
-            if !reached.iter().any(|(known, _)| *known == there) {
-                reached.push((there, [&path[..], &[!atom.literal]].concat()));
-            }
-        }
-        next += 1;
+        Self { neighbours, first }
     }
-    unreachable!("equal things are connected by equalities")
+
+    /// Why two things are equal: the equalities on a shortest path from one to the other, denied.
+    fn path(&self, from: Thing, to: Thing) -> Vec<Lit> {
+        let mut reached: Vec<(Thing, Vec<Lit>)> = vec![(from, Vec::new())];
+        let mut next = 0;
+        while let Some((here, path)) = reached.get(next).cloned() {
+            if here == to {
+                return path;
+            }
+            for (there, literal) in &self.neighbours[here] {
+                if !reached.iter().any(|(known, _)| known == there) {
+                    reached.push((*there, [&path[..], &[!*literal]].concat()));
+                }
+            }
+            next += 1;
+        }
+        unreachable!("equal things are connected by equalities")
+    }
 }
