@@ -1,7 +1,7 @@
 //! Comparison of reduced and full explorations, for tests of protocols: reductions must change no verdict.
 //! Small scenarios are explored in full as well, one whole state after the other.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use super::{Cluster, CrashPoints, Environment, NetworkKind, Property, Scenario, State};
@@ -68,20 +68,22 @@ pub(crate) fn explore<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option
     let hash = BuildHasherDefault::<DefaultHasher>::new();
     let mut seen: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     let mut states: Vec<State<P>> = Vec::new();
-    let mut next = VecDeque::from([cluster.initial_state()]);
-    while let Some(state) = next.pop_front() {
-        let alike = seen.entry(hash.hash_one(&state)).or_default();
-        if alike.iter().any(|index| states[*index] == state) {
-            continue;
+    let mut found = vec![cluster.initial_state()];
+    for expanded in 0.. {
+        for state in found {
+            let alike = seen.entry(hash.hash_one(&state)).or_default();
+            if alike.iter().all(|index| states[*index] != state) {
+                alike.push(states.len());
+                states.push(state);
+            }
         }
-        alike.push(states.len());
-        states.push(state.clone());
         if states.len() > limit {
             return None;
         }
+        let Some(state) = states.get(expanded) else { break };
         let mut actions = Vec::new();
-        cluster.actions(&state, &mut actions);
-        next.extend(actions.iter().filter_map(|action| cluster.next_state(&state, action)));
+        cluster.actions(state, &mut actions);
+        found = actions.iter().filter_map(|action| cluster.next_state(state, action)).collect();
     }
     Some(states)
 }
