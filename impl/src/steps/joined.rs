@@ -241,8 +241,8 @@ impl<P: Hosted> Link<P> {
             return true;
         }
         // A new message may have been merged with some before it.
+        let is_new = self.sent[first..].iter().any(|(sent, _)| may_end::<P>(sent, message));
         let first = oldest.max(self.tried.saturating_sub(MERGED));
-        let is_new = self.tried < self.sent.len();
         let derived = (first..self.sent.len())
             .filter(|_| is_new)
             .find(|at| self.follows(protocol, *at, message));
@@ -265,7 +265,8 @@ impl<P: Hosted> Link<P> {
     fn follows(&self, protocol: &P, first: usize, message: &P::Message) -> bool {
         // Derived messages keep their kind, except for a heartbeat in place of a snapshot.
         let sent = &self.sent[first].0;
-        if P::kind(sent) != P::kind(message) && !P::is_bulky(sent) {
+        if P::kind(sent) != P::kind(message) && !P::is_bulky(sent) || !may_begin::<P>(sent, message)
+        {
             return false;
         }
         let mut merged = self.sent[first].0.clone();
@@ -284,13 +285,26 @@ impl<P: Hosted> Link<P> {
     }
 }
 
+/// Whether the log entries of `message` may come from merged messages of which `sent` is the first. A heartbeat stands where
+/// these begin.
+fn may_begin<P: Hosted>(sent: &P::Message, message: &P::Message) -> bool {
+    let (Some(all), Some(some)) = (P::carried(sent), P::carried(message)) else { return true };
+    all.epoch == some.epoch && (all.first == some.first || all.first < some.first && some.count > 0)
+}
+
+/// The same if `sent` is the last of them.
+fn may_end<P: Hosted>(sent: &P::Message, message: &P::Message) -> bool {
+    let (Some(all), Some(some)) = (P::carried(sent), P::carried(message)) else { return true };
+    all.epoch == some.epoch && all.first.plus(all.count) >= some.first.plus(some.count)
+}
+
 /// Whether a node may send `message` instead of `whole`: without entries in flight, as a part, or as a heartbeat.
 fn is_part<P: Hosted>(whole: &P::Message, message: &P::Message) -> bool {
     if whole == message || P::sign_of_life(whole).as_ref() == Some(message) {
         return true;
     }
     let (Some(all), Some(some)) = (P::carried(whole), P::carried(message)) else { return false };
-    if some.count > all.count || some.epoch != all.epoch {
+    if some.count == 0 || !may_begin::<P>(whole, message) || !may_end::<P>(whole, message) {
         return false;
     }
     let mut rest = whole.clone();

@@ -138,6 +138,21 @@ fn merged_messages_and_those_without_what_is_in_flight_follow_from_what_was_sent
     assert_eq!(found.expect("it is a run").messages, 2);
 }
 
+/// The follower's step is tried again after each step of the leader. Merging all messages each time takes minutes.
+#[test]
+fn a_follower_whose_clock_is_behind_waits_for_a_long_log() {
+    let found = joined(|[leader, first, second]| {
+        (2..1_000).for_each(|request| leader.write(request, 2));
+        let mut merged = leader.last_to(1);
+        leader.write(1_000, 2);
+        assert_eq!(policy().coalesce(&mut merged, leader.last_to(1), usize::MAX), None);
+        first.receive(LEADER, merged.clone(), 0);
+        SingleLeader::leave_out(&mut merged, 2);
+        second.receive(LEADER, merged, 0);
+    });
+    assert_eq!(found.expect("it is a run").messages, 2);
+}
+
 #[test]
 fn a_message_may_arrive_after_hundreds_of_later_ones() {
     let others = OVERTAKEN as u64 + 10;
