@@ -201,6 +201,15 @@ fn members_that_change_one_by_one_lose_nothing() {
     assert!(!asked.out.contains("violated"), "{}", asked.out);
 }
 
+/// Unclean elections lose writes, though in none of the smallest worlds.
+#[test]
+fn an_answer_from_the_smallest_worlds_says_so() {
+    let question = "ask single-leader --ack in-sync=1 --election appointed-unclean --eviction registered \
+                    --only-small --property no-acknowledged-update-is-lost";
+    let asked = check(&question.split(' ').collect::<Vec<_>>());
+    assert!(asked.out.contains("With --only-small, no known way"), "{}", asked.out);
+}
+
 #[test]
 fn a_cluster_that_rests_without_a_leader_is_no_violation() {
     let question = "multi-leader-certification --writers 2 --readers 0";

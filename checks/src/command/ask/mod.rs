@@ -41,6 +41,9 @@ use words::Words;
 /// Default time limit. Most questions take a few seconds.
 const USUAL_TIME: Duration = Duration::from_mins(1);
 
+/// The limit of a promise that is kept with `--only-small`.
+const ONLY_SMALL: &str = "With --only-small, no known way to break a promise was tried. Without it, the answer may be no.";
+
 /// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
@@ -196,8 +199,10 @@ impl Ask {
         let is_kept_guarantee =
             |name: &&str| Guarantee::called(name).is_some() && decision.holds(name);
         let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
-        let notes =
-            &[Vec::from_iter(is_limited.then(|| IN_STEPS.to_owned())), notes.to_vec()].concat();
+        let is_narrow = self.options.only_small && asked.iter().any(|name| decision.holds(name));
+        let limits = [is_narrow.then_some(ONLY_SMALL), is_limited.then_some(IN_STEPS)];
+        let limits = limits.into_iter().flatten().map(str::to_owned);
+        let notes = &Vec::from_iter(limits.chain(notes.iter().cloned()));
         let report = print::Report {
             decision: &decision,
             words,
