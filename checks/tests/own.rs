@@ -5,10 +5,14 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::support::binary::{Ran, check, ran};
 use crate::support::files::root;
+
+/// The features for `reenact`. Each set of features compiles a package again, so tests share them where they can.
+const WITH_JUDGE: &str = "nodes,holdfast/judge";
 
 /// Runs `cargo run` in `package`, with the dependencies that the tests have compiled.
 fn run(package: &Path, arguments: &[&str]) -> Ran {
@@ -22,6 +26,13 @@ fn command(package: &Path, flags: &[&str]) -> Command {
     command.args(["run", "--quiet", "--offline"]).args(flags).current_dir(package);
     // `faults` compiles a package once for each fault.
     command.env_remove("CARGO_INCREMENTAL");
+    // Cargo sets these for the test. The build script of ring watches them, and would run again.
+    for (name, _) in std::env::vars_os() {
+        if name.to_str().is_some_and(|name| name.starts_with("CARGO_PKG_")) {
+            command.env_remove(name);
+        }
+    }
+    command.env_remove("CARGO_MANIFEST_DIR");
     command.env("CARGO_TARGET_DIR", target).env("NO_COLOR", "1").stdin(Stdio::null());
     command
 }
@@ -33,6 +44,12 @@ fn example(name: &str) -> std::path::PathBuf {
     package
 }
 
+/// The turn of a test with the example `chain`. A build with other features replaces its program, which nodes start again.
+fn turn_with_chain() -> MutexGuard<'static, ()> {
+    static CHAIN: Mutex<()> = Mutex::new(());
+    CHAIN.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 /// Nodes of an example. Dropping it stops them, also if the test fails.
 struct Demo {
     process: Child,
@@ -42,8 +59,8 @@ struct Demo {
 }
 
 impl Demo {
-    fn start(name: &str, folder: &Path) -> Self {
-        let mut command = command(&example(name), &["--features", "nodes", "--"]);
+    fn start(name: &str, features: &str, folder: &Path) -> Self {
+        let mut command = command(&example(name), &["--features", features, "--"]);
         command.args(["demo", "--port", "0", "--dir"]).arg(folder).env("RUST_LOG", "error");
         let mut process = command.stdout(Stdio::piped()).spawn().expect("cargo runs");
         let mut told = BufReader::new(process.stdout.take().expect("it is piped"));
@@ -83,8 +100,8 @@ impl Drop for Demo {
     }
 }
 
-fn assert_as_claimed(package: &Path, scenarios: usize) {
-    let table = run(package, &[]);
+fn assert_as_claimed(package: &Path, features: &str, scenarios: usize) {
+    let table = ran(&mut command(package, &["--features", features]));
     assert_eq!(table.code, 0, "{}{}", table.out, table.err);
     let said = format!("{scenarios} scenarios are as claimed");
     assert!(table.out.contains(&said), "{}", table.out);
@@ -99,7 +116,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     let new = check(&["new", path]);
     assert_eq!(new.code, 0, "{}", new.err);
     assert!(new.out.contains("cargo run"), "{}", new.out);
-    assert_as_claimed(&package, 2);
+    assert_as_claimed(&package, "", 2);
 
     let explained = run(&package, &["explain", "does-not-wait"]);
     assert_eq!(explained.code, 0, "{}", explained.err);
@@ -157,7 +174,7 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     assert!(text.contains(last), "{text}");
     let text = text.replace(last, &format!("{last}\n{suggested}"));
     fs::write(&table, text).expect("it can be changed");
-    assert_as_claimed(&package, 7);
+    assert_as_claimed(&package, "", 7);
     let caught = run(&package, &["faults", "faults.toml"]);
     assert_eq!(caught.code, 0, "{}{}", caught.out, caught.err);
 }
@@ -218,16 +235,20 @@ fn a_folder_with_files_is_not_changed() {
 #[test]
 #[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
 fn the_examples_have_the_claimed_verdicts() {
-    for (example, scenarios) in [("chain", 6), ("queue", 3), ("lock", 5)] {
-        assert_as_claimed(&self::example(example), scenarios);
+    let _turn = turn_with_chain();
+    for (name, features, scenarios) in
+        [("chain", "", 6), ("queue", "nodes", 3), ("lock", WITH_JUDGE, 5)]
+    {
+        assert_as_claimed(&example(name), features, scenarios);
     }
 }
 
 #[test]
 #[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
 fn a_chain_runs_as_nodes_whose_tail_answers_what_the_head_was_asked() {
+    let _turn = turn_with_chain();
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let chain = Demo::start("chain", folder.path());
+    let chain = Demo::start("chain", WITH_JUDGE, folder.path());
     let asked_again_after = Duration::from_millis(100);
     let write = |count: usize| {
         let started = Instant::now();
@@ -248,14 +269,14 @@ fn a_chain_runs_as_nodes_whose_tail_answers_what_the_head_was_asked() {
 #[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
 fn a_queue_answers_calls_and_keeps_its_jobs_while_it_is_down() {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let queue = Demo::start("queue", folder.path());
+    let queue = Demo::start("queue", "nodes", folder.path());
     for job in ["7", "8"] {
         let call = format!(r#"{{"Push":{job}}}"#);
         assert_eq!(queue.ask(0, &["CALL", &call]), r#""Pushed""#);
     }
     assert_eq!(queue.ask(0, &["CALL", "Pop"]), r#"{"Job":7}"#);
     drop(queue);
-    let queue = Demo::start("queue", folder.path());
+    let queue = Demo::start("queue", "nodes", folder.path());
     assert_eq!(queue.ask(0, &["CALL", "Pop"]), r#"{"Job":8}"#);
     assert_eq!(queue.ask(0, &["CALL", "Pop"]), r#""Empty""#);
 }
@@ -263,8 +284,9 @@ fn a_queue_answers_calls_and_keeps_its_jobs_while_it_is_down() {
 #[test]
 #[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
 fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
+    let _turn = turn_with_chain();
     let reenact = |name: &str, scenario: &str| {
-        let mut command = command(&example(name), &["--features", "nodes,holdfast/judge", "--"]);
+        let mut command = command(&example(name), &["--features", WITH_JUDGE, "--"]);
         ran(command.args(["reenact", scenario]))
     };
     let chain = reenact("chain", "reads-anywhere");
@@ -284,6 +306,7 @@ fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
 #[test]
 #[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
 fn a_package_says_how_to_compile_what_reenacts() {
+    let _turn = turn_with_chain();
     let ran = run(&example("chain"), &["reenact", "reads-anywhere"]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(
