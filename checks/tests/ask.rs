@@ -5,7 +5,8 @@ use crate::support::binary::{Ran, check as run};
 /// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger ones.
 fn check(arguments: &[&str]) -> Ran {
     let is_refused = arguments.len() < 2 || arguments.contains(&"--help");
-    run(&[arguments, if is_refused { &[] } else { &["--only-small", "--all"] }].concat())
+    run(&[arguments, if is_refused { &[] } else { &["--only-small", "--all", "--no-advice"] }]
+        .concat())
 }
 
 const LOST: &str = "no-acknowledged-update-is-lost";

@@ -118,7 +118,7 @@ const CORRECTED: &[(&str, &str, bool)] = &[
 fn verdict(question: &str, property: &str) -> String {
     let limits = ["--threads", "1", "--memory", "2G", "--format", "json", "--property", property];
     let words: Vec<_> = ["ask"].into_iter().chain(question.split_whitespace()).collect();
-    let asked = check(&[&words[..], &limits].concat());
+    let asked = check(&[&words[..], &limits, &["--no-advice"]].concat());
     let answer: Value = serde_json::from_str(&asked.out)
         .unwrap_or_else(|error| panic!("{question}: {error}: {}{}", asked.out, asked.err));
     let properties = answer["properties"].as_array().expect("properties");

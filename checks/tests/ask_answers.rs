@@ -16,6 +16,15 @@ const LOSES: [&str; 8] = [
 ];
 
 #[test]
+fn without_advice_the_answer_is_the_same() {
+    let question = ["ask", "postgresql", "--property", "no-acknowledged-update-is-lost"];
+    let [usual, short] = [&[][..], &["--no-advice"]].map(|more| check(&[&question, more].concat()));
+    assert_eq!((short.code, short.out.lines().next()), (1, usual.out.lines().next()));
+    assert!(usual.out.contains("To prevent it"), "{}", usual.out);
+    assert!(!short.out.contains("To prevent it") && short.out.contains("Lost: "), "{}", short.out);
+}
+
+#[test]
 fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
     let asked = check(&["ask", "postgresql"]);
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);

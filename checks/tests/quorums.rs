@@ -10,7 +10,7 @@ const STRENGTHS: [&str; 3] = ["linearizable", "regular", "safe"];
 /// The strongest guarantee of [`STRENGTHS`] that holds, if one does, and whether reads are monotonic.
 fn strength(flags: &[&str]) -> (Option<&'static str>, bool) {
     let question = ["ask", "leaderless", "--n", "3", "--only-small", "--all", "--threads", "1"];
-    let asked = check(&[&question, flags].concat());
+    let asked = check(&[&question, flags, &["--no-advice"]].concat());
     let holds = |guarantee: &str| {
         let line = asked.out.lines().find(|line| line.split_whitespace().next() == Some(guarantee));
         let line =

@@ -137,10 +137,10 @@ impl Report<'_> {
         own.copied().or_else(guarantee)
     }
 
-    /// The change with which `property` is kept, if it is violated and there is one.
+    /// The change with which `property` is kept, if it is violated, there is one, and advice is wanted.
     fn cure(&self, property: &'static str) -> Option<Cure> {
-        let Self { family, resources, .. } = *self;
-        let violated_in = self.decision.violated_in(property)?;
+        let Self { family, resources, options, .. } = *self;
+        let violated_in = self.decision.violated_in(property).filter(|_| !options.no_advice)?;
         let until = Instant::now() + self.time_for_a_cure;
         (self.cure)(Search { family, property, violated_in, resources, until })
     }
