@@ -148,6 +148,15 @@ impl SingleLeader {
         matches!(self.persistence, Persistence::InParallel)
     }
 
+    /// Whether every replica answers reads from its own store.
+    #[must_use]
+    pub const fn reads_anywhere(&self) -> bool {
+        match self.read {
+            ReadRule::FollowerLocal | ReadRule::FollowerWithToken => true,
+            ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => false,
+        }
+    }
+
     /// The replicas of the log, without the controller.
     pub fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {
         (0..self.replicas).map(ReplicaId)

@@ -2,7 +2,7 @@
 
 use super::leading::Leading;
 use super::turn::Turn;
-use super::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard, SingleLeader};
+use super::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId,
     StateMachine, Timestamp, Token,
@@ -178,16 +178,6 @@ impl Leading<'_> {
             if id == self.me { own } else { follower() }
         };
         self.policy.reached_by_majority(self.replica, ReplicaSet::EMPTY, value)
-    }
-}
-
-impl SingleLeader {
-    /// Whether every replica answers reads from its own store.
-    const fn reads_anywhere(&self) -> bool {
-        match self.read {
-            ReadRule::FollowerLocal | ReadRule::FollowerWithToken => true,
-            ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => false,
-        }
     }
 }
 

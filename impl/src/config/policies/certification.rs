@@ -1,7 +1,7 @@
 //! Policies of certification.
 
 use holdfast_models::multi_leader::certification::{Certification, SnapshotRule};
-use holdfast_models::single_leader::{AckMeans, Election, ReadRule, SingleLeader, Visibility};
+use holdfast_models::single_leader::{AckMeans, Election, SingleLeader, Visibility};
 
 use super::said::{InFile, Said};
 use super::{REPLICAS, single_leader};
@@ -28,19 +28,15 @@ pub(super) fn policy(
 
 /// Policies of a log that are invalid below transactions.
 fn misfits(policy: &Certification) -> [(bool, &'static str, &'static str); 3] {
-    let SingleLeader { ack_means, visibility, election, read, .. } = policy.log;
+    let SingleLeader { ack_means, visibility, election, .. } = policy.log;
     let changes_leaders = election != Election::Never;
     let undone = "transactions could read entries that the next leader truncates";
-    let is_at_leader = match read {
-        ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => true,
-        ReadRule::FollowerLocal | ReadRule::FollowerWithToken => false,
-    };
     let is_barrier = policy.snapshot == SnapshotRule::Barrier;
     [
         (changes_leaders && ack_means == AckMeans::Applied, "ack-means", undone),
         (changes_leaders && visibility == Visibility::Appended, "visibility", undone),
         (
-            is_barrier && !is_at_leader,
+            is_barrier && policy.log.reads_anywhere(),
             "read",
             "with snapshot=\"barrier\", reads have to go to the leader, which knows the end of the log",
         ),

@@ -185,10 +185,7 @@ impl Protocols for SingleLeader {
     }
 
     fn asked(self, _: &World) -> Question<Self> {
-        let followers_answer = match self.read {
-            ReadRule::FollowerLocal | ReadRule::FollowerWithToken => true,
-            ReadRule::LeaderLocal | ReadRule::Lease { .. } | ReadRule::ReadIndex => false,
-        };
+        let followers_answer = self.reads_anywhere();
         let witnesses = Witnesses::new(A_READ_IS_ANSWERED, ALL_IS_QUIET);
         Question {
             followers_answer,
