@@ -48,11 +48,7 @@ fn holds_across_a_failover(protocol: &str) {
     wire.hear("+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:1\r\n:1\r\n");
 
     processes.kill(leader);
-    processes.wait("the lock is free", |of| {
-        // Each attempt makes the log longer, and these traces have a digest of the log for each step.
-        std::thread::sleep(Duration::from_millis(100));
-        lock(of, other, "two", "900000")
-    });
+    processes.wait("the lock is free", |of| lock(of, other, "two", "900000"));
     assert!(locked.elapsed() >= Duration::from_secs(10), "{:?}", locked.elapsed());
     assert_eq!(processes.ask_again(third, &["GET", "lock"]), "two");
     assert_eq!(processes.ask_again(third, &["GET", "session"]), "me");
