@@ -111,7 +111,8 @@ fn key(fault: &Fault) -> (String, String) {
     (protocol(&fault.file).to_owned(), fault.description())
 }
 
-/// Runs each test of `program` without a fault. Returns the tests, the fastest first.
+/// Runs each test of `program` without a fault. Returns the tests, the narrowest first: those are fast, and
+/// an order by measured time would name other tests in each record.
 fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
     let list = Command::new(program).arg("--list").output().map_err(about(program))?;
     let list = String::from_utf8_lossy(&list.stdout).into_owned();
@@ -131,7 +132,7 @@ fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
             Ok(Test { name: (*name).to_owned(), time: start.elapsed(), matters })
         },
     )?;
-    tests.sort_by_key(|test| test.time);
+    tests.sort_by_key(|test| (test.matters.len(), test.name.clone()));
     Ok(tests)
 }
 

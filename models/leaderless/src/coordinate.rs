@@ -43,8 +43,7 @@ impl Turn<'_> {
             let is_custom = matches!(request.operation, Operation::Custom(_));
             if request.operation.concerns_data() || is_custom {
                 // Every key has homes of its own, and no replica knows all keys. Sets and
-                // texts are
-                // for replicas that converge.
+                // texts are for replicas that converge.
                 self.finish(author, Outcome::Refused(Refusal::Unsupported));
             } else {
                 self.on_change(author, &request);

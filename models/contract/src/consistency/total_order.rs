@@ -2,8 +2,7 @@
 //! consistency and consistent prefixes.
 //!
 //! They share one rule: every settled operation is in the order once, an unanswered one once or not at all,
-//! and each outcome is the one that its place in the order
-//! leads to. They differ in what the order must keep.
+//! and each outcome is the one that its place in the order leads to. They differ in what the order must keep.
 
 use super::facts::{Fact, registers};
 use super::order::{Precedence, legal_order_exists};
