@@ -1,8 +1,8 @@
 //! The program `check`: it explores the scenarios of all protocols, and compares the results with claimed verdicts.
 //!
-//! [`catalog`] has the scenarios, [`explore`] the search, [`verdict`] the results, and [`command`] the commands.
-//! [`report`] and `document` write the results, and `bench` measures the search. [`main`] does the same for a
-//! protocol outside this project.
+//! [`catalog`] has the scenarios, [`explore`] the search, [`verdict`] the results, [`decide`] the answers to questions,
+//! and [`command`] the commands. [`report`] and `document` write the results, and `bench` measures the search.
+//! [`main`] does the same for a protocol outside this project.
 
 #[cfg(feature = "documents")]
 pub mod atlas;
@@ -11,6 +11,7 @@ pub mod bench;
 pub mod catalog;
 pub mod changed;
 pub mod command;
+pub mod decide;
 pub mod describe;
 pub mod faults;
 mod files;

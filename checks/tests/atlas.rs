@@ -1,5 +1,6 @@
 //! Tests of the atlas: recorded results equal new ones, and agree with known facts.
 
+use std::mem::{Discriminant, discriminant};
 use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -124,7 +125,34 @@ fn recorded_multi_leader_lines_equal_explored_ones() {
     let others = ["registers of three replicas that all write", "locks"];
     let others = marked(others.into_iter().flat_map(lines).collect());
     for (row, marks) in REGISTERS.iter().chain(&others) {
-        assert_eq!(atlas.marks(row), Some(marks), "{}", row.name());
+        let recorded = atlas.marks(row).expect("every line is recorded");
+        assert_eq!(verdicts(recorded), verdicts(marks), "{}", row.name());
+    }
+}
+
+/// The marks without their steps: which world shows a violation first can depend on the machine's speed.
+fn verdicts(Marks(marks): &Marks) -> Vec<(&String, Discriminant<Mark>)> {
+    marks.iter().map(|(property, mark)| (property, discriminant(mark))).collect()
+}
+
+/// No world that is made for a counter takes from a stock twice. A known way does.
+#[test]
+fn a_stock_that_each_replica_checks_alone_is_overdrawn() {
+    let mut rows = lines("counters");
+    rows.retain(|row| {
+        matches!(row.values[..], ["additions", "checked" | "escrow", "events", "causal"])
+    });
+    assert_eq!(rows.len(), 2);
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
+    for (row, marks) in marked(rows) {
+        for Marks(marks) in [&marks, atlas.marks(&row).expect("every line is recorded")] {
+            let mark = marks["stock-is-never-overdrawn"];
+            match row.values[1] {
+                "escrow" => assert_eq!(mark, Mark::Holds),
+                _ => assert!(matches!(mark, Mark::ViolatedIn(_)), "{mark:?}"),
+            }
+        }
     }
 }
 
@@ -134,7 +162,7 @@ fn a_line_with_a_switch_is_explored_with_it() {
     rows.retain(|row| row.name().contains("--homing fixed --disaster wait --read copy"));
     for (row, marks) in marked(rows) {
         let is_kept = marks.0["read-your-writes"] == Mark::Holds;
-        assert_eq!(is_kept, row.name().ends_with("--tokens"), "{}", row.name());
+        assert_eq!(is_kept, row.name().contains("--tokens"), "{}", row.name());
     }
 }
 

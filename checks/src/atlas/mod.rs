@@ -1,36 +1,72 @@
 //! Atlases: the guarantees of every configuration of a family. They are results, not claims.
 //!
-//! Each line or cell is a question of [`crate::ask`], and its command line is printed. [`leaderless`] varies n, w and
-//! r, [`multi_leader`] conflict rules.
+//! Each line or cell is a question that [`crate::decide`] answers as for `check ask`, and its command line is printed.
+//! [`leaderless`] varies n, w and r, [`multi_leader`] conflict rules.
 
 pub mod leaderless;
 pub mod multi_leader;
 
 use std::time::Duration;
 
-use crate::ask::{Answer, Workload, answers_of};
-use crate::catalog::Family;
-use crate::error::Failure;
-use crate::schedule::{self, Allowance, Resources};
+use holdfast_family::progress::Progress;
 
-/// The workloads of `check ask` for `flags`: each name with its value, unless it is a switch.
-fn asked(family: &Family, flags: &[String]) -> Result<Vec<Workload>, Failure> {
-    let settings = flags
-        .chunk_by(|_, next| !next.starts_with("--"))
-        .map(|flag| (flag[0].trim_start_matches('-'), flag.get(1).map_or("true", String::as_str)));
-    Ok(family.configured(settings)?.small_worlds()?.explored)
+use crate::catalog::{Configuration, Family};
+use crate::decide::ways::ways;
+use crate::decide::{Decision, properties};
+use crate::error::Failure;
+use crate::schedule::Resources;
+use crate::situations::Way;
+
+/// The faults that atlases vary and `check ask` assumes unless a flag limits them.
+const ASSUMED: [&str; 3] = ["--crashes", "--unclean-crashes", "--ticks"];
+
+/// The `flags` of one fault, and those that rule out the others.
+fn only<'a>(flags: &[&'a str]) -> Vec<&'a str> {
+    let others = ASSUMED.into_iter().filter(|flag| !flags.contains(flag));
+    flags.iter().copied().chain(others.flat_map(|flag| [flag, "0"])).collect()
 }
 
-/// Explores the workloads of all `questions`, with the time limit `time` for each, and grades the answers to each question.
+/// Decides and grades the question of each list of flags, with the time limit `time` for each. It is about the
+/// properties `wanted`, or all.
 fn graded<T>(
-    questions: &[Vec<Workload>],
-    time: Duration,
-    resources: Resources,
-    grade: fn(&[Answer<'_>]) -> T,
-) -> Vec<T> {
-    let workloads = questions.iter().flatten();
-    let jobs: Vec<_> = workloads.map(|workload| workload.job(Allowance::Own(time))).collect();
-    let judgements = schedule::run(&jobs, resources);
-    let mut rest = judgements.iter();
-    questions.iter().map(|own| grade(&answers_of(own.iter().zip(&mut rest)))).collect()
+    family: &Family,
+    questions: &[Vec<String>],
+    wanted: Option<&[&'static str]>,
+    (time, resources): (Duration, &Resources),
+    grade: fn(&Decision) -> T,
+) -> Result<Vec<T>, Failure> {
+    let wanted = wanted.map_or_else(|| properties(family), <[_]>::to_vec);
+    let ways = ways(family, &wanted);
+    let mut progress = Progress::new(questions.len());
+    let decide = |(index, flags): (usize, &Vec<String>)| {
+        let configuration = family.configured(settings(flags))?;
+        let mut decision = question(&configuration, &wanted, &ways)?;
+        decision.run(time, resources);
+        progress.finish(index);
+        progress.refresh();
+        Ok(grade(&decision))
+    };
+    questions.iter().enumerate().map(decide).collect()
+}
+
+/// The question about those of the `wanted` properties that the clients and the network of `configuration` are made for.
+fn question(
+    configuration: &Configuration,
+    wanted: &[&'static str],
+    ways: &[Way],
+) -> Result<Decision, Failure> {
+    let worlds = configuration.own_worlds(wanted)?;
+    let judged = || worlds.iter().flat_map(|world| &world.statements);
+    let is_judged = |name: &str| judged().any(|statement| statement.name == name);
+    let wanted: Vec<_> = wanted.iter().copied().filter(|name| is_judged(name)).collect();
+    let ways: Vec<_> = ways.iter().filter(|way| is_judged(way.property)).cloned().collect();
+    // All safeguards are on, so no other sizes matter.
+    Ok(Decision::on(&ways, configuration, &wanted, |_| Ok(Vec::new()))?.knowing(configuration))
+}
+
+/// Each name in `flags` with its value, which is `true` for a switch.
+fn settings(flags: &[String]) -> impl Iterator<Item = (&str, &str)> {
+    flags
+        .chunk_by(|_, next| !next.starts_with("--"))
+        .map(|flag| (flag[0].trim_start_matches('-'), flag.get(1).map_or("true", String::as_str)))
 }

@@ -16,19 +16,18 @@ use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::verdict::Status;
 
-/// Time for one search. A question takes about seven.
+/// Time for one question.
 const USUAL_TIME: Duration = Duration::from_secs(10);
 const SMALLEST: u8 = 1;
-/// The largest n that takes minutes.
+/// The largest n that takes less than a minute.
 const USUALLY_LARGEST: u8 = 3;
 
 /// Options of `check atlas`.
 #[derive(Args, Debug)]
 #[command(after_help = "\
-For leaderless n up to 3 it takes minutes, for 5 hours, for multi-leader minutes: about seven searches a \
-question, each for 10s at most if --time does not say otherwise. A violation is an answer here and no \
-failure; a search that ends early is shown as that. To be told how something comes about: the line under \
-each grid; for lost writes of leaderless replication with --writers 2 --readers 0 --network at-most-once \
+Each cell is a question of `check ask`, decided in 10s at most unless --time says otherwise. A violation \
+is an answer here and no failure; an open question is shown as that. The command under each grid prints the \
+traces. For lost writes of leaderless replication it takes --writers 2 --readers 0 --network at-most-once \
 (--writers 1 where versions are single-writer's).")]
 pub struct Atlas {
     /// The family of protocols.

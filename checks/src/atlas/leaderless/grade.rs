@@ -1,7 +1,13 @@
 //! The grade of a cell: the result of its two questions.
 
-use crate::ask::Answer;
 use crate::atlas::multi_leader::Mark;
+use crate::decide::Decision;
+
+/// The guarantees of reads, from weak to strong.
+pub(super) const ABOUT_READS: [&str; 3] = ["safe", "regular", "linearizable"];
+
+/// The promise about writes.
+pub(super) const ABOUT_WRITES: &str = "acknowledged-updates-are-stored";
 
 /// The guarantees of one configuration under one fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,18 +36,6 @@ pub enum Reads {
 }
 
 impl Grade {
-    /// The grade from the answers to a question about reads or about writes.
-    pub(super) fn new(answers: &[Answer<'_>]) -> Self {
-        Self {
-            reads: Reads::new(answers),
-            stored: match known(answers, "acknowledged-updates-are-stored") {
-                Mark::Holds => Some(true),
-                Mark::ViolatedIn(_) => Some(false),
-                Mark::Untested | Mark::Undecided => None,
-            },
-        }
-    }
-
     /// The grade in two characters: reads, and whether writes stay.
     #[must_use]
     pub const fn letters(self) -> &'static str {
@@ -62,9 +56,8 @@ impl Grade {
 }
 
 impl Reads {
-    fn new(answers: &[Answer<'_>]) -> Self {
-        let known = |name| known(answers, name);
-        match (known("safe"), known("regular"), known("linearizable")) {
+    pub(super) fn new(decision: &Decision) -> Self {
+        match ABOUT_READS.map(|name| known(decision, name)).into() {
             (Mark::ViolatedIn(_), _, _) => Self::Stale,
             (Mark::Untested, _, _) => Self::Untested,
             (Mark::Holds, Mark::Holds, Mark::Holds) => Self::Linearizable,
@@ -77,8 +70,16 @@ impl Reads {
     }
 }
 
+/// Whether every acknowledged write stays, if that is known.
+pub(super) fn stored(decision: &Decision) -> Option<bool> {
+    match known(decision, ABOUT_WRITES) {
+        Mark::Holds => Some(true),
+        Mark::ViolatedIn(_) => Some(false),
+        Mark::Untested | Mark::Undecided => None,
+    }
+}
+
 /// The verdict on the property called `name`. One that no client asks about is untested.
-fn known(answers: &[Answer<'_>], name: &str) -> Mark {
-    let answer = answers.iter().find(|answer| answer.judged.statement.name == name);
-    answer.filter(|answer| !answer.is_not_asked()).map_or(Mark::Untested, Mark::new)
+fn known(decision: &Decision, name: &str) -> Mark {
+    Mark::new(decision, name).unwrap_or(Mark::Untested)
 }

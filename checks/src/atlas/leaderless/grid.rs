@@ -1,7 +1,7 @@
 //! The atlas as a grid: for each n, versioning rule and fault, a line for each kind of read repair and a column for
 //! each r and w.
 
-use super::{Atlas, Cell, LARGEST};
+use super::{Atlas, Cell, LARGEST, ONE_WRITER};
 
 /// The legend.
 const LEGEND: &str = "\
@@ -49,6 +49,6 @@ fn told(atlas: &Atlas, block: &[Cell]) -> String {
         });
         text += &line(cells[0].write_back, &groups.collect::<Vec<_>>().join("  "));
     }
-    let reads = any.flags("W", "R", "WRITE-BACK").join(" ");
-    format!("{text}check ask leaderless {reads}\n")
+    let reads = any.flags("W", "R", "WRITE-BACK", ONE_WRITER).join(" ");
+    format!("{text}check ask leaderless {reads} --all\n")
 }

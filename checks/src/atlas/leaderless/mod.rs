@@ -1,7 +1,7 @@
 //! Atlas of leaderless replication: the guarantees of every n, w and r, kind of read repair, versioning rule with a
 //! single winner, and fault.
 //!
-//! Each cell is two questions of [`crate::ask`], which its command line repeats. [`Cell`] has the questions,
+//! Each cell is two questions of `check ask`, which its command line repeats. [`Cell`] has the questions,
 //! [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
 
 mod grade;
@@ -11,6 +11,7 @@ mod survey;
 
 use holdfast_models::leaderless::spelling::WRITE_BACKS;
 
+use super::only;
 pub use grade::{Grade, Reads};
 pub use grid::grid;
 pub use record::Atlas;
@@ -54,6 +55,9 @@ const VERSIONS: &[(&str, bool)] =
 /// The rule for a single writer. The other rules allow two.
 const SINGLE_WRITER: &str = "single-writer";
 
+/// The clients of the question about reads.
+const ONE_WRITER: &str = "--writers 1";
+
 impl Cell {
     /// All cells with this n, in the order of the grid.
     pub fn all(n: u8) -> impl Iterator<Item = Self> {
@@ -83,24 +87,23 @@ impl Cell {
     /// The question about reads: one writer, one reader.
     #[must_use]
     pub fn about_reads(&self) -> Vec<String> {
-        self.flags(&self.w.to_string(), &self.r.to_string(), self.write_back)
+        self.flags(&self.w.to_string(), &self.r.to_string(), self.write_back, ONE_WRITER)
     }
 
     /// The question about writes, without readers.
     #[must_use]
     pub fn about_writes(&self) -> Vec<String> {
-        let writers = if self.versions == SINGLE_WRITER { "1" } else { "2" };
-        let more = ["--writers", writers, "--readers", "0", "--network", "at-most-once"];
-        let mut flags = self.about_reads();
-        flags.extend(more.map(str::to_owned));
-        flags
+        let writers = if self.versions == SINGLE_WRITER { 1 } else { 2 };
+        let clients = format!("--writers {writers} --readers 0 --network at-most-once");
+        self.flags(&self.w.to_string(), &self.r.to_string(), self.write_back, &clients)
     }
 
-    fn flags(&self, w: &str, r: &str, write_back: &str) -> Vec<String> {
+    fn flags(&self, w: &str, r: &str, write_back: &str, clients: &str) -> Vec<String> {
         let Self { n, versions, fault, .. } = *self;
         let fault = FAULTS.iter().find(|(name, _)| *name == fault).map_or("", |(_, flags)| flags);
+        let fault = only(&Vec::from_iter(fault.split_whitespace())).join(" ");
         let flags = format!(
-            "--n {n} --w {w} --r {r} --write-back {write_back} --versions {versions} --suspicions 0 {fault}"
+            "--n {n} --w {w} --r {r} --write-back {write_back} --versions {versions} --suspicions 0 {fault} {clients}"
         );
         flags.split_whitespace().map(str::to_owned).collect()
     }

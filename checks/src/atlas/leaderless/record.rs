@@ -1,4 +1,4 @@
-//! The recorded atlas: exploring the whole grid takes hours.
+//! The recorded atlas: the grades of cells that were explored.
 
 use std::collections::BTreeMap;
 use std::path::Path;

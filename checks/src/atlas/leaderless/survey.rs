@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::{Cell, Grade};
-use crate::atlas::{asked, graded};
+use super::grade::{ABOUT_READS, ABOUT_WRITES, stored};
+use super::{Cell, Grade, Reads};
+use crate::atlas::graded;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
 use crate::schedule::Resources;
@@ -12,7 +13,7 @@ use crate::schedule::Resources;
 /// The family of the cells.
 const FAMILY: &str = "leaderless";
 
-/// The grades of `cells`, with the time limit `time` for each search. Equivalent cells are explored once.
+/// The grades of `cells`, with the time limit `time` for each question. Equivalent cells are explored once.
 ///
 /// # Errors
 /// If there is no such family, or a cell's flags are invalid.
@@ -24,11 +25,12 @@ pub fn survey(
 ) -> Result<Vec<Grade>, Failure> {
     let family = family(families, FAMILY)?;
     let wanted: BTreeSet<_> = cells.iter().map(|cell| cell.representative()).collect();
-    let flags = wanted.iter().flat_map(|cell| [cell.about_reads(), cell.about_writes()]);
-    let questions = flags.map(|flags| asked(family, &flags)).collect::<Result<Vec<_>, _>>()?;
-    let found = graded(&questions, time, resources, Grade::new);
-    // Each of a cell's two questions decides its half of the grade.
-    let grades = found.chunks(2).map(|two| Grade { reads: two[0].reads, stored: two[1].stored });
+    let questions = |flags: fn(&Cell) -> Vec<String>| wanted.iter().map(flags).collect::<Vec<_>>();
+    let (about_reads, about_writes) = (questions(Cell::about_reads), questions(Cell::about_writes));
+    let limits = (time, &resources);
+    let reads = graded(family, &about_reads, Some(&ABOUT_READS), limits, Reads::new)?;
+    let stored = graded(family, &about_writes, Some(&[ABOUT_WRITES]), limits, stored)?;
+    let grades = reads.into_iter().zip(stored).map(|(reads, stored)| Grade { reads, stored });
     let grades: BTreeMap<_, _> = wanted.into_iter().zip(grades).collect();
     Ok(cells.iter().map(|cell| grades[&cell.representative()]).collect())
 }

@@ -2,6 +2,7 @@
 
 use super::Axis;
 use super::axis::words;
+use crate::atlas::only;
 
 /// A set of configurations of one protocol, with the same questions.
 #[derive(Clone, Debug)]
@@ -67,7 +68,8 @@ impl Chart {
     fn row(&self, fault: &Fault, values: Vec<&'static str>) -> Row {
         let varied = self.varied().zip(&values).flat_map(|(flag, value)| words(flag, value));
         let fixed = |words: &[&str]| words.iter().map(ToString::to_string).collect::<Vec<_>>();
-        let flags = fixed(self.base).into_iter().chain(varied).chain(fixed(fault.flags)).collect();
+        let flags =
+            fixed(self.base).into_iter().chain(varied).chain(fixed(&only(fault.flags))).collect();
         Row { family: self.family, fault: fault.name, values, flags }
     }
 }

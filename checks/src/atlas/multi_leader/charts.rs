@@ -22,6 +22,10 @@ const CERTIFICATION: &str = "multi-leader-certification";
 /// Two replicas, each with an update.
 const TWO: &[&str] = &["--replicas", "2", "--writers", "2", "--suspicions", "0"];
 
+/// The same without other types of data, which have rules of their own.
+const TWO_WITH_A_REGISTER: &[&str] =
+    &["--replicas", "2", "--data", "register", "--writers", "2", "--suspicions", "0"];
+
 /// All charts, in the order of the output.
 #[must_use]
 pub fn charts() -> Vec<Chart> {
@@ -44,13 +48,13 @@ fn of_registers() -> Vec<Chart> {
     vec![
         chart(
             "registers",
-            TWO,
+            TWO_WITH_A_REGISTER,
             vec![Axis::of("register", rules()), travel()],
             &[NOTHING, CRASH, LOST_DISK],
         ),
         chart(
             "registers by the clock",
-            TWO,
+            TWO_WITH_A_REGISTER,
             vec![Axis::of("register", rules().filter(reads_a_clock)), travel()],
             &[CLOCK_AHEAD],
         ),
@@ -59,6 +63,8 @@ fn of_registers() -> Vec<Chart> {
             &[
                 "--replicas",
                 "3",
+                "--data",
+                "register",
                 "--writers",
                 "3",
                 "--readers",

@@ -7,15 +7,18 @@ use std::fmt::Write as _;
 use holdfast_models::consistency::Guarantee;
 
 use super::{Atlas, Chart, Fault, Mark, Marks, Row, charts};
+use crate::atlas::only;
 use crate::catalog::Family;
 
 /// The legend.
 const LEGEND: &str = "\
 .  kept in everything that was explored
-6  broken, at the soonest after 6 steps
+6  broken in a run of 6 steps
 -  never put to the test: what it is about never happens
 ?  the search ended early: nothing is known to be wrong, and nothing to be right
    nothing, where it was not asked
+
+Besides the fault of a grid, clients may retry, and a replica may be down from the start.
 ";
 
 /// All recorded lines as plain text.
@@ -85,8 +88,8 @@ fn block(chart: &Chart, fault: &Fault, broken: &[String], atlas: &Atlas) -> Stri
         text.push_str(&table(&heads, &lines, broken));
     }
     let varied: Vec<_> = heads.iter().map(|it| format!("--{it} {}", it.to_uppercase())).collect();
-    let words = [chart.base, &[varied.join(" ").as_str()], fault.flags].concat().join(" ");
-    let _ = writeln!(text, "check ask {} {words}", chart.family);
+    let words = [chart.base, &[varied.join(" ").as_str()], &only(fault.flags)].concat().join(" ");
+    let _ = writeln!(text, "check ask {} {words} --all", chart.family);
     text
 }
 

@@ -6,7 +6,7 @@ use std::fmt;
 use holdfast_models::cluster::Verdict;
 use serde::{Deserialize, Serialize};
 
-use crate::ask::Answer;
+use crate::decide::Decision;
 use crate::verdict::Finding;
 
 /// The verdicts on a line's properties, by their names.
@@ -19,7 +19,7 @@ pub struct Marks(pub BTreeMap<String, Mark>);
 pub enum Mark {
     /// It holds in all explored states, and was tested.
     Holds,
-    /// It is violated after this number of steps at the earliest.
+    /// It is violated in a run of this number of steps.
     ViolatedIn(u16),
     /// The event that it is about never happens.
     Untested,
@@ -28,24 +28,31 @@ pub enum Mark {
 }
 
 impl Marks {
-    pub(super) fn new(answers: &[Answer<'_>]) -> Self {
-        let asked = answers.iter().filter(|answer| !answer.is_not_asked());
-        let promises = asked.filter(|answer| answer.judged.statement.kind.is_promise());
-        let marks =
-            promises.map(|answer| (answer.judged.statement.name.to_owned(), Mark::new(answer)));
-        Self(marks.collect())
+    pub(super) fn new(decision: &Decision) -> Self {
+        let mark = |name: &&str| Some(((*name).to_owned(), Mark::new(decision, name)?));
+        Self(decision.wanted().iter().filter_map(mark).collect())
     }
 }
 
 impl Mark {
-    pub(in crate::atlas) fn new(answer: &Answer<'_>) -> Self {
+    /// The verdict on `property`. `None` if no client sends requests that could violate it.
+    pub(in crate::atlas) fn new(decision: &Decision, property: &str) -> Option<Self> {
+        let is_violated = decision.is_violated(property);
+        if !is_violated && decision.missing(property).next().is_some() {
+            return Some(Self::Undecided);
+        }
+        let answers = decision.answers();
+        let answer = answers.iter().find(|answer| answer.judged.statement.name == property)?;
         match answer.judged.finding {
-            Finding::Decided(Verdict::Violated { steps }) => Self::ViolatedIn(steps),
-            Finding::Decided(Verdict::Holds) if answer.is_vacuous() => Self::Untested,
-            Finding::Decided(Verdict::Holds) => Self::Holds,
-            Finding::Decided(Verdict::Reached | Verdict::Unreachable)
-            | Finding::ReachedIn(_)
-            | Finding::Undecided => Self::Undecided,
+            Finding::Decided(Verdict::Violated { steps }) if is_violated => {
+                Some(Self::ViolatedIn(steps))
+            }
+            _ if answer.is_not_asked() => None,
+            _ if decision.holds(property) => Some(Self::Holds),
+            _ if answer.is_vacuous() => Some(Self::Untested),
+            Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided => {
+                Some(Self::Undecided)
+            }
         }
     }
 }
@@ -58,5 +65,22 @@ impl fmt::Display for Mark {
             Self::Untested => f.pad("-"),
             Self::Undecided => f.pad("?"),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::catalog::{families, family};
+
+    /// As after Ctrl-C.
+    #[test]
+    fn a_question_that_was_not_explored_is_undecided() {
+        let families = families();
+        let family = family(&families, "multi-leader").expect("it is in the catalogue");
+        let configuration = family.configured([("replicas", "2")]).expect("a valid setting");
+        let decision = Decision::about(family, &configuration, &["linearizable"]);
+        let Marks(marks) = Marks::new(&decision.expect("no limit names a replica"));
+        assert_eq!(Vec::from_iter(marks), [("linearizable".to_owned(), Mark::Undecided)]);
     }
 }

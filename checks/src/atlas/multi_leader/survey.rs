@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use super::{Marks, Row};
-use crate::atlas::{asked, graded};
+use crate::atlas::graded;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
 use crate::schedule::Resources;
 
-/// The verdicts of `rows`, with the time limit `time` for each search.
+/// The verdicts of `rows`, with the time limit `time` for each.
 ///
 /// # Errors
 /// If a line's flags are invalid.
@@ -18,7 +18,11 @@ pub fn survey(
     time: Duration,
     resources: Resources,
 ) -> Result<Vec<Marks>, Failure> {
-    let ask = |row: &Row| asked(family(families, row.family)?, &row.flags);
-    let questions = rows.iter().map(ask).collect::<Result<Vec<_>, _>>()?;
-    Ok(graded(&questions, time, resources, Marks::new))
+    let mut marks = Vec::new();
+    for rows in rows.chunk_by(|one, other| one.family == other.family) {
+        let family = family(families, rows[0].family)?;
+        let questions: Vec<_> = rows.iter().map(|row| row.flags.clone()).collect();
+        marks.extend(graded(family, &questions, None, (time, &resources), Marks::new)?);
+    }
+    Ok(marks)
 }

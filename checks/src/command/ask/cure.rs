@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_products::{Change, Chosen, Product};
 
-use super::decide::Decision;
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Family};
+use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::{Sought, Supervisor};
 use crate::family::Setting;

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use holdfast_cluster::Environment;
 
-use super::decide::Decision;
-use super::ways::violated;
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family, program};
+use crate::decide::Decision;
+use crate::decide::ways::violated;
 use crate::explore::{End, Exploration, Sought, Supervisor};
 use crate::family::Setting;
 

@@ -9,9 +9,9 @@ use holdfast_cluster::{Environment, FaultBudget, Session, Subject, Verdict};
 use holdfast_contract::consistency::Guarantee;
 
 use super::Limits;
-use super::decide::Decision;
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
+use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::{Tone, styled};

@@ -1,9 +1,7 @@
 //! `check ask`: which guarantees does a given configuration have?
 
-mod alike;
 pub(super) mod cluster;
 mod cure;
-pub mod decide;
 mod idle;
 pub mod judge;
 mod lines;
@@ -12,9 +10,6 @@ mod page;
 mod print;
 pub mod product;
 mod promise;
-mod race;
-mod safeguards;
-mod stale;
 mod ways;
 mod words;
 
@@ -28,13 +23,14 @@ use holdfast_products::{Chosen, Promise};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
+pub use crate::decide;
+use crate::decide::{Decision, properties, safeguards};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::meaning::search;
 use crate::suggest::unknown;
 use crate::verdict::Status;
 use cure::Cure;
-use decide::Decision;
 use options::{JUDGED, Options, with_limits};
 use words::Words;
 
@@ -252,13 +248,6 @@ impl Ask {
         }
         Ok(asked)
     }
-}
-
-/// All properties that a question about `family` can name.
-fn properties(family: &Family) -> Vec<&'static str> {
-    let own = family.properties.iter().map(|statement| statement.name);
-    let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
-    own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
 }
 
 /// The family called `name`. A subject such as "failover" is none, but has scenarios.

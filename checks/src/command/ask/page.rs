@@ -8,10 +8,10 @@ use clap::{Args, Command};
 use holdfast_products::{Chosen, PRODUCTS, Product, Promise};
 
 use super::Limits;
-use super::decide::Decision;
 use super::words::Words;
 use crate::ask::Answer;
 use crate::catalog::{Family, family};
+use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::happened;

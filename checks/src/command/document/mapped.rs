@@ -1,4 +1,4 @@
-//! Atlases in the documents. They come from recorded results: exploring them takes hours.
+//! Atlases in the documents. They come from recorded results: exploring them takes minutes.
 
 use std::path::{Path, PathBuf};
 

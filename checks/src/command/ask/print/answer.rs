@@ -9,7 +9,7 @@ use holdfast_cluster::{Address, Verdict};
 use super::Report;
 use crate::ask::Answer;
 use crate::catalog::program;
-use crate::command::ask::safeguards::sizes_in;
+use crate::decide::safeguards::sizes_in;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};

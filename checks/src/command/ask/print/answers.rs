@@ -5,7 +5,7 @@ use std::io::Write;
 use holdfast_cluster::Verdict;
 
 use crate::ask::Answer;
-use crate::command::ask::decide::Decision;
+use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::{Tone, steps, styled};

@@ -12,12 +12,12 @@ use std::time::{Duration, Instant};
 use holdfast_contract::consistency::Guarantee;
 
 use super::cure::{Cure, Search};
-use super::decide::Decision;
 use super::options::{Format, Options};
 use super::promise::says;
 use super::words::Words;
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
+use crate::decide::Decision;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Fitted, Tone, styled};

@@ -24,14 +24,14 @@ fn scenarios<'a>(
 }
 
 /// The properties that the scenarios of the missing safeguards violate.
-pub(super) fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static str> {
+pub(crate) fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static str> {
     let claims = scenarios(family, configuration).flat_map(|entry| &entry.claims);
     let violated = claims.filter(|(_, verdict)| matches!(verdict, Verdict::Violated { .. }));
     violated.map(|(statement, _)| statement.name).collect()
 }
 
 /// The sizes in `entry` that `configuration` leaves open.
-pub(super) fn sizes(entry: &Entry, configuration: &Configuration) -> Vec<Setting> {
+fn sizes(entry: &Entry, configuration: &Configuration) -> Vec<Setting> {
     let chosen = configuration.settings();
     let usual = |flag| configuration.with_usual(flag).is_ok_and(|usual| usual == *configuration);
     let sizes = entry.settings.iter().filter(|setting| SIZES.contains(&setting.flag));
@@ -39,7 +39,7 @@ pub(super) fn sizes(entry: &Entry, configuration: &Configuration) -> Vec<Setting
 }
 
 /// The sizes with which the world called `name` was explored, if they are those of a safeguard's scenario.
-pub(super) fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
+pub(crate) fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
     let mut entries = scenarios(family, configuration);
     let entry = entries.find(|entry| entry.name == name);
     entry.map_or_else(Vec::new, |entry| sizes(entry, configuration))

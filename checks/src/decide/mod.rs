@@ -4,29 +4,27 @@
 //! A scenario that violates a property is a known way to do so. The worlds made for the configuration and those of the
 //! known ways decide. They are explored a few at a time, so that the number of threads changes no answer.
 
+mod alike;
+mod race;
+mod rounds;
+pub(crate) mod safeguards;
+mod stale;
+pub(crate) mod ways;
+
 use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
+use holdfast_contract::consistency::Guarantee;
 use holdfast_family::proved::Proved;
 
-use super::alike::{Alike, can_violate, decides};
-use super::race::Race;
-use super::safeguards;
-use super::ways::ways;
 use crate::ask::{Answer, Workload, answers_of};
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
-use crate::explore::{Cause, Exploration, Sought, Supervisor, Ticket, interrupt};
-use crate::schedule::Resources;
+use crate::explore::Cause;
+use crate::situations::Way;
 use crate::verdict::{Finding, Judgement, Kind, Status};
-
-/// How many worlds are explored before their violations are compared.
-const TOGETHER: usize = 4;
-
-/// The time for each world at first, so that a large one does not keep the others waiting.
-const AT_FIRST: Duration = Duration::from_millis(500);
+use alike::{Alike, decides};
+use ways::ways;
 
 /// A question about some properties of a configuration, with the worlds that decide it.
 #[derive(Debug)]
@@ -69,14 +67,14 @@ impl Decision {
     }
 
     /// The same question, with what is proved of `configuration`.
-    pub(super) fn knowing(self, configuration: &Configuration) -> Self {
+    pub(crate) fn knowing(self, configuration: &Configuration) -> Self {
         Self { proved: configuration.proved(), ..self }
     }
 
     /// The same question, which ends with a first look at the others if `property` is violated: clients that read later
     /// miss what was lost.
     #[must_use]
-    pub(super) fn first(self, property: &'static str) -> Self {
+    pub(crate) fn first(self, property: &'static str) -> Self {
         Self { first: Some(property), ..self }
     }
 
@@ -96,23 +94,36 @@ impl Decision {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    pub(super) fn except(
+    pub(crate) fn except(
         family: &Family,
         configuration: &Configuration,
         properties: &[&'static str],
         except: Option<&str>,
     ) -> Result<Self, Failure> {
+        let mut ways = ways(family, properties);
+        ways.retain(|way| Some(way.scenario) != except);
+        Self::on(&ways, configuration, properties, |configuration| match except {
+            None => safeguards::worlds(family, configuration, properties),
+            Some(_) => Ok(Vec::new()),
+        })
+    }
+
+    /// The question in the worlds made for `configuration`, in those of `ways`, and in those with `other_sizes`.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub(crate) fn on(
+        ways: &[Way],
+        configuration: &Configuration,
+        properties: &[&'static str],
+        other_sizes: impl FnOnce(&Configuration) -> Result<Vec<Workload>, Failure>,
+    ) -> Result<Self, Failure> {
         let enough = configuration.with_enough_replicas();
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
-        let mut ways = ways(family, properties);
-        ways.retain(|way| Some(way.scenario) != except);
-        let other_sizes = match except {
-            None => safeguards::worlds(family, configuration, properties)?,
-            Some(_) => Vec::new(),
-        };
+        let other_sizes = other_sizes(configuration)?;
         let mut worlds = configuration.own_worlds(properties)?;
-        worlds.extend(configuration.tried(&ways)?);
+        worlds.extend(configuration.tried(ways)?);
         Ok(Self { fewer, ..Self::with_others(other_sizes, worlds, properties) })
     }
 
@@ -138,61 +149,6 @@ impl Decision {
         }
     }
 
-    /// Explores until every property is decided, or `time` is used.
-    pub fn run(&mut self, time: Duration, resources: &Resources) {
-        let begun = Instant::now();
-        let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
-        for (round, limit) in [AT_FIRST, AT_FIRST * 10, Duration::MAX].into_iter().enumerate() {
-            let mut open: Vec<_> = (0..self.worlds.len()).collect();
-            if round > 0 {
-                if self.ended_early() {
-                    return;
-                }
-                open.retain(|world| !self.alike.is_part[*world]);
-                // Twins come last, and what the first ones could not end soon they may.
-                open.reverse();
-            }
-            loop {
-                let some = self.next_of(&mut open, round > 0);
-                if some.is_empty() {
-                    break;
-                }
-                let is_over = begun.elapsed() >= time;
-                if interrupt::is_raised() || is_over && round > 0 {
-                    return;
-                }
-                let left = || time.saturating_sub(begun.elapsed()).min(limit);
-                self.explore(&some, &left, resources, &supervisor);
-            }
-        }
-    }
-
-    /// Takes the next worlds out of `open`, which are explored together: with those that decide the same, if they may
-    /// take long.
-    fn next_of(&self, open: &mut Vec<usize>, takes_long: bool) -> Vec<usize> {
-        let mut some = Vec::new();
-        open.retain(|world| !self.open_in(*world).is_empty());
-        while let Some(next) = open.first().copied()
-            && some.len() < TOGETHER
-        {
-            let is_alike = |one: usize| takes_long && self.alike.are(one, next);
-            some.extend(open.extract_if(.., |one| *one == next || is_alike(*one)));
-        }
-        some
-    }
-
-    /// The indices of the properties that world `index` can still decide.
-    fn open_in(&self, index: usize) -> Vec<usize> {
-        if self.is_over(index) {
-            return Vec::new();
-        }
-        let world = &self.worlds[index];
-        let judged = world.statements.iter().enumerate();
-        let is_open = |name| self.wanted.contains(&name) && !self.violated.contains(name);
-        let open = judged.filter(|(_, judged)| is_open(judged.name) && can_violate(world, judged));
-        open.map(|(index, _)| index).collect()
-    }
-
     /// Whether world `index` was explored to its end, or another one that decides the same.
     fn is_over(&self, index: usize) -> bool {
         self.alike.deciding[index].iter().any(|world| {
@@ -205,42 +161,6 @@ impl Decision {
     #[must_use]
     pub const fn fewer(&self) -> Option<u8> {
         self.fewer
-    }
-
-    fn explore(
-        &mut self,
-        some: &[usize],
-        left: &(impl Fn() -> Duration + Sync),
-        resources: &Resources,
-        supervisor: &Supervisor,
-    ) {
-        let explore = |index: usize, ticket: &Arc<Ticket>| {
-            let sought = Sought::Nearest(self.open_in(index));
-            let cluster = &self.worlds[index].cluster;
-            if resources.whole {
-                cluster.explore_whole(&sought, 1, ticket)
-            } else {
-                cluster.explore(&sought, 1, ticket)
-            }
-        };
-        let threads = resources.threads.min(some.len());
-        let watch = || supervisor.watch(left());
-        for (index, exploration) in Race::of(some, &self.alike).run(threads, &watch, &explore) {
-            self.note(index, exploration);
-        }
-    }
-
-    fn note(&mut self, index: usize, exploration: Exploration) {
-        let world = &self.worlds[index];
-        let claims = world.statements.iter().map(|statement| (*statement, None));
-        let judgement = Judgement::new(exploration, claims);
-        for judged in &judgement.judged {
-            // A violation by clients that read, modify and write is none by those that only read and write.
-            if judged.finding.is_violation() && can_violate(world, &judged.statement) {
-                self.violated.insert(judged.statement.name);
-            }
-        }
-        self.judgements[index] = Some(judgement);
     }
 
     /// The explored worlds with their results, each once.
@@ -262,6 +182,12 @@ impl Decision {
             self.wanted.contains(&statement.name) || statement.kind == Kind::Witness
         });
         answers
+    }
+
+    /// The properties that the question is about.
+    #[must_use]
+    pub fn wanted(&self) -> &[&'static str] {
+        &self.wanted
     }
 
     /// The number of worlds.
@@ -332,4 +258,11 @@ impl Decision {
         let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());
         over.flat_map(|(world, _)| world.ways.iter().copied()).collect()
     }
+}
+
+/// All properties that a question about `family` can name.
+pub(crate) fn properties(family: &Family) -> Vec<&'static str> {
+    let own = family.properties.iter().map(|statement| statement.name);
+    let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
+    own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
 }
