@@ -39,6 +39,7 @@ pub(crate) struct Expander<'a> {
     /// Combinations of places, pair by pair.
     combinations: Cache<u32>,
     is_hasty: bool,
+    tick_kind: u8,
     /// The number of steps of each kind.
     pub(crate) counts: Box<[usize; 256]>,
 }
@@ -67,6 +68,7 @@ impl<'a> Expander<'a> {
             broken: Cache::new(1 << 13),
             combinations: Cache::new(1 << 13),
             is_hasty: parts.space.is_hasty(),
+            tick_kind: parts.space.tick_kind(),
             counts: Box::new([0; 256]),
         }
     }
@@ -146,7 +148,7 @@ impl<'a> Expander<'a> {
         front: KnownFront<'a>,
         batch: &mut Batch,
     ) {
-        let Self { parts, known, possible, taken, letters, ticks, charges, .. } = self;
+        let Self { parts, known, possible, taken, letters, ticks, charges, tick_kind, .. } = self;
         let replicas = width::<N>(parts.columns()) - 2;
         for (at, step) in (taken.len() as u32..).zip(possible) {
             let (owner, which) = unpacked(*step);
@@ -178,7 +180,7 @@ impl<'a> Expander<'a> {
                 charges.push((at, Tables::ONE_TICK));
                 let is_due = front.is.is_stable;
                 let action = if is_due { parts.space.tick_action(clocks) } else { u32::MAX };
-                taken.push(Taken::by_clocks(parent, action, parts.space.tick_kind()));
+                taken.push(Taken::by_clocks(parent, action, *tick_kind));
             }
         }
     }

@@ -6,7 +6,6 @@ use holdfast_cluster::{
     Action, Address, Cluster, Crash, Envelope, FaultBudget, Shared, State, Stimulus,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
-use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::TICK;
 use holdfast_search::silence::message;
 use holdfast_search::tables::Conditions;
@@ -29,31 +28,26 @@ pub(crate) fn next_state<P: Protocol>(
     })
 }
 
-/// The part of the state that an action changes.
-#[derive(PartialEq, Eq)]
-pub(crate) enum Subject {
-    Node(usize),
-    Front,
-    Everything,
-}
-
 /// The conditions of a step with the costs `price`. If it `is_cut_off`, it is impossible during the partition.
 pub(crate) fn conditions_of<P: Protocol>(
     price: FaultBudget,
     action: &Action<P>,
     is_cut_off: bool,
 ) -> Conditions {
-    let is_single = price.each().into_iter().all(|due| due <= 1);
-    assert!(is_single, "a step takes no more than one fault of a kind");
+    assert!(kinds_with(price, 2) == 0, "a step takes no more than one fault of a kind");
     let is_prepaid = matches!(action, Action::Crash { crash: Crash::Forgetful, .. });
     let unstable = if is_prepaid { UNSTABLE } else { 0 };
-    Conditions(kinds_of(price) | unstable | if is_cut_off { CONNECTED } else { 0 })
+    Conditions(kinds_with(price, 1) | unstable | if is_cut_off { CONNECTED } else { 0 })
 }
 
 /// The conditions that a front satisfies.
-pub(crate) fn conditions_met(budget: FaultBudget, partitioned: bool, stable: bool) -> Conditions {
+pub(crate) const fn conditions_met(
+    budget: FaultBudget,
+    partitioned: bool,
+    stable: bool,
+) -> Conditions {
     let unstable = if stable { 0 } else { UNSTABLE };
-    Conditions(kinds_of(budget) | unstable | if partitioned { 0 } else { CONNECTED })
+    Conditions(kinds_with(budget, 1) | unstable | if partitioned { 0 } else { CONNECTED })
 }
 
 /// The bit for "no partition". Each other bit but the next means that a kind of fault is left in the budget.
@@ -62,62 +56,28 @@ const CONNECTED: u16 = 1 << 15;
 /// The bit for "faults have not ended": a crash that was paid for earlier needs it.
 const UNSTABLE: u16 = 1 << 14;
 
-fn kinds_of(faults: FaultBudget) -> u16 {
-    let kinds = faults.each().into_iter().enumerate();
-    kinds.fold(0, |bits, (kind, count)| bits | u16::from(count > 0) << kind)
+/// The kinds of which there are at least `least` faults, as bits. Each step asks, and unoptimised iterators are slow.
+const fn kinds_with(faults: FaultBudget, least: u8) -> u16 {
+    let (counts, mut bits, mut kind) = (faults.each(), 0, 0);
+    while kind < counts.len() {
+        bits |= ((counts[kind] >= least) as u16) << kind;
+        kind += 1;
+    }
+    bits
 }
 
 /// The message that an action consumes.
 pub(crate) const fn envelope<P: Protocol>(
     action: &Action<P>,
 ) -> Option<&Shared<Envelope<P::Message>>> {
-    match action {
-        Action::Deliver(envelope)
-        | Action::Lose(envelope)
-        | Action::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope),
-        Action::Ask { .. }
-        | Action::Tell { .. }
-        | Action::Retry { .. }
-        | Action::GiveUp { .. }
-        | Action::Fire { .. }
-        | Action::CrashDuring { stimulus: Stimulus::Fire { .. }, .. }
-        | Action::Crash { .. }
-        | Action::Restart { .. }
-        | Action::Flush { .. }
-        | Action::Copy { .. }
-        | Action::Tick { .. }
-        | Action::SetClock { .. }
-        | Action::Cut
-        | Action::Heal
-        | Action::Stabilize => None,
-    }
+    if let Action::Lose(envelope) = action { Some(envelope) } else { action.arriving() }
 }
 
-/// The part of the state that an action changes.
-pub(crate) fn subject<P: Protocol>(action: &Action<P>) -> Subject {
-    let node = |replica: &ReplicaId| Subject::Node(usize::from(replica.0));
-    match action {
-        Action::Ask { .. }
-        | Action::Tell { .. }
-        | Action::Retry { .. }
-        | Action::GiveUp { .. }
-        | Action::Cut
-        | Action::Heal
-        | Action::Stabilize => Subject::Front,
-        Action::Deliver(envelope)
-        | Action::Lose(envelope)
-        | Action::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => match &envelope.to {
-            Address::Replica(to) => node(to),
-            Address::Client(_) => Subject::Front,
-        },
-        Action::Fire { replica, .. }
-        | Action::CrashDuring { stimulus: Stimulus::Fire { replica, .. }, .. }
-        | Action::Crash { replica, .. }
-        | Action::Restart { replica }
-        | Action::Flush { replica }
-        | Action::Copy { replica }
-        | Action::SetClock { replica } => node(replica),
-        Action::Tick { .. } => Subject::Everything,
+/// The replica whose node an action changes. A tick changes all nodes, and the other actions change the front.
+pub(crate) fn replica_of<P: Protocol>(action: &Action<P>) -> Option<usize> {
+    match envelope(action).map(|envelope| envelope.to).or(action.place())? {
+        Address::Replica(replica) => Some(usize::from(replica.0)),
+        Address::Client(_) => None,
     }
 }
 
@@ -158,15 +118,11 @@ pub(crate) fn price_of<P: Protocol>(cluster: &Cluster<P>, action: &Action<P>) ->
 }
 
 const fn price_of_crash(crash: Crash) -> FaultBudget {
-    let none = FaultBudget::NONE;
-    match crash {
-        Crash::Clean => FaultBudget { crashes: 1, ..none },
-        Crash::Unclean => FaultBudget { unclean_crashes: 1, ..none },
-        Crash::Amnesia => FaultBudget { amnesias: 1, ..none },
-        Crash::Permanent => FaultBudget { permanent_crashes: 1, ..none },
-        // Paid for when the copy was made.
-        Crash::Forgetful => none,
+    let mut price = FaultBudget::NONE;
+    if let Some(kind) = crash.budget(&mut price) {
+        *kind = 1;
     }
+    price
 }
 
 /// The position of an action among the actions of a state, in the order of [`Cluster::actions`].

@@ -35,7 +35,7 @@ pub(crate) struct Parts<P: Protocol> {
     pub(crate) tables: Tables,
     /// The numbers of the kinds of actions, for coverage.
     pub(crate) kinds: Kinds,
-    /// An empty state.
+    /// An empty state, in which each fault of the environment is possible.
     blank: State<P>,
     pub(crate) places: Interner<Place<P>>,
     pub(crate) inboxes: Interner<Network<P::Message>>,
@@ -50,6 +50,8 @@ pub(crate) struct Parts<P: Protocol> {
     pub(crate) taken: Answers,
     /// Inboxes without messages that a replica ignores for ever, and violations that this shows.
     pub(crate) settled: Answers,
+    /// The messages of a parcel that stay in flight to a replica, as an inbox, and violations that the others show.
+    pub(crate) kept: Answers,
     /// Remembered judgements of one or two replicas, by question and replica states.
     pub(crate) answers: Answers,
     pub(crate) questions: Interner<usize>,
@@ -103,12 +105,13 @@ impl<P: Protocol> Hash for Front<P> {
 impl<P: Narrate> Parts<P> {
     pub(crate) fn new(cluster: &Cluster<P>) -> Self {
         let replicas = cluster.replicas().count();
+        let Environment { faults, stability, .. } = cluster.environment;
         let blank = State {
             places: vec![Place::blank(); replicas],
             network: Network::empty(),
             clients: Vec::new(),
             history: Shared::new(History::new(0)),
-            budget: FaultBudget::NONE,
+            budget: faults.or(stability.budget()).at_most(2),
             partitioned: false,
             stable: false,
             broken: 0,
@@ -138,6 +141,7 @@ impl<P: Narrate> Parts<P> {
             reaction_of: Answers::new(),
             taken: Answers::new(),
             settled: Answers::new(),
+            kept: Answers::new(),
             answers: Answers::new(),
             questions: Interner::new(),
             renamed: Renamed::new(),
@@ -166,11 +170,8 @@ impl<P: Narrate> Parts<P> {
         let mut state = self.blank.clone();
         state.places[me] = self.places.get(place).clone();
         state.network = inbox;
-        let Environment { faults, stability, .. } = self.cluster.environment;
-        let faults = faults.or(stability.budget());
-        state.budget = faults.at_most(2);
-        let left = if out_of_danger || faults.unclean_crashes == 0 { 0 } else { 2 };
-        state.budget.unclean_crashes = left;
+        let may_crash = !out_of_danger && state.budget.unclean_crashes > 0;
+        state.budget.unclean_crashes = if may_crash { 2 } else { 0 };
         state
     }
 
@@ -192,19 +193,8 @@ impl<P: Narrate> Parts<P> {
 
     /// The number of the front of `state`.
     pub(crate) fn front_of(&self, state: &State<P>) -> u32 {
-        let mut network = state.network.clone();
-        network.forget(|envelope| matches!(envelope.to, Address::Replica(_)));
-        let front = State {
-            places: self.blank.places.clone(),
-            network,
-            clients: state.clients.clone(),
-            history: state.history.clone(),
-            budget: state.budget,
-            partitioned: state.partitioned,
-            stable: state.stable,
-            broken: 0,
-            panicked: state.panicked.clone(),
-        };
+        let mut front = State { broken: 0, ..with_places(state, self.blank.places.clone()) };
+        front.network.forget(|envelope| matches!(envelope.to, Address::Replica(_)));
         let history = self.histories.intern(front.history.clone());
         self.fronts.intern(Front { state: front, history, steps: OnceLock::new() })
     }
@@ -235,12 +225,24 @@ impl<P: Narrate> Parts<P> {
     /// The same without messages to replicas.
     pub(crate) fn join_without_messages(&self, row: &[u32]) -> State<P> {
         let replicas = self.replicas();
-        let mut state = self.fronts.get(row[replicas]).state.clone();
+        let mut places = Vec::with_capacity(replicas);
         for (me, node) in row[..replicas].iter().enumerate() {
-            state.places[me] = self.places.get(self.tables.node(me, *node).place).clone();
+            places.push(self.places.get(self.tables.node(me, *node).place).clone());
         }
-        state.broken = row[replicas + 1];
-        state
+        let front = &self.fronts.get(row[replicas]).state;
+        State { broken: row[replicas + 1], ..with_places(front, places) }
+    }
+}
+
+/// A copy of `state` with other places.
+fn with_places<P: Protocol>(state: &State<P>, places: Vec<Place<P>>) -> State<P> {
+    State {
+        places,
+        network: state.network.clone(),
+        clients: state.clients.clone(),
+        history: state.history.clone(),
+        panicked: state.panicked.clone(),
+        ..*state
     }
 }
 

@@ -75,11 +75,7 @@ impl<P: Narrate> Space for Parts<P> {
     }
 
     fn arrive(&self, me: usize, node: u32, parcel: u32) -> (u32, u32) {
-        let parcel = self.parcels.get(parcel).iter().cloned();
-        let (after, broken) = self.changed(me, node, |state| self.cluster.send(state, parcel));
-        let place = |id| self.tables.node(me, id).place;
-        assert_eq!(place(after), place(node), "a machine does not see what is on its way");
-        (after, broken)
+        self.with_parcel(me, self.tables.node(me, node), parcel)
     }
 
     fn tick(&self, me: usize, node: u32) -> (u32, u32) {
@@ -140,15 +136,13 @@ impl<P: Narrate> Space for Parts<P> {
 
     /// The size of the tables in bytes, without the data that parts refer to.
     fn bytes(&self) -> usize {
-        self.places.bytes()
+        let known = [&self.reaction_of, &self.taken, &self.settled, &self.kept, &self.answers];
+        known.iter().map(|known| known.bytes()).sum::<usize>()
+            + self.places.bytes()
             + self.inboxes.bytes()
             + self.parcels.bytes()
             + self.fronts.bytes()
             + self.histories.bytes()
-            + self.reaction_of.bytes()
-            + self.taken.bytes()
-            + self.settled.bytes()
-            + self.answers.bytes()
             + self.renamed.bytes()
     }
 }

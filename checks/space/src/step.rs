@@ -2,38 +2,51 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::{Action, Address, Narrate, Network, State};
+use holdfast_cluster::{Action, Address, Narrate, Network, NetworkKind, State};
 use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
 use crate::action::{
-    Subject, conditions_of, envelope, next_state, order_of, possible, price_of, subject,
+    conditions_of, envelope, next_state, order_of, possible, price_of, replica_of,
 };
 use crate::parts::{Charge, Front, Parts, address};
 
-/// The number for an absent reaction.
-const NO_REACTION: u32 = u32::MAX;
+/// The number of a reaction, and that of the kind as which its steps count.
+type Noted = [u32; 2];
+
+/// Stands for an absent reaction.
+const NO_REACTION: Noted = [u32::MAX; 2];
 
 impl<P: Narrate> Parts<P> {
     /// The steps of a node of replica `me`, in order.
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
         let mut state = self.node_alone(me, node);
         let mut actions = possible(&self.cluster, &state);
-        actions.retain(|action| subject(action) == Subject::Node(me));
+        actions.retain(|action| replica_of(action) == Some(me));
         state.partitioned = true;
         let has_partition = !self.cluster.environment.partition.is_empty();
         let open = has_partition.then(|| possible(&self.cluster, &state));
         let steps = actions.iter().filter_map(|action| {
             let is_cut_off = open.as_ref().is_some_and(|open| !open.contains(action));
-            let step = || self.step(me, node, action, is_cut_off);
+            let id = self.actions.intern(action.clone());
+            let outcome = || self.outcome(me, node, action, id);
             // A protocol may also panic in `forgets`, which decides what it would ignore.
-            catch_unwind(AssertUnwindSafe(step)).unwrap_or_else(|payload| {
+            let outcome = catch_unwind(AssertUnwindSafe(outcome)).unwrap_or_else(|payload| {
                 let charge = self.charges.intern(Charge::panic(message(&*payload).into()));
-                let (place, id) = (node.place, self.actions.intern(action.clone()));
-                let reaction = Reaction { place, mail: Box::default(), charge, action: id };
-                let node = self.node(me, place, node.inbox, node.out_of_danger);
-                let reaction = self.tables.push(reaction);
-                Some(self.step_to(place, node, action, reaction, is_cut_off, 0))
+                let reaction =
+                    Reaction { place: node.place, mail: Box::default(), charge, action: id };
+                Some((self.noted(node, action, reaction), node.inbox, 0))
+            });
+            let ([reaction, kind], inbox, broken) = outcome?;
+            let place = self.tables.reaction(reaction).place;
+            Some(Step {
+                order: order_of(action),
+                node: self.node(me, place, inbox, node.out_of_danger),
+                reaction,
+                broken,
+                conditions: conditions_of(price_of(&self.cluster, action), action, is_cut_off),
+                is_fault: action.is_fault(&self.cluster),
+                kind: kind as u8,
             })
         });
         let mut steps: Vec<_> = steps.collect();
@@ -41,56 +54,48 @@ impl<P: Narrate> Parts<P> {
         steps
     }
 
-    /// The effect of `action`, if it changes something.
-    fn step(&self, me: usize, node: &Node, action: &Action<P>, is_cut_off: bool) -> Option<Step> {
-        let id = self.actions.intern(action.clone());
+    /// The reaction to the action with number `id`, the inbox afterwards, and the violations that this shows. `None` if
+    /// nothing changes.
+    fn outcome(
+        &self,
+        me: usize,
+        node: &Node,
+        action: &Action<P>,
+        id: u32,
+    ) -> Option<(Noted, u32, u32)> {
         let key = [node.place, id, u32::from(node.out_of_danger)];
-        let react = || {
+        let noted = self.reaction_of.get_or(key, || {
             let reaction = self.react(me, node, action, id);
-            [reaction.map_or(NO_REACTION, |reaction| self.tables.push(reaction)), 0]
-        };
-        let [reaction, _] = self.reaction_of.get_or(key, react);
-        if reaction == NO_REACTION {
+            reaction.map_or(NO_REACTION, |reaction| self.noted(node, action, reaction))
+        });
+        if noted == NO_REACTION {
             return None;
         }
-        let (before, place) = (node.place, self.tables.reaction(reaction).place);
         let taken = if self.takes_inbox_down(action) {
             let after = self.cluster.next_state(&self.node_alone(me, node), action)?;
             self.inboxes.intern(self.to_replica(&after, me))
         } else {
-            self.taken.get_or([node.inbox, id, 0], || [self.take(node.inbox, action), 0])[0]
+            self.take(node.inbox, action, id)
         };
-        let (inbox, broken) = self.settle(me, place, taken, node.out_of_danger);
-        let node = self.node(me, place, inbox, node.out_of_danger);
-        Some(self.step_to(before, node, action, reaction, is_cut_off, broken))
+        let place = self.tables.reaction(noted[0]).place;
+        // A node has no messages that its replica ignores for ever.
+        let (inbox, broken) = if place == node.place {
+            (taken, 0)
+        } else {
+            self.settle(me, place, taken, node.out_of_danger)
+        };
+        Some((noted, inbox, broken))
     }
 
-    fn step_to(
-        &self,
-        place: u32,
-        node: u32,
-        action: &Action<P>,
-        reaction: u32,
-        is_cut_off: bool,
-        broken: u32,
-    ) -> Step {
-        // An ignored message does not count as handled.
-        let is_handled = !matches!(action, Action::Deliver(_)) || self.acts(place, reaction);
-        Step {
-            order: order_of(action),
-            node,
-            reaction,
-            broken,
-            conditions: conditions_of(price_of(&self.cluster, action), action, is_cut_off),
-            is_fault: action.is_fault(&self.cluster),
-            kind: if is_handled { self.counts_as(action) } else { NOT_COUNTED },
-        }
-    }
-
-    /// Whether a reaction changes the replica at `place` or has other effects.
-    fn acts(&self, place: u32, reaction: u32) -> bool {
-        let Reaction { place: after, mail, charge, .. } = self.tables.reaction(reaction);
-        *after != place || !mail.is_empty() || !self.charges.get(*charge).replies.is_empty()
+    /// Adds the `reaction` of `node` to the tables. An ignored message does not count as handled.
+    fn noted(&self, node: &Node, action: &Action<P>, reaction: Reaction) -> Noted {
+        let Reaction { place, mail, charge, .. } = &reaction;
+        let is_handled = !matches!(action, Action::Deliver(_))
+            || *place != node.place
+            || !mail.is_empty()
+            || !self.charges.get(*charge).replies.is_empty();
+        let kind = if is_handled { self.counts_as(action) } else { NOT_COUNTED };
+        [self.tables.push(reaction), kind.into()]
     }
 
     /// The effect of `action` on one replica with an empty inbox.
@@ -129,16 +134,22 @@ impl<P: Narrate> Parts<P> {
             if self.cluster.closes_connections(*crash))
     }
 
-    /// The inbox after `action` has consumed its message.
-    fn take(&self, inbox: u32, action: &Action<P>) -> u32 {
-        let Some(envelope) = envelope(action) else { return inbox };
-        let mut left = self.inboxes.get(inbox).clone();
-        if matches!(action, Action::Lose(_)) {
-            left.forget(|other| *other == **envelope);
-        } else {
-            left.deliver(self.cluster.environment.network, envelope);
-        }
-        self.inboxes.intern(left)
+    /// The inbox after the action with number `id` has consumed its message. A datagram can arrive again.
+    fn take(&self, inbox: u32, action: &Action<P>, id: u32) -> u32 {
+        let (network, is_lost) =
+            (self.cluster.environment.network, matches!(action, Action::Lose(_)));
+        let consumed = envelope(action).filter(|_| is_lost || network != NetworkKind::Datagram);
+        let Some(envelope) = consumed else { return inbox };
+        let [left, _] = self.taken.get_or([inbox, id, 0], || {
+            let mut left = self.inboxes.get(inbox).clone();
+            if is_lost {
+                left.forget(|other| *other == **envelope);
+            } else {
+                left.deliver(network, envelope);
+            }
+            [self.inboxes.intern(left), 0]
+        });
+        left
     }
 
     /// The inbox without messages that the replica will never act on, and the violations that this shows.
@@ -153,6 +164,26 @@ impl<P: Narrate> Parts<P> {
             [self.inboxes.intern(state.network), broken]
         });
         settled.into()
+    }
+
+    /// The node of replica `me` with the messages of `parcel`, and the violations that they show. Whether a message stays in
+    /// flight depends on its receiver, and not on other messages.
+    pub(crate) fn with_parcel(&self, me: usize, node: &Node, parcel: u32) -> (u32, u32) {
+        let [kept, broken] = self.kept.get_or([node.place, parcel, 0], || {
+            let mut state = self.alone(me, node.place, Network::empty(), node.out_of_danger);
+            self.cluster.send(&mut state, self.parcels.get(parcel).iter().cloned());
+            let broken = self.cluster.settle(&mut state);
+            let is_unchanged = state.places[me] == *self.places.get(node.place);
+            assert!(is_unchanged, "a machine does not see what is on its way");
+            [self.inboxes.intern(state.network), broken]
+        });
+        let mut inbox = self.inboxes.get(node.inbox).clone();
+        inbox.send(
+            self.cluster.environment.network,
+            self.inboxes.get(kept).iter().cloned().collect(),
+        );
+        let inbox = self.inboxes.intern(inbox);
+        (self.node(me, node.place, inbox, node.out_of_danger), broken)
     }
 
     /// The node of replica `me` after a `change` without a reaction of the replica.
@@ -172,7 +203,9 @@ impl<P: Narrate> Parts<P> {
     pub(crate) fn work_out_front_steps(&self, front: &Front<P>) -> Box<[FrontStep]> {
         let before = &front.state;
         let mut actions = possible(&self.cluster, before);
-        actions.retain(|action| subject(action) == Subject::Front);
+        actions.retain(|action| {
+            replica_of(action).is_none() && !matches!(action, Action::Tick { .. })
+        });
         let steps = actions.iter().filter_map(|action| {
             let after = next_state(&self.cluster, before, action)?;
             let mail = (0..self.replicas()).find_map(|to| self.mail(&after, to));

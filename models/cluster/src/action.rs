@@ -139,7 +139,7 @@ impl Crash {
     }
 
     /// The budget that pays for a crash of this kind; none if it is paid for already, with the copy.
-    pub(super) const fn budget(self, faults: &mut FaultBudget) -> Option<&mut u8> {
+    pub const fn budget(self, faults: &mut FaultBudget) -> Option<&mut u8> {
         match self {
             Self::Clean => Some(&mut faults.crashes),
             Self::Unclean => Some(&mut faults.unclean_crashes),
@@ -152,7 +152,7 @@ impl Crash {
 
 impl<P: Protocol> Action<P> {
     /// The participant that takes the step, if one does.
-    pub(super) fn place(&self) -> Option<Address> {
+    pub fn place(&self) -> Option<Address> {
         match self {
             Self::Ask { client, .. }
             | Self::Tell { client }
@@ -172,7 +172,7 @@ impl<P: Protocol> Action<P> {
     }
 
     /// The message that arrives in the step, if one does.
-    pub(super) const fn arriving(&self) -> Option<&Shared<Envelope<P::Message>>> {
+    pub const fn arriving(&self) -> Option<&Shared<Envelope<P::Message>>> {
         match self {
             Self::Deliver(envelope)
             | Self::CrashDuring { stimulus: Stimulus::Deliver(envelope), .. } => Some(envelope),

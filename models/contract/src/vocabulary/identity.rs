@@ -183,7 +183,8 @@ impl ReplicaSet {
 
     /// Members in ascending order.
     pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
-        (0..Self::CAPACITY).map(ReplicaId).filter(move |id| self.contains(*id))
+        let end = (u16::BITS - self.0.leading_zeros()) as u8;
+        (0..end).map(ReplicaId).filter(move |id| self.contains(*id))
     }
 }
 
