@@ -130,7 +130,8 @@ fn recorded_multi_leader_lines_equal_explored_ones() {
     }
 }
 
-/// The marks without their steps: which world shows a violation first can depend on the machine's speed.
+/// The marks without their steps: a world that takes long is put off, so which shows a violation first depends on the
+/// machine's speed.
 fn verdicts(Marks(marks): &Marks) -> Vec<(&String, Discriminant<Mark>)> {
     marks.iter().map(|(property, mark)| (property, discriminant(mark))).collect()
 }

@@ -61,7 +61,7 @@ fn question(
     let wanted: Vec<_> = wanted.iter().copied().filter(|name| is_judged(name)).collect();
     let ways: Vec<_> = ways.iter().filter(|way| is_judged(way.property)).cloned().collect();
     // All safeguards are on, so no other sizes matter.
-    Ok(Decision::on(&ways, configuration, &wanted, |_| Ok(Vec::new()))?.knowing(configuration))
+    Ok(Decision::on(&ways, configuration, &wanted, None)?.knowing(configuration))
 }
 
 /// Each name in `flags` with its value, which is `true` for a switch.

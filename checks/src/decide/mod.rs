@@ -102,13 +102,11 @@ impl Decision {
     ) -> Result<Self, Failure> {
         let mut ways = ways(family, properties);
         ways.retain(|way| Some(way.scenario) != except);
-        Self::on(&ways, configuration, properties, |configuration| match except {
-            None => safeguards::worlds(family, configuration, properties),
-            Some(_) => Ok(Vec::new()),
-        })
+        Self::on(&ways, configuration, properties, except.is_none().then_some(family))
     }
 
-    /// The question in the worlds made for `configuration`, in those of `ways`, and in those with `other_sizes`.
+    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where the scenarios of
+    /// `family` show what its missing safeguards are for.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -116,12 +114,15 @@ impl Decision {
         ways: &[Way],
         configuration: &Configuration,
         properties: &[&'static str],
-        other_sizes: impl FnOnce(&Configuration) -> Result<Vec<Workload>, Failure>,
+        family: Option<&Family>,
     ) -> Result<Self, Failure> {
         let enough = configuration.with_enough_replicas();
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
-        let other_sizes = other_sizes(configuration)?;
+        let other_sizes = match family {
+            Some(family) => safeguards::worlds(family, configuration, properties)?,
+            None => Vec::new(),
+        };
         let mut worlds = configuration.own_worlds(properties)?;
         worlds.extend(configuration.tried(ways)?);
         Ok(Self { fewer, ..Self::with_others(other_sizes, worlds, properties) })
@@ -233,9 +234,14 @@ impl Decision {
         let answers = self.answers();
         let answer = answers.iter().find(|answer| answer.judged.statement.name == property);
         !self.is_violated(property)
-            && self.missing(property).next().is_none()
+            && !self.is_open(property)
             && answer
                 .is_some_and(|answer| answer.status() == Status::Fine && !answer.is_not_asked())
+    }
+
+    /// Whether a world that could violate `property` was not explored to its end.
+    pub(crate) fn is_open(&self, property: &str) -> bool {
+        self.missing(property).next().is_some()
     }
 
     /// The worlds that could violate `property` and were not explored to their end, with the reason.

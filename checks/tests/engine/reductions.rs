@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use holdfast_check::explore::{End, Explorable, Exploration, Sought};
 use holdfast_models::cluster::{
-    Cluster, CrashPoints, Narrate, NetworkKind, Property, Scenario, Section, Symmetry,
+    Cluster, CrashPoints, Narrate, NetworkKind, Property, Scenario, Section, Subject, Symmetry,
 };
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
@@ -36,7 +36,7 @@ fn compare<P: Narrate>(
     sections: &'static [Section<P>],
     size: usize,
     in_full: fn(&mut Cluster<P>) -> bool,
-    is_excused: fn(&str) -> bool,
+    is_excused: fn(Subject) -> bool,
     compared: &mut Compared,
 ) {
     let scenarios = sections.iter().flat_map(|section| section.scenarios);
@@ -56,7 +56,8 @@ fn compare<P: Narrate>(
             cluster.properties.iter().zip(&reduced.traces).zip(&full.traces)
         {
             let differs = reduced.is_some() != full.is_some();
-            assert!(!differs || is_excused(property.name), "{}: {}", scenario.name, property.name);
+            let is_fine = !differs || is_excused(property.subject());
+            assert!(is_fine, "{}: {}", scenario.name, property.name);
         }
         compared.scenarios += 1;
         compared.saved += full.states.saturating_sub(reduced.states);
@@ -94,8 +95,8 @@ fn dropping_messages_without_effect_changes_no_verdict() {
 
 /// Whether a property concerns clusters at rest. Such a cluster has received every message. After a crash before a
 /// message was sent, replicas may rest without it until they repeat it.
-fn is_about_rest(property: &str) -> bool {
-    property.starts_with("quiet-means-")
+fn is_about_rest(subject: Subject) -> bool {
+    subject == Subject::Rest
 }
 
 /// Without these crash points, a lost message stands for a crash before it was sent.

@@ -38,7 +38,7 @@ impl Mark {
     /// The verdict on `property`. `None` if no client sends requests that could violate it.
     pub(in crate::atlas) fn new(decision: &Decision, property: &str) -> Option<Self> {
         let is_violated = decision.is_violated(property);
-        if !is_violated && decision.missing(property).next().is_some() {
+        if !is_violated && decision.is_open(property) {
             return Some(Self::Undecided);
         }
         let answers = decision.answers();

@@ -85,7 +85,7 @@ fn told(report: &Report<'_>, answer: Option<&Answer<'_>>, name: &str) -> Told {
     let Some(answer) = answer else { return Told::Open };
     match answer.judged.finding {
         Finding::Decided(Verdict::Violated { .. }) => Told::Broken,
-        _ if report.decision.missing(name).next().is_some() => Told::Open,
+        _ if report.decision.is_open(name) => Told::Open,
         Finding::Decided(Verdict::Holds) if answer.is_not_asked() => {
             Told::Untested("no client here asks for what could break it".to_owned())
         }

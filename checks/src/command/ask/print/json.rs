@@ -73,7 +73,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let judged = answer.judged;
     let statement = &judged.statement;
     let is_untested = answer.is_vacuous() || answer.is_not_asked();
-    let is_open = report.decision.missing(statement.name).next().is_some();
+    let is_open = report.decision.is_open(statement.name);
     let found = match judged.finding {
         Finding::Decided(Verdict::Holds) if is_open => finding(Finding::Undecided),
         Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),
