@@ -110,11 +110,12 @@ fn the_file_of_a_node_is_a_question() {
     };
     assert_eq!(ask(SHOP).out.lines().next(), check(&LOSES[..7]).out.lines().next());
     for (wrong, said) in [
-        (SHOP.replace("ack =", "akc ="), "shop.toml: policies.akc"),
+        (SHOP.replace("ack =", "akc ="), "shop.toml, line 5: unknown field `akc`"),
+        (SHOP.replace("[policies]", "[polices]"), "line 4: unknown field `polices`"),
         (SHOP.replace("single-leader", "single-leaders"), "did you mean single-leader"),
         (SHOP.replace("k=1", "k=9"), "9"),
         (SHOP.replace("[[replicas]]", "[[replicas"), "line 8"),
-        (SHOP.replace("protocol", "protocoll"), "protocol is missing"),
+        (SHOP.replace("protocol", "protocoll"), "missing field `protocol`"),
     ] {
         let refused = ask(&wrong);
         assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{wrong}");

@@ -8,12 +8,14 @@ use clap::ArgMatches;
 use holdfast_cluster::{
     Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict, interned,
 };
+use holdfast_cluster_file::{ConfigError, Source};
 use holdfast_contract::settings::Table;
 use holdfast_prove::theorem::Theorem;
 
 pub use by_flags::{ByFlags, Surrounded};
 
 pub use crate::case::Case;
+use crate::cluster_file;
 pub use crate::configuration::{Choice, Configuration, Worlds};
 use crate::error::Failure;
 use crate::explore::{Explorable, Exploration};
@@ -52,7 +54,10 @@ pub struct Family {
     pub read: fn(&ArgMatches) -> Result<Configuration, Failure>,
     chosen: fn(&[Setting]) -> Result<Configuration, Failure>,
     by_flags: ByFlags,
+    in_file: InFile,
 }
+
+type InFile = fn(&Source<'_>, &[(&str, &str)]) -> Result<Option<Vec<Setting>>, ConfigError>;
 
 /// A group of scenarios about one subject.
 #[derive(Debug)]
@@ -151,6 +156,7 @@ impl Family {
             read: Configuration::read::<P>,
             chosen: Configuration::chosen::<P>,
             by_flags: ByFlags::of::<P>(),
+            in_file: cluster_file::settings::<P>,
         }
     }
 
@@ -166,6 +172,19 @@ impl Family {
             .into_iter()
             .map(|(name, value)| Setting { flag: interned(name.as_ref()), value: value.into() });
         (self.chosen)(&settings.collect::<Vec<_>>())
+    }
+
+    /// The settings that nodes run with a cluster file, scaled down for a model; `None` if it is about another protocol.
+    /// The values `instead` replace those of the file, where nodes accept them.
+    ///
+    /// # Errors
+    /// If nodes would refuse its structure or its policies.
+    pub fn in_cluster_file(
+        &self,
+        source: &Source<'_>,
+        instead: &[(&str, &str)],
+    ) -> Result<Option<Vec<Setting>>, ConfigError> {
+        (self.in_file)(source, instead)
     }
 
     /// The settings that can be chosen.

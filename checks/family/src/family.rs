@@ -7,7 +7,7 @@ use std::fmt::Debug;
 
 use clap::{ArgMatches, Command};
 use holdfast_cluster::{Client, Environment, Narrate, Property, Section, interned};
-use holdfast_contract::settings::{self, Table};
+use holdfast_contract::settings::{self, Deployment, Table};
 use holdfast_prove::theorem::Theorem;
 
 pub use crate::ask::{EVERYBODY_WRITES, Triggers};
@@ -94,6 +94,12 @@ pub trait Protocols: Narrate {
     /// [`Self::question`] are its own.
     #[must_use]
     fn table() -> Option<Table<Self>> {
+        None
+    }
+
+    /// What nodes run, if they run this protocol with defaults of their own.
+    #[must_use]
+    fn deployment() -> Option<Deployment<Self>> {
         None
     }
 

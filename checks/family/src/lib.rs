@@ -9,6 +9,7 @@ pub mod ask;
 pub mod calls;
 pub mod case;
 pub mod catalog;
+mod cluster_file;
 pub mod configuration;
 pub mod explore;
 pub mod family;

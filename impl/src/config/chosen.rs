@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use holdfast_cluster_file::{ClusterFile, ConfigError, Source};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use toml::{Spanned, Value};
 
-use super::error::{ConfigError, HostNames, Source};
-use super::file::{ClusterFile, Head};
+use super::members::HostNames;
 use super::{Cluster, Family, canonical};
 
 /// A protocol with its policies, as a cluster file names them.
@@ -113,10 +113,9 @@ impl<F> Cluster<F> {
         name: &str,
         choose: impl FnOnce(&Policies, u8) -> Result<F, WrongPolicy>,
     ) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(path)
-            .map_err(|error| ConfigError::of_file(path, format!("cannot be read: {error}")))?;
-        let source = Source::with_names(path, &text, HostNames::Awaited);
-        let Head { protocol } = source.parse()?;
+        let text = Source::load(path)?;
+        let source = Source::new(path, &text);
+        let protocol = source.protocol()?;
         if protocol.get_ref() != name {
             let problem = format!("\"{}\" is not the protocol \"{name}\"", protocol.get_ref());
             return Err(source.wrong(protocol.span(), "protocol", problem));
@@ -124,8 +123,8 @@ impl<F> Cluster<F> {
         let file: ClusterFile<BTreeMap<String, Spanned<Value>>> = source.parse()?;
         let said = file.policies.iter();
         let policies = said.map(|(name, value)| (name.clone(), spelt(value.get_ref()))).collect();
-        Self::of(&source, &file, |replicas| {
-            choose(&policies, replicas as u8).map_err(|WrongPolicy { name, problem }| {
+        Self::of(&source, HostNames::Awaited, &file, |replicas| {
+            choose(&policies, replicas).map_err(|WrongPolicy { name, problem }| {
                 let span = file.policies.get(&name).map_or(0..0, Spanned::span);
                 source.wrong(span, &format!("policies.{name}"), problem)
             })

@@ -11,7 +11,7 @@ use ring::rand::{SecureRandom, SystemRandom};
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::error::{ConfigError, Source};
+use holdfast_cluster_file::{ConfigError, Source};
 
 /// A secret of 32 bytes. It is never printed.
 #[derive(Clone, PartialEq, Eq)]

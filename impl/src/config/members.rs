@@ -1,17 +1,42 @@
 //! Names, ids and addresses in a cluster file.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 
-use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_cluster_file::{ConfigError, ReplicaTable, Source};
+use holdfast_models::vocabulary::ReplicaId;
 use toml::Spanned;
 
 use super::Member;
-use super::error::{ConfigError, HostNames, Source};
-use super::file::ReplicaTable;
 
 /// Stands for the address of a host name that has none yet. A socket refuses to send to it.
 const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
+
+/// The treatment of host names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum HostNames {
+    /// They are not allowed.
+    Refused,
+    /// They are resolved. One without an address is an error.
+    Resolved,
+    /// They are resolved. One without an address may get it later.
+    Awaited,
+}
+
+/// The resolver of the host names in one file.
+pub(super) struct Resolver<'a> {
+    source: Source<'a>,
+    names: HostNames,
+    /// What was found for each host. A name server that does not answer is waited for once.
+    hosts: RefCell<BTreeMap<String, Result<IpAddr, String>>>,
+}
+
+impl<'a> Resolver<'a> {
+    pub(super) const fn new(source: Source<'a>, names: HostNames) -> Self {
+        Self { source, names, hosts: RefCell::new(BTreeMap::new()) }
+    }
+}
 
 pub(super) fn name(source: &Source<'_>, name: &Spanned<String>) -> Result<String, ConfigError> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
@@ -25,15 +50,11 @@ pub(super) fn name(source: &Source<'_>, name: &Spanned<String>) -> Result<String
 
 /// The replicas in the order of their ids, which must be 0, 1, 2 and so on.
 pub(super) fn members(
-    source: &Source<'_>,
+    resolver: &Resolver<'_>,
     replicas: &Spanned<Vec<ReplicaTable>>,
 ) -> Result<Vec<Member>, ConfigError> {
+    let source = &resolver.source;
     let listed = replicas.get_ref();
-    let most = usize::from(ReplicaSet::CAPACITY) - 1;
-    if listed.is_empty() || listed.len() > most {
-        let problem = format!("{} of them; there are 1 to {most}", listed.len());
-        return Err(source.wrong(replicas.span(), "replicas", problem));
-    }
     let mut members: Vec<Option<Member>> = vec![None; listed.len()];
     let mut seen = BTreeMap::new();
     let mut kinds = BTreeMap::new();
@@ -51,7 +72,7 @@ pub(super) fn members(
         }
         let mut address = |said: &Spanned<String>, name: &str, transport: &'static str| {
             let field = format!("{field}.{name}");
-            let address = parse(source, said, &field)?;
+            let address = parse(resolver, said, &field)?;
             if address.ip() == NOWHERE && address.port() != 0 {
                 return Ok(address);
             }
@@ -79,7 +100,7 @@ pub(super) fn members(
             bind: table
                 .bind
                 .as_ref()
-                .map(|said| bind(source, said, &table.peers, &field))
+                .map(|said| bind(resolver, said, &table.peers, &field))
                 .transpose()?,
         });
     }
@@ -176,21 +197,22 @@ pub(super) fn names(replicas: &Spanned<Vec<ReplicaTable>>, members: &[Member]) -
 
 /// The address that `said` means. That of a host name may be [`NOWHERE`], if the name may get one later.
 fn parse(
-    source: &Source<'_>,
+    resolver: &Resolver<'_>,
     said: &Spanned<String>,
     field: &str,
 ) -> Result<SocketAddr, ConfigError> {
+    let source = &resolver.source;
     let text = said.get_ref();
     let problem = match (text.parse(), host_and_port(text)) {
         (Ok(address), _) => return Ok(address),
-        (Err(_), Some((host, port))) if source.names != HostNames::Refused => {
-            let mut hosts = source.hosts.borrow_mut();
+        (Err(_), Some((host, port))) if resolver.names != HostNames::Refused => {
+            let mut hosts = resolver.hosts.borrow_mut();
             let found = hosts
                 .entry(host.to_owned())
                 .or_insert_with(|| look_up(text).map(|address| address.ip()));
             match found {
                 Ok(ip) => return Ok(SocketAddr::new(*ip, port)),
-                Err(_) if source.names == HostNames::Awaited => {
+                Err(_) if resolver.names == HostNames::Awaited => {
                     return Ok(SocketAddr::new(NOWHERE, port));
                 }
                 Err(problem) => format!("\"{text}\" cannot be found: {problem}"),
@@ -222,17 +244,18 @@ fn look_up(text: &str) -> Result<SocketAddr, String> {
 
 /// The address to listen at, if it differs from the public ones.
 fn bind(
-    source: &Source<'_>,
+    resolver: &Resolver<'_>,
     said: &Spanned<String>,
     peers: &Spanned<String>,
     field: &str,
 ) -> Result<IpAddr, ConfigError> {
+    let source = &resolver.source;
     let field = format!("{field}.bind");
     let wrong = |problem: String| source.wrong(said.span(), &field, problem);
     let ip: IpAddr = said.get_ref().parse().map_err(|_| {
         wrong(format!("\"{}\" is no IP address, such as 0.0.0.0; ports stay", said.get_ref()))
     })?;
-    let public = parse(source, peers, &field)?;
+    let public = parse(resolver, peers, &field)?;
     if public.ip() != NOWHERE && ip.is_ipv4() != public.is_ipv4() {
         return Err(wrong(format!("{ip} is not reached at the other addresses: IPv4 and IPv6")));
     }

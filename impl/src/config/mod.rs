@@ -4,7 +4,6 @@
 
 mod canonical;
 mod chosen;
-mod error;
 mod file;
 mod keys;
 mod members;
@@ -16,20 +15,22 @@ mod users;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
+use holdfast_cluster_file::{ClientTable, ClusterFile, Source};
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::ReplicaId;
 use serde::Serialize;
 
 pub use chosen::{Chosen, Policies, WrongPolicy};
-pub use error::ConfigError;
-use error::HostNames;
+pub use holdfast_cluster_file::ConfigError;
 pub(crate) use keys::read_secret;
 pub use keys::{Keys, Secret};
+use members::{HostNames, Resolver};
 pub use members::{Named, Port};
 pub use reference::reference;
 pub use timers::{Patience, Timers};
@@ -81,12 +82,12 @@ pub enum Family {
 impl Family {
     /// Their names in cluster files.
     pub const NAMES: &'static [&'static str] = &[
-        "single-leader",
-        "leaderless",
-        "multi-leader/convergent",
-        "multi-leader/certification",
-        "multi-leader/home-region",
-        "multi-leader/locking",
+        SingleLeader::PROTOCOL,
+        Leaderless::PROTOCOL,
+        Convergent::PROTOCOL,
+        Certification::PROTOCOL,
+        HomeRegion::PROTOCOL,
+        Locking::PROTOCOL,
     ];
 
     /// Its name in cluster files.
@@ -228,9 +229,7 @@ impl Cluster {
     }
 
     fn read(path: &Path, names: HostNames) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(path)
-            .map_err(|error| ConfigError::of_file(path, format!("cannot be read: {error}")))?;
-        policies::cluster(&error::Source::with_names(path, &text, names))
+        policies::cluster(&Source::new(path, &Source::load(path)?), names)
     }
 
     /// Parses a cluster file without resolving host names. `path` is for errors, and for the path of the key file.
@@ -238,28 +237,30 @@ impl Cluster {
     /// # Errors
     /// If it is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, ConfigError> {
-        policies::cluster(&error::Source::new(path, text))
+        policies::cluster(&Source::new(path, text), HostNames::Refused)
     }
 }
 
 impl<F> Cluster<F> {
     /// The cluster of `file`. Its family depends on the number of replicas.
     fn of<P>(
-        source: &error::Source<'_>,
-        file: &file::ClusterFile<P>,
-        family: impl FnOnce(usize) -> Result<F, ConfigError>,
+        source: &Source<'_>,
+        names: HostNames,
+        file: &ClusterFile<P>,
+        family: impl FnOnce(u8) -> Result<F, ConfigError>,
     ) -> Result<Self, ConfigError> {
         let name = members::name(source, &file.name)?;
-        let members = members::members(source, &file.replicas)?;
+        let nodes = file.nodes(source)?;
+        let members = members::members(&Resolver::new(*source, names), &file.replicas)?;
         let folder = source.path.parent().unwrap_or(Path::new(""));
         Ok(Self {
             name,
-            family: family(members.len())?,
+            family: family(nodes)?,
             names: members::names(&file.replicas, &members),
             members,
             key_file: folder.join(&file.key),
-            timers: file.timers.checked(source)?,
-            limits: file.limits.checked(source)?,
+            timers: file::timers(&file.timers, source)?,
+            limits: file::limits(&file.limits, source)?,
             clients: clients(source, &file.clients)?,
             tls: file.tls.as_ref().map(|table| Tls {
                 certificate: folder.join(&table.certificate),
@@ -313,7 +314,7 @@ impl<F> Cluster<F> {
 /// The value of `access` that gives all clients access.
 pub const ANYBODY: &str = "anybody-without-a-password";
 
-fn clients(source: &error::Source<'_>, table: &file::ClientTable) -> Result<Clients, ConfigError> {
+fn clients(source: &Source<'_>, table: &ClientTable) -> Result<Clients, ConfigError> {
     let folder = source.path.parent().unwrap_or(Path::new(""));
     if let Some(said) = table.access.as_ref().filter(|said| said.get_ref() != ANYBODY) {
         let problem = format!("\"{}\" is not possible: \"{ANYBODY}\", or nothing", said.get_ref());

@@ -9,8 +9,8 @@ use serde::Deserialize;
 use subtle::ConstantTimeEq;
 use toml::Spanned;
 
-use super::error::{ConfigError, Source};
 use super::keys::{digits, read_secret};
+use holdfast_cluster_file::{ConfigError, Source};
 
 /// The user of connections without authentication.
 const DEFAULT: &str = "default";

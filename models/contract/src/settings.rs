@@ -3,6 +3,7 @@
 //! A protocol lists its settings in one [`Table`]. Command lines, cluster files, products and reports read and print
 //! its configurations by it.
 
+mod deployed;
 mod spelt;
 mod table;
 
@@ -10,6 +11,7 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+pub use deployed::{Deployed, Deployment};
 use spelt::NONE;
 pub use spelt::{Spelt, replica};
 pub use table::{Table, Unfit};

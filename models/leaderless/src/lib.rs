@@ -11,6 +11,7 @@
 mod policy; // §1 the configuration
 pub mod spelling; // §1 its text form
 mod settings; // §1 its settings by name
+mod deployed; // §1 what nodes run
 mod safeguard; // §1 mechanisms that a model can switch off
 mod placement; // §1 which replicas are homes of a key
 pub mod staleness; // §1 how often reads are stale, where quorums need not meet

@@ -13,6 +13,7 @@ mod choices; // §1 its policies about members and leaders
 mod validity; // §1 its validation
 pub mod spelling; // §1 its text form
 mod settings; // §1 its settings by name
+mod deployed; // §1 what nodes run
 mod safeguard; // §1 mechanisms that a model can switch off
 mod state; // §2 state of participants, volatile and durable
 mod message; // §3 messages

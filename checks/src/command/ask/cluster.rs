@@ -1,101 +1,76 @@
-//! `check ask --cluster FILE`: the configuration that a node's own file describes.
-//!
-//! Policies in cluster files are the settings of the protocol, under the same names.
+//! `check ask --cluster FILE`: the configuration that nodes run with a file, as the flags of its family.
 
 use std::ffi::OsString;
 use std::path::Path;
 
-use toml::{Table, Value};
+use holdfast_cluster_file::{ConfigError, Source};
 
 use crate::catalog::{Family, families, family};
 use crate::error::Failure;
-use crate::files::{failed, invalid};
 
-/// Sizes that do not matter for the few updates of a model.
-const SIZES: [&str; 4] = ["batch", "compact-after", "compact-keeping", "lag-limit"];
-
-/// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags.
+/// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags. Flags that follow take
+/// the place of the file's.
 ///
 /// # Errors
-/// If the file cannot be read, or has a policy that is no flag.
+/// If the file cannot be read, or nodes would refuse its structure or its policies.
 pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let Some(ask) = words.iter().position(|word| word == "ask") else { return Ok(words) };
     let Some(at) = (ask..words.len()).find(|at| words[*at] == "--cluster") else {
         return Ok(words);
     };
-    let Some(file) = words.get(at + 1) else { return Ok(words) };
-    let (family, settings) = settings_of(&families(), Path::new(file))?;
-    let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
+    let Some(file) = words.get(at + 1).cloned() else { return Ok(words) };
     words.drain(at..=at + 1);
+    let given = flags(&words[ask..]);
+    let (family, mut settings) = settings_with(&families(), Path::new(&file), &given)?;
+    settings.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
+    let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
     let read = std::iter::once(family.to_owned()).chain(flags).map(OsString::from);
     words.splice(ask + 1..ask + 1, read.collect::<Vec<_>>());
     Ok(words)
+}
+
+/// The flags among `words`, each with the word after it or the text behind its `=`.
+fn flags(words: &[OsString]) -> Vec<(&str, &str)> {
+    let text = |at: usize| words.get(at).and_then(|word| word.to_str());
+    let flag = |at| {
+        let name = text(at)?.strip_prefix("--")?;
+        Some(name.split_once('=').unwrap_or((name, text(at + 1).unwrap_or_default())))
+    };
+    (0..words.len()).filter_map(flag).collect()
 }
 
 /// Settings by name with their values.
 pub(in crate::command) type Settings = Vec<(String, String)>;
 
 /// The family of the cluster file at `path`, and its settings.
+#[cfg(feature = "judge")]
 pub(in crate::command) fn settings_of(
     families: &[Family],
     path: &Path,
 ) -> Result<(&'static str, Settings), Failure> {
-    let text = std::fs::read_to_string(path).map_err(failed("reading the cluster file", path))?;
-    let wrong = |problem: String| invalid(path, problem);
-    let file: Table = text.parse().map_err(|error: toml::de::Error| wrong(error.to_string()))?;
-    let said = |key: &str| file.get(key).ok_or_else(|| wrong(format!("{key} is missing")));
-    let protocol = said("protocol")?.as_str().unwrap_or_default();
-    let family = family(families, protocol.rsplit('/').next().unwrap_or(protocol))
-        .map_err(|error| wrong(format!("protocol: {error}")))?;
-    let replicas = said("replicas")?.as_array().map_or(0, Vec::len);
-    let empty = Table::new();
-    let policies = match file.get("policies") {
-        None => &empty,
-        Some(policies) => {
-            policies.as_table().ok_or_else(|| wrong("policies is no table".to_owned()))?
+    settings_with(families, path, &[])
+}
+
+fn settings_with(
+    families: &[Family],
+    path: &Path,
+    instead: &[(&str, &str)],
+) -> Result<(&'static str, Settings), Failure> {
+    let read = || -> Result<_, ConfigError> {
+        let text = Source::load(path)?;
+        let source = Source::new(path, &text);
+        for family in families {
+            if let Some(settings) = family.in_cluster_file(&source, instead)? {
+                let settings = settings.into_iter().map(|one| (one.flag.to_owned(), one.value));
+                return Ok((family.name, settings.collect()));
+            }
         }
+        let protocol = source.protocol()?;
+        let problem = match family(families, protocol.get_ref()) {
+            Ok(_) => format!("nodes run no protocol called \"{}\"", protocol.get_ref()),
+            Err(unknown) => unknown.to_string(),
+        };
+        Err(source.wrong(protocol.span(), "protocol", problem))
     };
-    let known: Vec<_> = family.choices()?.into_iter().map(|choice| choice.name).collect();
-    let settings = settings(&known, policies, replicas);
-    let unknown =
-        |name| wrong(format!("policies.{name}: there is no such policy of {}", family.name));
-    Ok((family.name, settings.map_err(unknown)?))
-}
-
-/// The settings for `policies` with this number of participants, or the name of an unknown one.
-fn settings(known: &[&str], policies: &Table, participants: usize) -> Result<Settings, String> {
-    let mut settings = Vec::new();
-    // The policies of the log below a protocol are in a table of their own.
-    let log = policies.get("log").and_then(Value::as_table);
-    let own = policies.iter().filter(|(_, value)| !value.is_table());
-    for (name, value) in own.chain(log.into_iter().flatten()) {
-        if SIZES.contains(&name.as_str()) {
-            continue;
-        }
-        if !known.contains(&name.as_str()) {
-            return Err(name.clone());
-        }
-        settings.push((name.clone(), word(value)));
-    }
-    // With appointed leaders, the last participant is the controller, which stores no data.
-    let appoints = settings.iter().any(|(_, value)| value.starts_with("appointed"));
-    let replicas = participants.saturating_sub(usize::from(appoints));
-    settings.push(("replicas".to_owned(), replicas.to_string()));
-    if known.contains(&"n") && !policies.contains_key("n") {
-        settings.push(("n".to_owned(), replicas.to_string()));
-    }
-    Ok(settings)
-}
-
-/// A TOML value as the value of a setting.
-fn word(value: &Value) -> String {
-    match value {
-        Value::String(text) => text.clone(),
-        Value::Array(values) => values.iter().map(word).collect::<Vec<_>>().join(","),
-        Value::Integer(_)
-        | Value::Float(_)
-        | Value::Boolean(_)
-        | Value::Datetime(_)
-        | Value::Table(_) => value.to_string(),
-    }
+    read().map_err(|error| Failure::Usage(error.to_string()))
 }

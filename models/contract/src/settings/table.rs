@@ -92,7 +92,15 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
         &self,
         chosen: impl IntoIterator<Item = (&'a str, &'a str)> + Clone,
     ) -> Result<C, Misfit> {
-        let mut of = self.usual.clone();
+        self.choose_over(self.usual.clone(), chosen)
+    }
+
+    /// The same, where the other settings stay as they are in `of`.
+    pub(super) fn choose_over<'a>(
+        &self,
+        mut of: C,
+        chosen: impl IntoIterator<Item = (&'a str, &'a str)> + Clone,
+    ) -> Result<C, Misfit> {
         if let Some((name, value)) =
             chosen.clone().into_iter().find(|(name, _)| self.find(name).is_none())
         {
@@ -115,10 +123,13 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
     /// # Errors
     /// With one that does not.
     pub fn check(&self, of: &C) -> Result<(), Misfit> {
-        (self.fits)(of).map_err(|(name, problem)| {
-            let value = self.find(name).map(|setting| setting.text(of)).unwrap_or_default();
-            Misfit::new(name, value, problem)
-        })
+        (self.fits)(of).map_err(|unfit| self.misfit(of, unfit))
+    }
+
+    /// A setting that does not fit, with its value in `of`.
+    pub(super) fn misfit(&self, of: &C, (name, problem): Unfit) -> Misfit {
+        let value = self.find(name).map(|setting| setting.text(of)).unwrap_or_default();
+        Misfit::new(name, value, problem)
     }
 
     /// The usual configuration with the sizes of `of`.

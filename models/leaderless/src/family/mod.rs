@@ -7,6 +7,7 @@ use crate::{Agreement, Leaderless, Membership, Safeguard, Safeguards, Versions, 
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, Protocols, Triggers};
@@ -84,6 +85,10 @@ impl Protocols for Leaderless {
         clients: &[Client],
     ) -> Option<&'static Theorem> {
         self.proved(name, environment, clients)
+    }
+
+    fn deployment() -> Option<Deployment<Self>> {
+        Some(Deployment::of())
     }
 
     fn properties() -> Vec<Property<Self>> {

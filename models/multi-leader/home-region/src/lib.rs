@@ -13,6 +13,7 @@
 mod policy; // §1 the configuration
 pub mod spelling; // §1 its text form
 mod settings; // §1 its settings by name
+mod deployed; // §1 what nodes run
 mod safeguard; // §1 mechanisms that a model can switch off
 mod placement; // §1 initial placement of keys
 mod state; // §2 state of replicas, volatile and durable

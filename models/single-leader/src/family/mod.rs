@@ -12,6 +12,7 @@ use crate::{
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Places, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{ONLY_FAULTS, Protocols, Triggers, applying};
@@ -127,6 +128,10 @@ impl Protocols for SingleLeader {
         clients: &[Client],
     ) -> Option<&'static Theorem> {
         self.proved(name, environment, clients)
+    }
+
+    fn deployment() -> Option<Deployment<Self>> {
+        Some(Deployment::of())
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -7,6 +7,7 @@ use holdfast_cluster::{Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, Triggers};
@@ -52,6 +53,10 @@ impl Protocols for Certification {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    fn deployment() -> Option<Deployment<Self>> {
+        Some(Deployment::of())
+    }
 
     fn properties() -> Vec<Property<Self>> {
         [

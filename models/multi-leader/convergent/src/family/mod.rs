@@ -5,6 +5,7 @@ use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::Property;
 
+use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Data, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, applying};
@@ -96,6 +97,10 @@ impl Protocols for Convergent {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    fn deployment() -> Option<Deployment<Self>> {
+        Some(Deployment::of())
+    }
 
     fn properties() -> Vec<Property<Self>> {
         let kinds = [Data::Register, Data::Counter, Data::Set, Data::Text].map(of_kind);

@@ -5,6 +5,7 @@ use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 
+use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
@@ -64,6 +65,10 @@ impl Protocols for HomeRegion {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    fn deployment() -> Option<Deployment<Self>> {
+        Some(Deployment::of())
+    }
 
     fn properties() -> Vec<Property<Self>> {
         [INVARIANTS, ABOUT_ACKNOWLEDGED, ABOUT_REST, ABOUT_THE_END].concat()

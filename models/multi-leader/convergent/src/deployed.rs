@@ -1,31 +1,33 @@
-//! Policies of convergent replication.
+//! What convergent nodes run: their defaults, and the settings that they refuse.
 
-use holdfast_models::multi_leader::convergent::{
+use super::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule,
     Topology,
 };
+use holdfast_contract::settings::{Deployed, Unfit};
 
-use super::said::{InFile, Said};
-use super::{BATCH, REPLICAS, check_batch};
-use crate::config::error::ConfigError;
-use crate::config::file::ClusterFile;
+/// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
+const BATCH: u16 = 1_024;
 
-pub(super) fn policy(
-    said: &InFile<'_>,
-    file: &ClusterFile<Said>,
-    replicas: u8,
-) -> Result<Convergent, ConfigError> {
-    let usual = Convergent { batch: BATCH, ..Convergent::keeping_all(replicas) };
-    let policy = said.read(usual, REPLICAS)?;
-    if let Some((name, problem)) = misfit(said, &policy) {
-        return Err(said.unfit(name, problem));
+impl Deployed for Convergent {
+    const PROTOCOL: &'static str = "multi-leader/convergent";
+    const ABSENT: &'static [&'static str] = &["replicas"];
+
+    fn of_nodes(nodes: u8) -> Self {
+        Self { batch: BATCH, ..Self::keeping_all(nodes) }
     }
-    check_batch(said, file, policy.batch)?;
-    Ok(policy)
+
+    fn completed(self, _: u8, chosen: &[&str]) -> Result<Self, Unfit> {
+        misfit(&self, chosen).map_or(Ok(self), |(name, problem)| Err((name, problem.to_owned())))
+    }
+
+    fn scaled_down(self) -> Self {
+        Self { batch: self.batch.min(2), ..self }
+    }
 }
 
 /// A policy that is named and has no effect together with the others, if there is one.
-fn misfit(said: &InFile<'_>, policy: &Convergent) -> Option<(&'static str, &'static str)> {
+fn misfit(policy: &Convergent, chosen: &[&str]) -> Option<(&'static str, &'static str)> {
     let totals = [CounterRule::LargerTotal, CounterRule::SumOfTotals].contains(&policy.counter);
     let collects = policy.collection != Collection::Never;
     let by_states = policy.propagation == Propagation::States;
@@ -69,6 +71,6 @@ fn misfit(said: &InFile<'_>, policy: &Convergent) -> Option<(&'static str, &'sta
         ),
     ]
     .into_iter()
-    .find(|(does_not_fit, name, _)| *does_not_fit && said.has(name))
+    .find(|(does_not_fit, name, _)| *does_not_fit && chosen.contains(name))
     .map(|(_, name, problem)| (name, problem))
 }

@@ -1,13 +1,12 @@
 //! Errors in cluster files, with their positions.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::fmt;
-use std::net::IpAddr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use toml::Spanned;
 
 /// An error in a configuration file. The node does not start.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,36 +44,48 @@ impl fmt::Display for ConfigError {
 
 impl std::error::Error for ConfigError {}
 
-/// The text of a file with its path, for errors.
-pub(super) struct Source<'a> {
-    pub(super) path: &'a Path,
+/// The text of a TOML file with its path, for errors.
+#[derive(Clone, Copy, Debug)]
+pub struct Source<'a> {
+    /// The path.
+    pub path: &'a Path,
     text: &'a str,
-    pub(super) names: HostNames,
-    /// What was found for each host. A name server that does not answer is waited for once.
-    pub(super) hosts: RefCell<BTreeMap<String, Result<IpAddr, String>>>,
-}
-
-/// The treatment of host names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum HostNames {
-    /// They are not allowed.
-    Refused,
-    /// They are resolved. One without an address is an error.
-    Resolved,
-    /// They are resolved. One without an address may get it later.
-    Awaited,
 }
 
 impl<'a> Source<'a> {
-    pub(super) const fn new(path: &'a Path, text: &'a str) -> Self {
-        Self::with_names(path, text, HostNames::Refused)
+    /// The file at `path`, whose content is `text`.
+    #[must_use]
+    pub const fn new(path: &'a Path, text: &'a str) -> Self {
+        Self { path, text }
     }
 
-    pub(super) const fn with_names(path: &'a Path, text: &'a str, names: HostNames) -> Self {
-        Self { path, text, names, hosts: RefCell::new(BTreeMap::new()) }
+    /// The content of the file at `path`.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn load(path: &Path) -> Result<String, ConfigError> {
+        std::fs::read_to_string(path)
+            .map_err(|error| ConfigError::of_file(path, format!("cannot be read: {error}")))
     }
 
-    pub(super) fn parse<T: DeserializeOwned>(&self) -> Result<T, ConfigError> {
+    /// The protocol of a cluster file, which decides how the rest is read.
+    ///
+    /// # Errors
+    /// If it is no TOML, or names none.
+    pub fn protocol(&self) -> Result<Spanned<String>, ConfigError> {
+        #[derive(Deserialize)]
+        struct Head {
+            protocol: Spanned<String>,
+        }
+
+        self.parse().map(|Head { protocol }| protocol)
+    }
+
+    /// The content as a `T`.
+    ///
+    /// # Errors
+    /// If it is no TOML, or has another structure.
+    pub fn parse<T: DeserializeOwned>(&self) -> Result<T, ConfigError> {
         toml::from_str(self.text).map_err(|error| ConfigError {
             file: self.path.to_owned(),
             line: error.span().map(|span| self.line(&span)),
@@ -84,7 +95,8 @@ impl<'a> Source<'a> {
     }
 
     /// An error in `field`, which is at `span`.
-    pub(super) fn wrong(
+    #[must_use]
+    pub fn wrong(
         &self,
         span: Range<usize>,
         field: &str,

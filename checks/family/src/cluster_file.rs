@@ -1,0 +1,43 @@
+//! The configuration that a cluster file describes, as settings of a family.
+
+use holdfast_cluster::interned;
+use holdfast_cluster_file::{ClusterFile, ConfigError, Policies, Policy, Source};
+
+use crate::family::{Protocols, Setting};
+
+/// The settings that nodes run with the file `source`, scaled down for a model. Those of `instead` that nodes accept replace
+/// the file's, so that defaults follow them. `None` if the file is about another protocol.
+pub(crate) fn settings<P: Protocols>(
+    source: &Source<'_>,
+    instead: &[(&str, &str)],
+) -> Result<Option<Vec<Setting>>, ConfigError> {
+    let protocol = source.protocol()?.into_inner();
+    let Some(deployment) = P::deployment() else {
+        return (protocol == P::NAME).then(|| of_own::<P>(source)).transpose();
+    };
+    if protocol != deployment.protocol {
+        return Ok(None);
+    }
+    let file: ClusterFile<Policies> = source.parse()?;
+    let model = file.configured(source, &Policy::all(deployment.settings()), |nodes, chosen| {
+        let model = deployment.model(nodes, chosen)?;
+        let is_known = |name| deployment.settings().iter().any(|setting| setting.name == name);
+        let known = instead.iter().filter(|(name, _)| is_known(*name));
+        let changed: Vec<_> = chosen.iter().chain(known).copied().collect();
+        Ok(deployment.model(nodes, &changed).unwrap_or(model))
+    })?;
+    Ok(Some(model.settings()))
+}
+
+/// The settings of a protocol from outside, whose nodes have no defaults of their own.
+fn of_own<P: Protocols>(source: &Source<'_>) -> Result<Vec<Setting>, ConfigError> {
+    let file: ClusterFile<Policies> = source.parse()?;
+    let known = P::table().map(|table| Policy::all(&table.settings)).unwrap_or_default();
+    file.configured(source, &known, |nodes, chosen| {
+        let nodes = nodes.to_string();
+        let chosen = chosen.iter().copied().chain([("replicas", nodes.as_str())]);
+        let setting =
+            |(name, value): (&str, &str)| Setting { flag: interned(name), value: value.to_owned() };
+        Ok(chosen.map(setting).collect())
+    })
+}

@@ -1,0 +1,85 @@
+//! Policies of a cluster file: the settings of its protocol, as its package deploys them. Safeguards are none: a node
+//! always has all of them.
+
+use holdfast_cluster_file::{ClusterFile, ConfigError, Policies, Policy, Source};
+use holdfast_models::settings::{Deployed, Deployment};
+
+use super::members::HostNames;
+use super::{Chosen, Cluster, Family, file, with_protocol};
+use crate::bounds::{LEAST_VALUE, MAX_KEY};
+
+/// Parses a cluster file. Its protocol decides which policies there are.
+pub(super) fn cluster(source: &Source<'_>, names: HostNames) -> Result<Cluster, ConfigError> {
+    let protocol = source.protocol()?;
+    let read = of(source, names, protocol.get_ref(), Family::SingleLeader)
+        .or_else(|| of(source, names, protocol.get_ref(), Family::Leaderless))
+        .or_else(|| of(source, names, protocol.get_ref(), Family::Convergent))
+        .or_else(|| of(source, names, protocol.get_ref(), Family::Certification))
+        .or_else(|| of(source, names, protocol.get_ref(), Family::HomeRegion))
+        .or_else(|| of(source, names, protocol.get_ref(), Family::Locking));
+    read.unwrap_or_else(|| {
+        let (other, known) = (protocol.get_ref(), Family::NAMES.join(", "));
+        let problem = format!("there is no protocol \"{other}\"; there are {known}");
+        Err(source.wrong(protocol.span(), "protocol", problem))
+    })
+}
+
+/// The cluster, if `protocol` is the name of `P`.
+fn of<P: Deployed>(
+    source: &Source<'_>,
+    names: HostNames,
+    protocol: &str,
+    family: fn(P) -> Family,
+) -> Option<Result<Cluster, ConfigError>> {
+    (protocol == P::PROTOCOL).then(|| {
+        let file: ClusterFile<Policies> = source.parse()?;
+        let deployment = Deployment::<P>::of();
+        let known = Policy::all(deployment.settings());
+        Cluster::of(source, names, &file, |_| {
+            let read = |nodes, chosen: &[(&str, &str)]| deployment.read(nodes, chosen);
+            let family = file.configured(source, &known, read).map(family)?;
+            match too_long(&family, file::limits(&file.limits, source)?.message) {
+                Some(problem) => Err(file.wrong_policy(source, &known, "batch", problem)),
+                None => Ok(family),
+            }
+        })
+    })
+}
+
+/// Why a batch of updates does not fit into a `message` of so many bytes, and so could never be sent.
+fn too_long(family: &Family, message: usize) -> Option<String> {
+    // Anti-entropy has keys in its batches, not updates.
+    let batch = family.batch().filter(|_| !matches!(family, Family::Leaderless(_)))?;
+    // Some updates carry their causal context, which may double their length.
+    let longest = usize::from(batch) * (MAX_KEY + 2 * LEAST_VALUE);
+    (longest > message).then(|| {
+        format!(
+            "{batch} updates may take {longest} bytes, which is more than limits.message, {message}"
+        )
+    })
+}
+
+/// The table `[policies]` of a file that names every policy.
+pub(super) fn written(family: &Family) -> String {
+    let (own, log) = with_protocol!(family, policy => (lines(policy, false), lines(policy, true)));
+    let log = if log.is_empty() { log } else { format!("\n[policies.log]\n{log}") };
+    format!("[policies]\n{own}{log}")
+}
+
+/// The lines for the policies of the protocol itself, or for those of the log below it.
+fn lines<P: Deployed>(policy: &P, is_of_log: bool) -> String {
+    let deployment = Deployment::<P>::of();
+    let said = deployment.settings().iter().filter(|it| it.is_of_part == is_of_log);
+    said.filter_map(|it| Some(format!("{} = {}\n", it.name, value(&it.get(policy)?)))).collect()
+}
+
+/// The value of a policy in TOML: a number, a list of replicas, or a text.
+fn value(text: &str) -> String {
+    if text.parse::<u64>().is_ok() {
+        text.to_owned()
+    } else if text.split(',').all(|id| id.parse::<u8>().is_ok()) {
+        format!("[{}]", text.replace(',', ", "))
+    } else {
+        format!("\"{text}\"")
+    }
+}

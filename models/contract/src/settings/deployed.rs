@@ -1,0 +1,94 @@
+//! What nodes run: the configuration that a cluster file leads to. Nodes, `check ask --cluster` and the generated worlds
+//! all take it from here.
+
+use super::{Configured, Misfit, Setting, Table, Unfit};
+
+/// A protocol that nodes run.
+pub trait Deployed: Configured {
+    /// Its name in cluster files.
+    const PROTOCOL: &'static str;
+
+    /// The settings of models only. A cluster file cannot name them.
+    const ABSENT: &'static [&'static str];
+
+    /// The configuration of so many nodes, before a cluster file chooses anything.
+    fn of_nodes(nodes: u8) -> Self;
+
+    /// The same configuration with the defaults that depend on other settings. The file names the settings in `chosen`.
+    ///
+    /// # Errors
+    /// With a setting that nodes do not run together with the others.
+    fn completed(self, nodes: u8, chosen: &[&str]) -> Result<Self, Unfit>;
+
+    /// The same configuration with sizes that the few updates and ticks of a model reach. No mechanism is switched off.
+    #[must_use]
+    fn scaled_down(self) -> Self;
+}
+
+/// The reader of a [`Deployed`] protocol's settings.
+pub struct Deployment<C> {
+    /// Its name in cluster files.
+    pub protocol: &'static str,
+    table: Table<C>,
+    of_nodes: fn(u8) -> C,
+    completed: fn(C, u8, &[&str]) -> Result<C, Unfit>,
+    scaled_down: fn(C) -> C,
+}
+
+impl<C: Deployed> Deployment<C> {
+    /// The reader for `C`.
+    #[must_use]
+    pub fn of() -> Self {
+        let mut table = C::table();
+        table.settings.retain(|setting| !C::ABSENT.contains(&setting.name));
+        Self {
+            protocol: C::PROTOCOL,
+            table,
+            of_nodes: C::of_nodes,
+            completed: C::completed,
+            scaled_down: C::scaled_down,
+        }
+    }
+}
+
+impl<C: Clone + PartialEq + 'static> Deployment<C> {
+    /// The settings that a cluster file can name.
+    #[must_use]
+    pub fn settings(&self) -> &[Setting<C>] {
+        &self.table.settings
+    }
+
+    /// The configuration that so many nodes run with the `chosen` names and values.
+    ///
+    /// # Errors
+    /// With the first setting that is wrong. The problem is a predicate of its value: "does not fit: …".
+    pub fn read(&self, nodes: u8, chosen: &[(&str, &str)]) -> Result<C, Misfit> {
+        let with = |predicate: &'static str| {
+            move |misfit: Misfit| Misfit {
+                problem: format!("{predicate}: {}", misfit.problem),
+                ..misfit
+            }
+        };
+        let said = self.table.choose_over((self.of_nodes)(nodes), chosen.iter().copied());
+        let said = said.map_err(with("is not possible"))?;
+        let names: Vec<_> = chosen.iter().map(|(name, _)| *name).collect();
+        (self.completed)(said.clone(), nodes, &names)
+            .map_err(|unfit| self.table.misfit(&said, unfit))
+            .and_then(|of| self.table.check(&of).map(|()| of))
+            .map_err(with("does not fit"))
+    }
+
+    /// The same, [scaled down](Deployed::scaled_down) for a model.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub fn model(&self, nodes: u8, chosen: &[(&str, &str)]) -> Result<C, Misfit> {
+        self.read(nodes, chosen).map(self.scaled_down)
+    }
+}
+
+impl<C> std::fmt::Debug for Deployment<C> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Deployment").field("protocol", &self.protocol).finish_non_exhaustive()
+    }
+}
