@@ -1,7 +1,8 @@
 //! Descriptions of configurations, faults and clients.
 
 use holdfast_cluster::{
-    At, Client, CrashPoints, Environment, FaultBudget, Links, NetworkKind, Session, Stability, Step,
+    At, Client, CrashPoints, Directive, Environment, FaultBudget, Links, NetworkKind, Session,
+    Stability, Step,
 };
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -150,7 +151,15 @@ fn step(step: &Step) -> String {
         At::Any => "any replica".to_owned(),
     };
     match step {
-        Step::Ask(ask, at) => format!("asks {} to {}", replica(at), ask.operation()),
+        Step::Ask(ask, at) => match step.directive() {
+            Some(Directive::Prepare(stages)) => {
+                format!("prepares the first state in {} stages", stages.len())
+            }
+            Some(_) => {
+                format!("asks {} to {}, and again if it is refused", replica(at), ask.operation())
+            }
+            None => format!("asks {} to {}", replica(at), ask.operation()),
+        },
         Step::Next(next, at) => {
             format!("asks {} what follows from its answers by `{next:?}`", replica(at))
         }

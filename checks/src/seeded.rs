@@ -26,7 +26,7 @@ pub struct Tally {
     /// Those that only a unit test notices.
     #[serde(default)]
     pub unit_tested: usize,
-    /// Those that make no difference in any state of any scenario.
+    /// Those that were never put to the test: no scenario reaches them in a state where they matter.
     pub idle: usize,
     /// Those that survive and are known to do no harm.
     pub harmless: usize,
@@ -67,7 +67,8 @@ impl Seeded {
         let (idle, harmless) = (sum(|tally| tally.idle), sum(|tally| tally.harmless));
         format!(
             "- Of {} [mistakes](spec-docs/testing.md#mistakes-in-the-protocols) put into the handlers one at a time, the \
-             scenarios notice {}\n  and unit tests {} more. {} make no difference in any explored state, {} do no harm, and {} are not explained.\n",
+             scenarios notice {}\n  and unit tests {} more. {} were *never put to the test*: no explored state makes them matter. {} are argued to do no harm, \
+             and {} survive without a reason.\n",
             thousands(tried),
             thousands(noticed),
             thousands(sum(|tally| tally.unit_tested)),

@@ -71,7 +71,6 @@ const WITHOUT_TWIN: &[(&str, &str)] = &[
     ("single-leader", "one-change-at-a-time"),
     ("single-leader", "reads-after-own-commit"),
     ("single-leader", "lease-honoured"),
-    ("single-leader", "unclean-leaves-in-sync"),
 ];
 
 fn is_kebab_case(name: &str) -> bool {

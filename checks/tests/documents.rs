@@ -114,6 +114,11 @@ fn every_mentioned_scenario_and_property_exists() {
         known.extend(family.safeguards.iter().cloned());
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
+        let Some(generated) = family.generated() else { continue };
+        known.extend(generated.features().into_iter().map(str::to_owned));
+        for world in ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.world(it)) {
+            known.extend(world.claims.iter().map(|(property, _)| property.name.to_owned()));
+        }
     }
     for entry in entries(&families) {
         known.insert(entry.name.to_owned());

@@ -17,7 +17,7 @@ use holdfast_models::cluster::{
 use holdfast_models::consistency::Guarantee;
 use holdfast_models::single_leader::properties::NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 use holdfast_models::single_leader::witnesses::AN_UPDATE_IS_ACKNOWLEDGED;
-use holdfast_models::single_leader::{AckRule, SingleLeader};
+use holdfast_models::single_leader::{AckRule, Joining, SingleLeader};
 use tempfile::TempDir;
 
 use crate::support::binary::check;
@@ -29,8 +29,15 @@ mod table {
     // As it is printed.
     pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Recorded";
     "lost-with-its-leader"
-        "What does single-leader replication keep with --replicas 3 --ack async?"
-        SingleLeader { ack: AckRule::Asynchronous, ..SingleLeader::majority(3) },
+        "What does single-leader replication keep with --replicas 3 --ack async --joining as-learner --batch 2 --compact-after 2 --compact-keeping 1?"
+        SingleLeader {
+            ack: AckRule::Asynchronous,
+            joining: Joining::AsLearner,
+            batch: 2,
+            compact_after: Some(2),
+            compact_keeping: 1,
+            ..SingleLeader::majority(3)
+        },
         Environment {
             network: NetworkKind::AtMostOnce,
             faults: FaultBudget { suspicions: 1, ..FaultBudget::NONE },

@@ -47,3 +47,21 @@ fn a_violation_becomes_a_scenario_without_faults_that_it_does_not_need() {
         assert!(walked.out.contains(part), "{part} is missing: {}", walked.out);
     }
 }
+
+#[test]
+fn a_violation_says_where_its_property_is_promised() {
+    let walked = check(&["simulate", "--walks", "300", "asynchronous-failover"]);
+    assert!(walked.out.contains("  Not promised here. It is promised where "), "{}", walked.out);
+    assert!(walked.out.ends_with(" 0 of them promised\n"), "{}", walked.out);
+}
+
+#[test]
+fn long_walks_have_hundreds_of_steps_and_keep_the_promises() {
+    let walked = check(&["simulate", "--walks", "1", "generated", "home-region"]);
+    assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
+    let numbers = walked.out.split(' ').filter_map(|word| word.replace(',', "").parse().ok());
+    let [walks, _, steps, _] = numbers.collect::<Vec<usize>>()[..] else {
+        panic!("{}", walked.out)
+    };
+    assert!(steps > 300 * walks, "{}", walked.out);
+}

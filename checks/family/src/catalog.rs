@@ -2,14 +2,9 @@
 
 mod by_flags;
 
-use std::sync::Arc;
-
 use clap::ArgMatches;
-use holdfast_cluster::{
-    Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict, interned,
-};
+use holdfast_cluster::interned;
 use holdfast_cluster_file::{ConfigError, Source};
-use holdfast_contract::settings::Table;
 use holdfast_prove::theorem::Theorem;
 
 pub use by_flags::{ByFlags, Surrounded};
@@ -17,13 +12,13 @@ pub use by_flags::{ByFlags, Surrounded};
 pub use crate::case::Case;
 use crate::cluster_file;
 pub use crate::configuration::{Choice, Configuration, Worlds};
+pub use crate::entry::{Entry, Safeguarded};
 use crate::error::Failure;
-use crate::explore::{Explorable, Exploration};
-use crate::family::{Protocols, Setting, differences};
-use crate::proved::{Proved, of_scenario};
+use crate::family::{Protocols, Setting};
+use crate::generated::{Generated, SEPARATOR};
 use crate::suggest::unknown;
 use crate::trial::{self, Trial};
-use crate::verdict::{Judgement, Statement};
+use crate::verdict::Statement;
 
 /// A family of similar protocols with its scenarios.
 #[derive(Debug)]
@@ -55,6 +50,7 @@ pub struct Family {
     chosen: fn(&[Setting]) -> Result<Configuration, Failure>,
     by_flags: ByFlags,
     in_file: InFile,
+    generated: fn() -> Option<Generated>,
 }
 
 type InFile = fn(&Source<'_>, &[(&str, &str)]) -> Result<Option<Vec<Setting>>, ConfigError>;
@@ -66,65 +62,6 @@ pub struct Section {
     pub title: &'static str,
     /// The scenarios.
     pub entries: Vec<Entry>,
-}
-
-/// A scenario.
-#[derive(Clone)]
-pub struct Entry {
-    /// The name of its family.
-    pub family: &'static str,
-    /// The title of its section.
-    pub section: &'static str,
-    /// Its name.
-    pub name: &'static str,
-    /// The known facts that it decides, by number.
-    pub rows: &'static [&'static str],
-    /// The question that it answers.
-    pub question: &'static str,
-    /// The tier, by duration.
-    pub tier: Tier,
-    /// The `Debug` text of the scenario's definition.
-    pub put_as: String,
-    /// The differences between its configuration and the family's default.
-    pub settings: Vec<Setting>,
-    /// The safeguards that are off.
-    pub without: Vec<String>,
-    /// The environment of the replicas.
-    pub environment: Environment,
-    /// The clients with their scripts.
-    pub clients: &'static [Client],
-    /// Its properties that hold for any number of replicas.
-    pub proved: Vec<Proved>,
-    /// Its properties with their claimed verdicts, in the order of judgement. The last is the foundation of the
-    /// search.
-    pub claims: Vec<(Statement, Verdict)>,
-    /// What these properties are about, in the same order.
-    pub subjects: Vec<Subject>,
-    /// Why exploring it makes no sense, if that is known.
-    pub problem: Option<String>,
-    /// The cluster to explore.
-    pub cluster: Arc<dyn Explorable>,
-    /// The same cluster with the safeguard that is off here. `None` if none is off, or several are.
-    pub safeguarded: Option<Safeguarded>,
-}
-
-/// A scenario's cluster with all safeguards, and the properties that are violated without one.
-pub type Safeguarded = Case;
-
-fn safeguarded<P: Protocols>(scenario: &Scenario<P>) -> Option<Safeguarded> {
-    let [_] = <[String; 1]>::try_from(scenario.protocol.without()).ok()?;
-    let is_violated = |verdict| matches!(verdict, Verdict::Violated { .. });
-    let violated = scenario.verdicts.iter().filter(|(_, verdict)| is_violated(*verdict));
-    let mut cluster = Cluster::new(scenario);
-    cluster.protocol = cluster.protocol.with_all_safeguards();
-    cluster.properties = violated.map(|(property, _)| *property).collect();
-    Some(Case::of(scenario.name, cluster))
-}
-
-impl std::fmt::Debug for Entry {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Entry").field("name", &self.name).finish_non_exhaustive()
-    }
 }
 
 impl Family {
@@ -156,6 +93,7 @@ impl Family {
             read: Configuration::read::<P>,
             chosen: Configuration::chosen::<P>,
             by_flags: ByFlags::of::<P>(),
+            generated: Generated::of::<P>,
             in_file: cluster_file::settings::<P>,
         }
     }
@@ -187,6 +125,12 @@ impl Family {
         (self.in_file)(source, instead)
     }
 
+    /// Its generated worlds, if nodes run it.
+    #[must_use]
+    pub fn generated(&self) -> Option<Generated> {
+        (self.generated)()
+    }
+
     /// The settings that can be chosen.
     ///
     /// # Errors
@@ -201,102 +145,6 @@ impl Family {
     }
 }
 
-impl Entry {
-    fn new<P: Protocols>(
-        section: &'static str,
-        scenario: &Scenario<P>,
-        table: Option<&Table<P>>,
-    ) -> Self {
-        let claims =
-            scenario.verdicts.iter().map(|(property, verdict)| (Statement::of(property), *verdict));
-        let mut cluster = Cluster::new(scenario);
-        cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
-        Self {
-            family: P::NAME,
-            section,
-            name: scenario.name,
-            rows: scenario.rows,
-            question: scenario.question,
-            tier: scenario.tier,
-            put_as: format!(
-                "{:?} {:?} {:?}",
-                scenario.protocol, scenario.environment, scenario.clients
-            ),
-            settings: differences(table, &scenario.protocol),
-            without: scenario.protocol.without(),
-            environment: scenario.environment,
-            clients: scenario.clients,
-            proved: of_scenario(scenario),
-            claims: claims.chain([(Statement::foundation::<P>(), Verdict::Holds)]).collect(),
-            subjects: cluster.properties.iter().map(Property::subject).collect(),
-            problem: cluster.problem(),
-            cluster: Arc::new(cluster),
-            safeguarded: safeguarded(scenario),
-        }
-    }
-
-    /// Refuses a scenario that makes no sense.
-    fn sensible(&self) -> Result<&Self, Failure> {
-        match &self.problem {
-            Some(problem) => Err(Failure::Usage(format!("scenario {}: {problem}", self.name))),
-            None => Ok(self),
-        }
-    }
-
-    /// Compares a search of its cluster with its claims.
-    #[must_use]
-    pub fn judgement(&self, exploration: Exploration) -> Judgement {
-        Judgement::new(exploration, self.claims.iter().map(|(what, claim)| (*what, Some(*claim))))
-    }
-
-    /// Its cluster and properties, without claims.
-    #[must_use]
-    pub fn case(&self) -> Case {
-        let statements = self.claims.iter().map(|(statement, _)| *statement).collect();
-        Case { name: self.name, statements, cluster: Arc::clone(&self.cluster) }
-    }
-
-    /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one of its
-    /// properties.
-    #[must_use]
-    pub fn matches(&self, filter: &str) -> bool {
-        let filter = filter.to_lowercase();
-        self.terms().any(|term| term.to_lowercase().contains(&filter))
-    }
-
-    /// The names of its family, itself, its section, rows and properties.
-    pub fn terms(&self) -> impl Iterator<Item = &'static str> {
-        let properties = self.claims.iter().map(|(statement, _)| statement.name);
-        [self.family, self.name, self.section]
-            .into_iter()
-            .chain(self.rows.iter().copied())
-            .chain(properties)
-    }
-
-    /// The index of the property called `name`.
-    ///
-    /// # Errors
-    /// If the scenario judges no such property.
-    pub fn property(&self, name: &str) -> Result<usize, Failure> {
-        let names = || self.claims.iter().map(|(statement, _)| statement.name);
-        names().position(|other| other == name).ok_or_else(|| {
-            let what = format!("property of {}", self.name);
-            Failure::Usage(unknown(&what, name, names()))
-        })
-    }
-
-    /// The most interesting property: the first that is violated, else the first that is reached, else the first.
-    #[must_use]
-    pub fn most_telling(&self) -> usize {
-        let first = |wanted: fn(Verdict) -> bool| {
-            self.claims.iter().position(|(_, verdict)| wanted(*verdict))
-        };
-        first(|verdict| matches!(verdict, Verdict::Violated { .. }))
-            .or_else(|| first(|verdict| verdict == Verdict::Reached))
-            .unwrap_or_default()
-    }
-}
-
 /// The scenarios of all `families`, in the order of the tables.
 pub fn entries(families: &[Family]) -> impl Iterator<Item = &Entry> {
     families.iter().flat_map(Family::entries)
@@ -308,6 +156,9 @@ pub fn entries(families: &[Family]) -> impl Iterator<Item = &Entry> {
 /// If there are none, or if one makes no sense.
 pub fn select<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'a Entry>, Failure> {
     let Some(filter) = filter else { return entries(families).map(Entry::sensible).collect() };
+    if let Some(world) = generated(families, filter) {
+        return Ok(vec![world?]);
+    }
     let selected: Vec<_> = entries(families).filter(|entry| entry.matches(filter)).collect();
     if selected.is_empty() {
         let terms = entries(families).flat_map(Entry::terms);
@@ -321,10 +172,21 @@ pub fn select<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'
 /// # Errors
 /// If there is none, or if it makes no sense.
 pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a Entry, Failure> {
+    if let Some(world) = generated(families, name) {
+        return world;
+    }
     let found = entries(families).find(|entry| entry.name == name).ok_or_else(|| {
         Failure::Usage(unknown("scenario", name, entries(families).map(|entry| entry.name)))
     });
     found.and_then(Entry::sensible)
+}
+
+/// The generated world called `name`, if that begins with a family that has any.
+fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Failure>> {
+    let (of, features) = name.split_once(SEPARATOR)?;
+    let world = family(families, of).ok()?.generated()?.world(features);
+    // Leaked: a command names one.
+    Some(world.map(|world| &*Box::leak(Box::new(world))))
 }
 
 /// The family with the name or alias `name`.

@@ -7,4 +7,4 @@ pub use holdfast_search::storage::{Checkpointing, Kept, Storage};
 pub use holdfast_search::supervisor::{Cause, Patience, Supervisor, Ticket};
 pub use holdfast_space::explore::{End, Explorable, Exploration, Shrunk};
 pub use holdfast_space::trace::Trace;
-pub use holdfast_space::walk::{Random, Walked};
+pub use holdfast_space::walk::{Random, Walked, Walking};

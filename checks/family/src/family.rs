@@ -6,7 +6,7 @@ mod command_line;
 use std::fmt::Debug;
 
 use clap::{ArgMatches, Command};
-use holdfast_cluster::{Client, Environment, Narrate, Property, Section, interned};
+use holdfast_cluster::{Client, Environment, Narrate, Promise, Property, Section, interned};
 use holdfast_contract::settings::{self, Deployment, Table};
 use holdfast_prove::theorem::Theorem;
 
@@ -14,6 +14,7 @@ pub use crate::ask::{EVERYBODY_WRITES, Triggers};
 use crate::ask::{Question, Witnesses, World};
 use crate::error::Failure;
 use crate::flags::said;
+use crate::repertoire::Repertoire;
 pub use crate::setting::Setting;
 use crate::source::Source;
 use crate::spelling::kebab_case;
@@ -101,6 +102,23 @@ pub trait Protocols: Narrate {
     #[must_use]
     fn deployment() -> Option<Deployment<Self>> {
         None
+    }
+
+    /// What worlds are generated from, besides the settings of nodes. Without it there are none.
+    #[must_use]
+    fn repertoire() -> Option<Repertoire<Self>> {
+        None
+    }
+
+    /// Under which settings and faults its properties and the guarantees are promised.
+    #[must_use]
+    fn promises() -> &'static [Promise<Self>] {
+        &[]
+    }
+
+    /// Whether its reads rely on the tokens that clients send back.
+    fn reads_by_token(&self) -> bool {
+        false
     }
 
     /// The differences between this configuration and the default.

@@ -1,10 +1,11 @@
-//! Properties that hold for any number of replicas.
+//! Properties that hold for any number of replicas. A theorem is cited only where it covers every world in question.
 
-use holdfast_cluster::{Client, Environment, Scenario};
+use holdfast_cluster::script::{add, client};
+use holdfast_cluster::{Client, Environment, NetworkKind, Scenario};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
-use crate::ask::{Question, World};
+use crate::ask::{Data, Question, World};
 use crate::family::Protocols;
 
 /// A property, and the theorem by which it holds.
@@ -12,29 +13,60 @@ pub type Proved = (&'static str, &'static Theorem);
 
 /// The properties of a question that are proved: guarantees first.
 pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -> Vec<Proved> {
-    let Ok(environment) = world.environment(question.replicas, question.spared) else {
+    const COUNTS: &[Client] = &[client(&[add("n", 1, 0)])];
+    let Ok(said) = world.environment(question.replicas, question.spared) else {
         // A limit names a replica that does not exist: exploring reports that.
         return Vec::new();
     };
+    let clients = match world.data {
+        Data::Register => &[],
+        Data::Counter => COUNTS,
+        Data::Set | Data::Text => return Vec::new(),
+    };
+    // A promise that no acknowledged write can test is explored, and reported as such.
+    let is_impaired = !said.down.is_empty() || !said.cut.is_empty();
+    if is_impaired && !question.cluster(said, &[]).can_serve() {
+        return Vec::new();
+    }
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
     let properties = P::properties();
     let names = properties.iter().map(|property| property.name);
     let names = guarantees.map(|guarantee| guarantee.name()).chain(names);
-    those(&question.protocol, names, &environment, &[])
+    let under =
+        |said| those(&question.protocol, names.clone(), &environments(world, said), clients);
+    // Where lost replicas can take a write with them, reads stay right only because none is answered any more.
+    let proved = under(said);
+    if proved.len() < under(said.with_permanent_crashes(0)).len() { Vec::new() } else { proved }
 }
 
-/// The properties of a scenario that are proved.
+/// The environments that a question stands for: that of its flags, and that of the known ways, in which processes crash
+/// unless a flag rules it out.
+fn environments(world: &World, said: Environment) -> [Environment; 2] {
+    let crashes = if world.is_given("crashes") { said.faults.crashes } else { 1 };
+    let on = |usual| Environment { network: world.network.unwrap_or(usual), ..said };
+    [on(NetworkKind::Datagram), on(NetworkKind::AtMostOnce).with_crashes(crashes)]
+}
+
+/// The properties of a scenario that are proved. No theorem knows of preparations and repeated requests.
 pub(crate) fn of_scenario<P: Protocols>(scenario: &Scenario<P>) -> Vec<Proved> {
+    let mut steps = scenario.clients.iter().flat_map(|client| client.script);
+    if steps.any(|step| step.directive().is_some()) {
+        return Vec::new();
+    }
     let names = scenario.verdicts.iter().map(|(property, _)| property.name);
-    those(&scenario.protocol, names, &scenario.environment, scenario.clients)
+    those(&scenario.protocol, names, &[scenario.environment], scenario.clients)
 }
 
 fn those<P: Protocols>(
     protocol: &P,
     properties: impl Iterator<Item = &'static str>,
-    environment: &Environment,
+    environments: &[Environment],
     clients: &[Client],
 ) -> Vec<Proved> {
-    let theorem = |name| Some((name, protocol.theorem(name, environment, clients)?));
+    let theorem = |name| {
+        let each =
+            environments.iter().map(|environment| protocol.theorem(name, environment, clients));
+        Some((name, *each.collect::<Option<Vec<_>>>()?.first()?))
+    };
     properties.filter_map(theorem).collect()
 }

@@ -1,5 +1,6 @@
 //! Scheduling of many searches. Results are in the order of the jobs.
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -110,6 +111,29 @@ pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
         drop(tell);
         gather(jobs, &hear)
     })
+}
+
+/// The result of `work` for each of `items`, in their order. Each thread takes the next item that is left.
+pub fn on_threads<T: Sync, R: Send>(
+    items: &[T],
+    threads: usize,
+    work: impl Fn(&T) -> R + Sync,
+) -> Vec<R> {
+    let next = AtomicUsize::new(0);
+    let one_more = || {
+        let at = next.fetch_add(1, Ordering::Relaxed);
+        Some((at, work(items.get(at)?)))
+    };
+    let mut results: Vec<_> = thread::scope(|scope| {
+        let spawn = |_| scope.spawn(|| std::iter::from_fn(one_more).collect::<Vec<_>>());
+        let workers: Vec<_> = (0..threads.clamp(1, items.len().max(1))).map(spawn).collect();
+        workers
+            .into_iter()
+            .flat_map(|worker| worker.join().unwrap_or_else(|panic| resume_unwind(panic)))
+            .collect()
+    });
+    results.sort_by_key(|(at, _)| *at);
+    results.into_iter().map(|(_, result)| result).collect()
 }
 
 /// The state that the threads share.

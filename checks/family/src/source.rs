@@ -5,7 +5,9 @@ mod writer;
 
 use std::fmt::Write;
 
-use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, Session, Step};
+use holdfast_cluster::{
+    Ask, At, Client, Directive, Environment, FaultBudget, Session, Stage, Step,
+};
 use serde::Serialize;
 
 pub use row::row;
@@ -127,7 +129,7 @@ pub fn clients(clients: &[Client]) -> Source {
 }
 
 fn client(client: &Client) -> Source {
-    let steps = client.script.iter().map(|step| Source::Text(spelt(step))).collect();
+    let steps = client.script.iter().map(spelt).collect();
     match client.session {
         Session::Plain => Source::Parts("client(&[".to_owned(), steps, "])"),
         Session::WithToken | Session::WithContext | Session::ReadQuorum(_) => {
@@ -139,7 +141,44 @@ fn client(client: &Client) -> Source {
     }
 }
 
-fn spelt(step: &Step) -> String {
+fn spelt(step: &Step) -> Source {
+    let (Some(directive), Step::Ask(_, at)) = (step.directive(), step) else {
+        return Source::Text(plain(step));
+    };
+    let (open, close) = match at {
+        At::Replica(at) => ("call(&".to_owned(), format!(", {at})")),
+        At::Any => ("Step::Ask(Ask::Custom(Custom(&".to_owned(), ")), At::Any)".to_owned()),
+    };
+    match directive {
+        Directive::Prepare(stages) => {
+            let stages = stages.iter().map(|one| Source::Text(stage(*one))).collect();
+            Source::Parts("call(&Directive::Prepare(&[".to_owned(), stages, "]), 0)")
+        }
+        Directive::Insist(ask, attempts) => {
+            Source::Text(format!("{open}Directive::Insist({}, {attempts}){close}", request(ask)))
+        }
+        other => Source::Text(format!("{open}Directive::{other:?}{close}")),
+    }
+}
+
+fn stage(stage: Stage) -> String {
+    match stage {
+        Stage::Succeed(ask, at) => format!("Stage::Succeed({}, {at})", request(ask)),
+        Stage::Send(ask, at) => format!("Stage::Send({}, {at})", request(ask)),
+        Stage::Crash(replica, crash) => format!("Stage::Crash({replica}, Crash::{crash:?})"),
+        other => format!("Stage::{other:?}").replace('[', "&["),
+    }
+}
+
+/// Names in scripts have no brackets, and slices are borrowed.
+fn request(ask: Ask) -> String {
+    match ask {
+        Ask::Custom(request) => format!("Ask::Custom(Custom(&{:?}))", request.0),
+        ask => format!("Ask::{ask:?}").replace('[', "&["),
+    }
+}
+
+fn plain(step: &Step) -> String {
     match step {
         Step::Ask(Ask::Write(key, value), At::Any) => format!("write_anywhere({key:?}, {value:?})"),
         Step::Ask(Ask::Write(key, value), At::Replica(at)) => {
@@ -150,8 +189,7 @@ fn spelt(step: &Step) -> String {
         }
         Step::Ask(Ask::Read(key), At::Replica(at)) => format!("read({key:?}, {at})"),
         Step::Ask(Ask::Custom(request), At::Replica(at)) => format!("call(&{:?}, {at})", request.0),
-        // Names in scripts have no brackets, and slices are borrowed.
-        Step::Ask(ask, at) => format!("Step::Ask(Ask::{ask:?}, At::{at:?})").replace('[', "&["),
+        Step::Ask(ask, at) => format!("Step::Ask({}, At::{at:?})", request(*ask)),
         Step::Next(next, At::Replica(at)) => format!("then!({next:?}, {at})"),
         Step::Next(next, At::Any) => format!("then!({next:?})"),
         Step::Tell(_) | Step::HearFrom(_) => format!("Step::{step:?}"),

@@ -1,18 +1,22 @@
 //! Random walks through several clusters in turn.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::panic::resume_unwind;
-use std::sync::Arc;
-use std::thread;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use holdfast_cluster::Kind;
 
-use crate::explore::{Explorable, Supervisor, Ticket, Trace, Walked, interrupt};
+use crate::explore::{Explorable, Supervisor, Ticket, Trace, Walked, Walking, interrupt};
+use crate::schedule::on_threads;
 use crate::verdict::Statement;
 
-/// The number of walks that a thread takes in one cluster before the next.
-const BATCH: u64 = 50;
+/// About the number of steps that are taken in one cluster before the next, in the first round. It doubles with each round,
+/// up to this factor.
+const STEPS_IN_A_BATCH: usize = 5_000;
+const GROWTH: u64 = 16;
+
+/// The number of computed steps and judgements that all walks remember together: about two gigabytes.
+const REMEMBERED: usize = 2_000_000;
 
 /// A cluster to walk through.
 #[derive(Clone, Copy)]
@@ -70,6 +74,9 @@ pub struct Walks {
     pub panicked: Option<(usize, u64, Trace)>,
 }
 
+/// Whether a property of the place with this index is promised there.
+pub type Promised<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
+
 /// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought` properties are
 /// violated. Only invariants and guarantees count: a walk cannot show that something never happens.
 #[must_use]
@@ -79,26 +86,46 @@ pub fn walk(
     sought: impl Fn(&Statement) -> bool,
     ticket: &Arc<Ticket>,
 ) -> Walks {
-    let mut walks = Walks::default();
-    let mut seed = gait.seed;
+    walk_promised(places, gait, sought, &|_, _| true, ticket)
+}
+
+/// The same, where a violation that no promise rules out gives way to one that breaks a promise.
+#[must_use]
+pub fn walk_promised(
+    places: &[Place<'_>],
+    gait: Gait,
+    sought: impl Fn(&Statement) -> bool,
+    is_promised: Promised<'_>,
+    ticket: &Arc<Ticket>,
+) -> Walks {
+    // With fewer places than threads, several walk in each.
+    let shares = (gait.threads as usize).div_ceil(places.len().max(1));
+    let each = REMEMBERED / (places.len() * shares).max(1);
+    let all = places
+        .iter()
+        .enumerate()
+        .flat_map(|place| (0..shares as u64).map(move |share| (place, share)));
+    let walkers: Vec<_> = all
+        .map(|((at, place), share)| (at, share, Mutex::new(place.cluster.walking(each))))
+        .collect();
+    let (mut walks, mut seed) = (Walks::default(), gait.seed);
+    let mut batch = (STEPS_IN_A_BATCH / gait.steps.max(1)).max(1) as u64;
+    let largest = batch * GROWTH;
     while !ticket.is_stopped() && !interrupt::is_raised() {
         let before = walks.count;
-        let seen: BTreeSet<_> = walks.found.keys().copied().collect();
-        for (at, place) in places.iter().enumerate() {
-            let open = open(place.statements, |one| sought(one) && !seen.contains(one.name));
-            let walk = |part: u64| {
-                let first = seed + part * BATCH;
-                place.cluster.walk(first..first + BATCH, gait.steps, &open, ticket)
-            };
-            let walked: Vec<_> = thread::scope(|scope| {
-                let parts: Vec<_> =
-                    (0..gait.threads).map(|part| scope.spawn(move || walk(part))).collect();
-                let ended = parts.into_iter().map(|part| part.join());
-                ended.map(|ended| ended.unwrap_or_else(|panic| resume_unwind(panic))).collect()
-            });
-            walked.into_iter().for_each(|walked| walks.take(at, place.statements, walked));
+        let open: Vec<_> =
+            (0..places.len()).map(|at| walks.open(places, at, &sought, is_promised)).collect();
+        let walk = |(at, share, walking): &(usize, u64, Mutex<Walking<'_>>)| {
+            let (first, mut walking) = (
+                seed.wrapping_add(share * batch),
+                walking.lock().unwrap_or_else(PoisonError::into_inner),
+            );
+            (*at, walking(first..first.saturating_add(batch), gait.steps, &open[*at], ticket))
+        };
+        for (at, walked) in on_threads(&walkers, gait.threads as usize, walk) {
+            walks.take(places, at, walked, is_promised);
         }
-        seed += gait.threads * BATCH;
+        (seed, batch) = (seed.wrapping_add(shares as u64 * batch), largest.min(2 * batch));
         if walks.count == before || walks.panicked.is_some() {
             break;
         }
@@ -114,35 +141,68 @@ pub fn walk_each(
     count: u64,
     sought: impl Fn(&Statement) -> bool,
 ) -> Walks {
+    walk_each_promised(places, longest, count, sought, &|_, _| true)
+}
+
+/// The same, where a violation that no promise rules out gives way to one that breaks a promise.
+#[must_use]
+pub fn walk_each_promised(
+    places: &[Place<'_>],
+    longest: usize,
+    count: u64,
+    sought: impl Fn(&Statement) -> bool,
+    is_promised: Promised<'_>,
+) -> Walks {
     let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
     let mut walks = Walks::default();
     for (at, place) in places.iter().enumerate() {
-        let open = open(place.statements, &sought);
-        walks.take(at, place.statements, place.cluster.walk(0..count, longest, &open, &ticket));
+        let open = Walks::default().open(places, at, &sought, is_promised);
+        walks.take(places, at, place.cluster.walk(0..count, longest, &open, &ticket), is_promised);
     }
     walks
 }
 
-/// The indices of the `sought` properties that a walk can violate.
-fn open(statements: &[Statement], sought: impl Fn(&Statement) -> bool) -> Vec<usize> {
-    let is_seen = |statement: &Statement| statement.kind.is_safety() && sought(statement);
-    let all = statements.iter().enumerate();
-    all.filter(|(_, statement)| is_seen(statement)).map(|(index, _)| index).collect()
-}
-
 impl Walks {
+    /// The indices of the `sought` properties that a walk at the place `at` can violate, and that it would be news of.
+    fn open(
+        &self,
+        places: &[Place<'_>],
+        at: usize,
+        sought: impl Fn(&Statement) -> bool,
+        is_promised: Promised<'_>,
+    ) -> Vec<usize> {
+        let is_open = |statement: &Statement| {
+            let is_news = |known: &Violation| {
+                !is_promised(known.place, statement) && is_promised(at, statement)
+            };
+            statement.kind.is_safety()
+                && sought(statement)
+                && self.found.get(statement.name).is_none_or(is_news)
+        };
+        let all = places[at].statements.iter().enumerate();
+        all.filter(|(_, statement)| is_open(statement)).map(|(index, _)| index).collect()
+    }
+
     /// Adds the result of walks at `place`.
-    fn take(&mut self, place: usize, statements: &[Statement], walked: Walked) {
+    fn take(
+        &mut self,
+        places: &[Place<'_>],
+        place: usize,
+        walked: Walked,
+        is_promised: Promised<'_>,
+    ) {
         let Walked { walks, steps, kinds, violated, panicked } = walked;
         self.panicked = self.panicked.take().or(panicked.map(|(seed, trace)| (place, seed, trace)));
         self.count += walks;
         self.steps += steps;
         self.kinds.extend(kinds);
         for (property, seed, trace) in violated {
-            let name = statements[property].name;
-            let is_shorter = |known: &Violation| trace.steps() < known.trace.steps();
-            if self.found.get(name).is_none_or(is_shorter) {
-                self.found.insert(name, Violation { place, property, seed, trace });
+            let statement = &places[place].statements[property];
+            let rank = |at, trace: &Trace| (!is_promised(at, statement), trace.steps());
+            let is_better =
+                |known: &Violation| rank(place, &trace) < rank(known.place, &known.trace);
+            if self.found.get(statement.name).is_none_or(is_better) {
+                self.found.insert(statement.name, Violation { place, property, seed, trace });
             }
         }
     }

@@ -64,6 +64,7 @@ mod together;
 mod toy;
 mod tree;
 mod visited;
+pub mod walk;
 mod worker;
 
 pub use checkpoint::may_resume;

@@ -89,8 +89,8 @@ impl Results<'_> {
             let Tally { tried, noticed, unit_tested, idle, harmless } = tally;
             writeln!(
                 out,
-                "{name:15} {tried:5} faults: {noticed} noticed, {unit_tested} only by unit tests, {idle} without a \
-                 difference in any state, {harmless} harmless, {} survived",
+                "{name:15} {tried:5} faults: {noticed} noticed, {unit_tested} only by unit tests, {idle} never put to \
+                 the test, {harmless} harmless, {} survived",
                 tally.unexplained()
             )?;
         }
@@ -110,9 +110,11 @@ impl Results<'_> {
                 };
                 (word, format!("{scenario}: {}", noticed.because))
             }
-            (Fate::Idle, _) => {
-                ("idle", "it makes no difference in any state of any scenario".to_owned())
-            }
+            (Fate::Idle, _) => (
+                "idle",
+                "never put to the test: no scenario reaches it in a state where it matters"
+                    .to_owned(),
+            ),
             (Fate::Unreached | Fate::Survived { .. }, Some((word, why))) => (word, why.to_owned()),
             (Fate::Unreached, None) => ("UNREACHED", "no scenario gets there".to_owned()),
             (Fate::Survived { tried, unfinished, left }, None) => {
@@ -123,7 +125,7 @@ impl Results<'_> {
                 };
                 let left = match left {
                     0 => String::new(),
-                    left => format!("; {left} larger ones were not tried"),
+                    left => format!("; {left} others were not tried"),
                 };
                 ("SURVIVED", format!("{tried} scenarios come out as claimed{unfinished}{left}"))
             }

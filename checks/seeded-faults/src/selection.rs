@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use clap::Args;
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{Family, entries, families};
 use holdfast_check::changed::Changed;
 use holdfast_check::faults::{Fault as Listed, about, listed as read};
 use holdfast_cluster::Tier;
@@ -109,7 +109,7 @@ impl Selection {
     }
 }
 
-/// The quick scenarios for `faults`, without those of other protocols.
+/// The quick scenarios and generated worlds for `faults`, without those of other protocols.
 pub(crate) fn scenarios<'a>(
     scope: &Scope,
     faults: impl IntoIterator<Item = &'a Fault>,
@@ -123,5 +123,10 @@ pub(crate) fn scenarios<'a>(
     };
     let families = families();
     let quick = entries(&families).filter(|entry| entry.tier == Tier::Quick);
-    quick.filter(|entry| is_wanted(entry.family)).map(|entry| entry.name.to_owned()).collect()
+    let table = quick.filter(|entry| is_wanted(entry.family)).map(|entry| entry.name);
+    let mut names: Vec<_> = table.map(str::to_owned).collect();
+    for generated in families.iter().filter(|of| is_wanted(of.name)).filter_map(Family::generated) {
+        names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));
+    }
+    names
 }

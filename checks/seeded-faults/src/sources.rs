@@ -15,6 +15,11 @@ use crate::written::Functions;
 /// Numbers for the faults of one file. So a change in it leaves the others as they are compiled.
 const BLOCK: u32 = 512;
 
+/// What the handlers of several protocols compute with: logs, and causal contexts. The arithmetic of quorums is constant,
+/// so it has no switches: its faults are written by hand.
+const ARITHMETIC: [&str; 2] =
+    ["models/contract/src/vocabulary/log.rs", "models/contract/src/vocabulary/version.rs"];
+
 /// The places that the compiler refuses to switch, for each file. They are valid for a text of this length.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Refused(BTreeMap<PathBuf, (usize, BTreeSet<Place>)>);
@@ -60,7 +65,7 @@ impl Sources {
         scope: &Scope,
         refused: &Refused,
     ) -> Result<Self, String> {
-        let mut handlers = BTreeSet::new();
+        let mut handlers: BTreeSet<_> = ARITHMETIC.iter().map(PathBuf::from).collect();
         for (folder, ..) in PROTOCOLS {
             handlers.extend(self::handlers(root, Path::new(folder))?);
         }

@@ -5,6 +5,8 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use holdfast_family::generated::SEPARATOR;
+
 use crate::fault::Fault;
 use crate::process::{Heard, Worker, in_parallel};
 use crate::reached::{Cost, Reached};
@@ -16,12 +18,15 @@ const NO_SWITCH: u32 = 0;
 /// After so many scenarios without an end, a fault is given up.
 const MOST_UNFINISHED: usize = 3;
 
+/// The number of generated worlds for a fault that does not need all. Most are tiny, so steps are no measure of their cost.
+const SOME_WORLDS: usize = 24;
+
 /// The result of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
     /// A scenario noticed it.
     Noticed { scenario: String, noticed: Noticed },
-    /// It makes no difference in any state of any scenario.
+    /// It was never put to the test: no scenario reaches it in a state where it matters.
     Idle,
     /// No scenario reaches its place.
     Unreached,
@@ -35,10 +40,14 @@ impl Fate {
         matches!(self, Self::Unreached | Self::Survived { .. })
     }
 
-    /// The same after so many other scenarios, which did not notice the fault.
-    fn after(self, others: usize, too_large: usize) -> Self {
+    /// The same after so many other scenarios, which did not notice the fault, grew too large, or were not tried.
+    fn after(self, others: usize, too_large: usize, untried: usize) -> Self {
         let Self::Survived { tried, unfinished, left } = self else { return self };
-        Self::Survived { tried: tried + others, unfinished: unfinished + too_large, left }
+        Self::Survived {
+            tried: tried + others,
+            unfinished: unfinished + too_large,
+            left: left + untried,
+        }
     }
 }
 
@@ -63,7 +72,8 @@ fn function(fault: &Fault) -> Function<'_> {
 /// Tries `faults` in the `wanted` scenarios. `all` are the faults of the program.
 ///
 /// Each is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
-/// function. The second time, a fault that `needs_all` scenarios has no limit on steps.
+/// function. The second time, a fault that `needs_all` scenarios has no limit on steps. What the table does not notice
+/// meets the generated worlds.
 ///
 /// # Errors
 /// If the program cannot be started.
@@ -80,13 +90,17 @@ pub(crate) fn try_all(
     let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
     let worker = || Worker::new(program);
     in_parallel(effort.threads, faults, worker, |worker, (number, fault)| {
-        let mut scenarios = reached.by(*number, wanted);
-        if scenarios.is_empty() {
+        let mut reaching = reached.by(*number, wanted);
+        if reaching.is_empty() {
             let is_passed = reached.passes(*number, wanted);
             return Ok(if is_passed { Fate::Idle } else { Fate::Unreached });
         }
         let known = telling().get(&function(fault)).cloned().unwrap_or_default();
-        scenarios.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
+        reaching.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
+        let (worlds, mut scenarios): (Vec<_>, Vec<_>) =
+            reaching.iter().partition(|(name, _)| name.contains(SEPARATOR));
+        let without_limit = Effort { steps: usize::MAX, ..effort };
+        let second = if needs_all(fault) { without_limit } else { effort };
         let mut fate = try_one(worker, *number, &scenarios, effort)?;
         if let Fate::Survived { tried, unfinished, left: 1.. } = fate
             && unfinished < MOST_UNFINISHED
@@ -95,15 +109,18 @@ pub(crate) fn try_all(
             let rarity = reached.rarity(near.map(|(number, _)| *number), wanted);
             let rest = &mut scenarios[tried..];
             rest.sort_by_key(|(name, cost)| cost.steps.saturating_mul(rarity[name].pow(2)));
-            let steps = if needs_all(fault) { usize::MAX } else { effort.steps };
-            fate = try_one(worker, *number, rest, Effort { steps, ..effort })?
-                .after(tried, unfinished);
+            fate = try_one(worker, *number, rest, second)?.after(tried, unfinished, 0);
+        }
+        if let Fate::Survived { tried, unfinished, left } = fate {
+            let some = if needs_all(fault) { &worlds } else { &spread(&worlds) };
+            let left = left + worlds.len() - some.len();
+            fate = try_one(worker, *number, some, second)?.after(tried, unfinished, left);
         }
         if matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by > By::Panic)
             && !fault.is_derived
         {
             // People make this mistake, so it deserves a verdict.
-            fate = try_one(worker, *number, &scenarios, Effort { steps: usize::MAX, ..effort })?;
+            fate = try_one(worker, *number, &[scenarios, worlds].concat(), without_limit)?;
         }
         if let Fate::Noticed { scenario, .. } = &fate
             && !known.contains(scenario)
@@ -112,6 +129,11 @@ pub(crate) fn try_all(
         }
         Ok(fate)
     })
+}
+
+/// [`SOME_WORLDS`] of `worlds`, evenly spaced.
+fn spread<T: Copy>(worlds: &[T]) -> Vec<T> {
+    worlds.iter().copied().step_by(worlds.len().div_ceil(SOME_WORLDS).max(1)).collect()
 }
 
 /// Tries a fault that `program` has without a switch, in all of the `wanted` scenarios if need be.
@@ -125,7 +147,7 @@ pub(crate) fn try_alone(
     effort: Effort,
 ) -> Result<Fate, String> {
     let mut scenarios: Vec<_> = wanted.iter().map(|name| (&**name, reached.cost(name))).collect();
-    scenarios.sort_by_key(|(_, cost)| cost.steps);
+    scenarios.sort_by_key(|(name, cost)| (name.contains(SEPARATOR), cost.steps));
     let effort = Effort { steps: usize::MAX, ..effort };
     try_one(&mut Worker::new(program), NO_SWITCH, &scenarios, effort)
 }

@@ -1,11 +1,12 @@
 //! The process that explores scenarios with a fault: this program, built from the copy. It answers one question a line.
 
+use std::collections::BTreeMap;
 use std::io::{self, BufRead, Write};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Family, families, find};
+use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::explore::{Cause, End, Exploration, Sought, Supervisor, Ticket};
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
@@ -81,10 +82,16 @@ pub(crate) fn work() -> Result<(), String> {
     limit_memory()?;
     let families = families();
     let supervisor = Supervisor::new(MEMORY / 4 * 3);
+    // Generated worlds are made once.
+    let mut entries = BTreeMap::new();
     for line in io::stdin().lock().lines() {
         let line = line.map_err(|error| error.to_string())?;
         let asked: Asked = serde_json::from_str(&line).map_err(|error| error.to_string())?;
-        let answer = answer(&families, &supervisor, &asked)?;
+        if !entries.contains_key(&asked.scenario) {
+            let entry = find(&families, &asked.scenario).map_err(|failure| failure.to_string())?;
+            entries.insert(asked.scenario.clone(), entry);
+        }
+        let answer = answer(entries[&asked.scenario], &supervisor, &asked);
         let answer = serde_json::to_string(&answer).map_err(|error| error.to_string())?;
         writeln!(io::stdout(), "{answer}").map_err(|error| error.to_string())?;
     }
@@ -103,8 +110,7 @@ fn limit_memory() -> Result<(), String> {
     Ok(())
 }
 
-fn answer(families: &[Family], supervisor: &Supervisor, asked: &Asked) -> Result<Answer, String> {
-    let entry = find(families, &asked.scenario).map_err(|failure| failure.to_string())?;
+fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Answer {
     let explore = |sought: &Sought| {
         let ticket = supervisor.watch(asked.time);
         let exploration =
@@ -120,7 +126,7 @@ fn answer(families: &[Family], supervisor: &Supervisor, asked: &Asked) -> Result
             cost = Reach { steps: generated.unwrap_or_default(), states, time, ..Reach::default() };
         });
         let holdfast_switch::Reached { passed, matters } = reached;
-        return Ok(Answer::Reached(Reach { passed, matters, ..cost }));
+        return Answer::Reached(Reach { passed, matters, ..cost });
     };
     // What is found beside a wrong verdict changes nothing.
     let kept = entry.claims.iter().enumerate().filter(|(_, (what, claimed))| {
@@ -130,7 +136,7 @@ fn answer(families: &[Family], supervisor: &Supervisor, asked: &Asked) -> Result
     holdfast_switch::act(fault);
     let judgement = explore(&kept);
     holdfast_switch::act(0);
-    Ok(judged(&judgement))
+    judged(&judgement)
 }
 
 /// Runs a search, and ends it after so many states.

@@ -19,7 +19,10 @@ use crate::parts::Parts;
 use crate::shrunk::shrunk;
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
-use crate::walk::{Walked, walk};
+use crate::walk::{Walked, Walking, Walks};
+
+/// The number of computed steps and judgements that the walks of one call share.
+const MOST_REMEMBERED: usize = 100_000;
 
 /// A cluster that can be explored, with its protocol's type erased.
 pub trait Explorable: Send + Sync {
@@ -64,6 +67,12 @@ pub trait Explorable: Send + Sync {
         sought: &[usize],
         ticket: &Arc<Ticket>,
     ) -> Walked;
+
+    /// The same for many calls, which share up to so many computed steps and judgements.
+    fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        let _ = most_remembered;
+        Box::new(|seeds, longest, sought, ticket| self.walk(seeds, longest, sought, ticket))
+    }
 
     /// The number of numbers that represent a state.
     fn columns(&self) -> usize;
@@ -173,7 +182,12 @@ impl<P: Narrate> Explorable for Cluster<P> {
         sought: &[usize],
         ticket: &Arc<Ticket>,
     ) -> Walked {
-        silently(|| walk(self, seeds, longest, sought, ticket))
+        Walks::new(self, MOST_REMEMBERED).take(seeds, longest, sought, ticket)
+    }
+
+    fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        let mut walks = Walks::new(self, most_remembered);
+        Box::new(move |seeds, longest, sought, ticket| walks.take(seeds, longest, sought, ticket))
     }
 
     fn columns(&self) -> usize {

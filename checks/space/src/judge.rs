@@ -7,6 +7,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::silence::message;
 use holdfast_search::space::{Judged, Seen};
+use holdfast_search::walk::Properties;
 
 use crate::parts::Parts;
 
@@ -39,7 +40,12 @@ impl<P: Protocol> Memory for Remembered<'_, P> {
 
 impl<P: Narrate> Parts<P> {
     /// Judges a state by `properties`, given as bits. Each result names the parts that it depends on.
-    pub(crate) fn judgements(&self, row: &[u32], quiescent: bool, properties: u32) -> Vec<Judged> {
+    pub(crate) fn judgements(
+        &self,
+        row: &[u32],
+        quiescent: bool,
+        properties: Properties,
+    ) -> Vec<Judged> {
         let state = self.join_without_messages(row);
         let memory = Remembered { parts: self, row };
         let wanted = (0..self.properties.len()).filter(|index| properties & 1 << index != 0);

@@ -34,6 +34,10 @@ impl Kinds {
         u8::try_from(number).expect("there are few kinds of steps")
     }
 
+    pub(crate) fn get(&self, number: u8) -> Kind {
+        self.all.read().unwrap_or_else(PoisonError::into_inner)[usize::from(number)]
+    }
+
     /// The number of steps of each kind, in an order that does not depend on threads.
     pub(crate) fn with(&self, counts: Vec<usize>) -> Vec<(Kind, usize)> {
         let all = self.all.read().unwrap_or_else(PoisonError::into_inner);

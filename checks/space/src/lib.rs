@@ -20,6 +20,7 @@ mod shrunk;
 mod space;
 mod stateright;
 mod step;
+mod terrain;
 pub mod trace;
 pub mod walk;
 mod way;

@@ -82,6 +82,12 @@ impl<P: Protocol> Charge<P> {
         Self { price, replies: Vec::new(), panicked: None }
     }
 
+    /// The charge of a step of one replica alone, which has led to `after`.
+    pub(crate) fn of(price: FaultBudget, after: &State<P>) -> Self {
+        let replies = after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_)));
+        Self { price, replies: replies.cloned().collect(), panicked: after.panicked.clone() }
+    }
+
     /// The charge of a step that only panics.
     pub(crate) const fn panic(message: Arc<str>) -> Self {
         Self { price: FaultBudget::NONE, replies: Vec::new(), panicked: Some(message) }

@@ -106,7 +106,7 @@ impl<P: Narrate> Space for Parts<P> {
     }
 
     fn judge(&self, row: &[u32], is_quiescent: bool, properties: u32) -> Vec<Judged> {
-        self.judgements(row, is_quiescent, properties)
+        self.judgements(row, is_quiescent, properties.into())
     }
 
     fn judge_step(&self, before: &[u32], after: &[u32]) -> (u32, bool) {

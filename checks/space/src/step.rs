@@ -2,7 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::{Action, Address, Narrate, Network, NetworkKind, State};
+use holdfast_cluster::{Action, Narrate, Network, NetworkKind, State};
 use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
@@ -110,13 +110,10 @@ impl<P: Narrate> Parts<P> {
         assert_eq!(before.budget.less(price), after.budget, "{action:?} takes what it costs");
         let others = (0..self.replicas()).filter(|other| *other != me);
         let mail = others.filter_map(|to| self.mail(&after, to));
-        let replies =
-            after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_))).cloned();
-        let charge = Charge { price, replies: replies.collect(), panicked: after.panicked.clone() };
         Some(Reaction {
             place: self.places.intern(after.places[me].clone()),
             mail: mail.collect(),
-            charge: self.charges.intern(charge),
+            charge: self.charges.intern(Charge::of(price, &after)),
             action: id,
         })
     }
@@ -129,7 +126,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// Whether `action` can remove other messages, too: a crash closes connections.
-    fn takes_inbox_down(&self, action: &Action<P>) -> bool {
+    pub(crate) fn takes_inbox_down(&self, action: &Action<P>) -> bool {
         matches!(action, Action::Crash { crash, .. } | Action::CrashDuring { crash, .. }
             if self.cluster.closes_connections(*crash))
     }

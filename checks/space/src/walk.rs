@@ -1,19 +1,27 @@
 //! Random walks through a cluster with too many states to explore.
 //!
-//! Walks with a uniform choice of steps rarely get far, since most steps undo progress. So each walk prefers some
-//! kinds of steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). A seed always gives
-//! the same walk.
+//! [`holdfast_search::walk`] takes them, by numbers. What one finds is taken again by the cluster itself, and shortened. A
+//! walk ends with a calm period, if the cluster has its properties.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use holdfast_cluster::{Action, Cluster, Kind, Narrate, State};
+use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
+use holdfast_cluster::{Action, Cluster, Kind, Narrate, State, View, Watch};
 use holdfast_search::found::Then;
+use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
+pub use holdfast_search::walk::Random;
+use holdfast_search::walk::{Walk, Walker};
 
-use crate::action::possible;
+use crate::action::{next_state, possible};
+use crate::parts::Parts;
 use crate::trace::{Path, Trace, told};
+
+/// The number of steps that shortening one trace may take again.
+const REPLAYED: usize = 400_000;
 
 /// The result of some walks.
 #[derive(Clone, Debug, Default)]
@@ -30,168 +38,174 @@ pub struct Walked {
     pub panicked: Option<(u64, Trace)>,
 }
 
-/// Takes a walk of up to `longest` steps for each of `seeds`. Violations of the properties `sought` are reported
-/// once.
-pub(crate) fn walk<P: Narrate>(
-    cluster: &Cluster<P>,
-    seeds: Range<u64>,
-    longest: usize,
-    sought: &[usize],
-    ticket: &Arc<Ticket>,
-) -> Walked {
-    let mut open = sought.to_vec();
-    let mut walked = Walked::default();
-    for seed in seeds {
-        if open.is_empty() || ticket.is_stopped() {
-            break;
+/// Takes a walk for each seed, of up to so many steps. Violations of the sought properties are reported once. It keeps what
+/// it has computed for the next call, so later walks are faster.
+pub type Walking<'a> =
+    Box<dyn FnMut(Range<u64>, usize, &[usize], &Arc<Ticket>) -> Walked + Send + 'a>;
+
+/// The walks of one cluster.
+pub(crate) struct Walks<'a, P: Narrate> {
+    cluster: &'a Cluster<P>,
+    /// The number of remembered answers after which it starts anew. Each takes about a kilobyte.
+    most_remembered: usize,
+    tables: Option<(Arc<Parts<P>>, Walker<'static>)>,
+}
+
+impl<'a, P: Narrate> Walks<'a, P> {
+    pub(crate) const fn new(cluster: &'a Cluster<P>, most_remembered: usize) -> Self {
+        Self { cluster, most_remembered, tables: None }
+    }
+
+    /// See [`Walking`].
+    pub(crate) fn take(
+        &mut self,
+        seeds: Range<u64>,
+        longest: usize,
+        sought: &[usize],
+        ticket: &Ticket,
+    ) -> Walked {
+        let (mut open, mut walked) = (sought.to_vec(), Walked::default());
+        for seed in seeds {
+            if open.is_empty() || walked.panicked.is_some() || ticket.is_stopped() {
+                break;
+            }
+            // Handlers that panic end a trace. Any other panic is told.
+            let walk = AssertUnwindSafe(|| self.take_one(seed, longest, &mut open, &mut walked));
+            if let Err(payload) = silently(|| catch_unwind(walk)) {
+                panic!("the walk with seed {seed} failed: {}", message(&*payload));
+            }
+            self.tables.take_if(|(_, walker)| walker.remembered() > self.most_remembered);
         }
-        let taken = take(cluster, seed, longest, &open);
+        walked
+    }
+
+    fn take_one(&mut self, seed: u64, longest: usize, open: &mut Vec<usize>, walked: &mut Walked) {
+        let cluster = self.cluster;
+        let (parts, walker) = self.tables.get_or_insert_with(|| {
+            // An obsolete message is one more that changes nothing.
+            let mut whole = cluster.clone();
+            whole.environment.forgets = false;
+            let parts = Arc::new(Parts::new(&whole));
+            (Arc::clone(&parts), Walker::new(parts))
+        });
+        let is_calm = |index: usize| {
+            [MAKES_PROGRESS, REPLICAS_RECOVER].contains(&cluster.properties[index].name)
+        };
+        let on_the_way =
+            open.iter().filter(|index| !is_calm(**index)).fold(0, |bits, index| bits | 1 << index);
+        let Walk { steps, last, violated, has_panicked } = walker.walk(seed, longest, on_the_way);
         walked.walks += 1;
-        walked.steps += taken.steps.len() as u64;
-        walked.kinds.extend(taken.steps.iter().map(Kind::of));
-        let trace = |ends: Ends<'_, P>, property| {
-            let path = replayed(cluster, &shortened(cluster, taken.steps.clone(), ends), ends)?;
-            told(cluster, &path, Then::Found, property)
-        };
-        if taken.has_panicked {
-            walked.panicked =
-                trace(&|state| state.panicked.is_some(), None).map(|trace| (seed, trace));
-            break;
-        }
-        for &property in &taken.violated {
-            open.retain(|other| *other != property);
-            let trace = trace(&|state| !cluster.judge(property, state), Some(property));
-            walked.violated.extend(trace.map(|trace| (property, seed, trace)));
-        }
-    }
-    walked
-}
-
-/// Whether a trace ends in a state.
-type Ends<'a, P> = &'a dyn Fn(&State<P>) -> bool;
-
-/// The result of one walk.
-struct Taken<P: Narrate> {
-    steps: Vec<Action<P>>,
-    /// The properties that are violated at its end.
-    violated: Vec<usize>,
-    has_panicked: bool,
-}
-
-/// Walks until one of the properties `open` is violated.
-fn take<P: Narrate>(cluster: &Cluster<P>, seed: u64, longest: usize, open: &[usize]) -> Taken<P> {
-    let mut random = Random(seed);
-    let tastes = Random(seed).next();
-    let mut state = cluster.initial_state();
-    let mut taken = Taken { steps: Vec::new(), violated: Vec::new(), has_panicked: false };
-    while taken.steps.len() < longest && taken.violated.is_empty() {
-        let Some((action, next)) = choose(cluster, &state, tastes, &mut random) else { break };
-        taken.steps.push(action);
-        state = next;
-        let is_violated = |property: &&usize| !cluster.judge(**property, &state);
-        taken.violated = open.iter().filter(is_violated).copied().collect();
-    }
-    Taken { has_panicked: state.panicked.is_some(), ..taken }
-}
-
-/// A random action that changes the state, weighted by the walk's preferences.
-fn choose<P: Narrate>(
-    cluster: &Cluster<P>,
-    state: &State<P>,
-    tastes: u64,
-    random: &mut Random,
-) -> Option<(Action<P>, State<P>)> {
-    let mut actions = possible(cluster, state);
-    while !actions.is_empty() {
-        let weights: Vec<_> =
-            actions.iter().map(|action| weight(Kind::of(action), tastes)).collect();
-        let all: u64 = weights.iter().sum();
-        let mut left = random.next() % all;
-        let is_chosen = |weight: &u64| {
-            let is_here = left < *weight;
-            left = left.saturating_sub(*weight);
-            is_here
-        };
-        let action = actions.swap_remove(weights.iter().position(is_chosen)?);
-        if let Some(next) = cluster.next_state(state, &action) {
-            return Some((action, next));
-        }
-    }
-    None
-}
-
-/// The weight of a kind of step for a walk. Kinds with the least weight only happen if no other is possible.
-fn weight(kind: Kind, tastes: u64) -> u64 {
-    let name = kind.to_string();
-    let digest = name.bytes().fold(tastes, |digest, byte| Random(digest ^ u64::from(byte)).next());
-    [1, 64, 256, 1024][(digest % 4) as usize]
-}
-
-/// The steps without those that a trace to where it `ends` does not need.
-fn shortened<P: Narrate>(
-    cluster: &Cluster<P>,
-    steps: Vec<Action<P>>,
-    ends: Ends<'_, P>,
-) -> Vec<Action<P>> {
-    let mut shortest = steps;
-    let mut size = shortest.len().div_ceil(2).max(1);
-    loop {
-        let mut at = 0;
-        let mut is_shorter = false;
-        while at < shortest.len() {
-            let end = (at + size).min(shortest.len());
-            let rest = [&shortest[..at], &shortest[end..]].concat();
-            match replayed(cluster, &rest, ends) {
-                Some(path) => {
-                    shortest = path.into_iter().filter_map(|(_, action)| action).collect();
-                    is_shorter = true;
-                }
-                None => at = end,
+        walked.steps += steps.len() as u64;
+        let mut kinds = [false; 256];
+        for (_, kind) in &steps {
+            if !std::mem::replace(&mut kinds[usize::from(*kind)], true) {
+                walked.kinds.insert(parts.kinds.get(*kind));
             }
         }
-        if size == 1 && !is_shorter {
-            return shortest;
+        let trace = |goal: Goal| {
+            let steps =
+                steps.iter().map(|(action, _)| parts.actions.get(*action).clone()).collect();
+            let replay = Replay { cluster, goal, left: REPLAYED };
+            replay.shortest(steps).expect("the cluster itself ends where the tables do")
+        };
+        if has_panicked {
+            walked.panicked = Some((seed, trace(Goal::Panic)));
+            return;
         }
-        size = size.div_ceil(2).max(1);
+        open.retain(|&index| {
+            let goal = if is_calm(index) { Goal::AtTheEnd(index) } else { Goal::OnTheWay(index) };
+            let is_violated = match goal {
+                Goal::AtTheEnd(_) => goal.is_reached(cluster, &parts.join_without_messages(&last)),
+                Goal::OnTheWay(_) | Goal::Panic => violated >> index & 1 == 1,
+            };
+            walked.violated.extend(is_violated.then(|| (index, seed, trace(goal))));
+            !is_violated
+        });
     }
 }
 
-/// The path to where a trace `ends`, if the possible ones among `steps` lead there.
-fn replayed<P: Narrate>(
-    cluster: &Cluster<P>,
-    steps: &[Action<P>],
-    ends: Ends<'_, P>,
-) -> Option<Path<P>> {
-    let mut state = cluster.initial_state();
-    let mut path = Vec::new();
-    let mut steps = steps.iter();
-    while !ends(&state) {
-        let action = steps.next()?;
-        let is_possible = possible(cluster, &state).contains(action);
-        if let Some(next) = is_possible.then(|| cluster.next_state(&state, action)).flatten() {
-            path.push((std::mem::replace(&mut state, next), Some(action.clone())));
-        }
-    }
-    path.push((state, None));
-    Some(path)
+/// Where a trace ends.
+#[derive(Clone, Copy)]
+enum Goal {
+    Panic,
+    /// At the first state that violates the property with this index.
+    OnTheWay(usize),
+    /// After its last step, if the calm period then violates the property with this index.
+    AtTheEnd(usize),
 }
 
-/// A reproducible pseudo-random generator (SplitMix64: Steele, Lea and Flood, 2014).
-#[derive(Clone, Debug)]
-pub struct Random(pub u64);
+impl Goal {
+    fn is_reached<P: Narrate>(self, cluster: &Cluster<P>, state: &State<P>) -> bool {
+        match self {
+            Self::Panic => state.panicked.is_some(),
+            Self::OnTheWay(property) => !cluster.judge(property, state),
+            // A calm period begins by losing the messages in flight.
+            Self::AtTheEnd(property) => {
+                let at_rest = Watch { quiescent: true, ..Watch::default() };
+                !cluster.judge_view(property, &View::watched(cluster, state, &at_rest))
+            }
+        }
+    }
+}
 
-impl Random {
-    /// A number below `end`, which is not 0.
-    pub fn below(&mut self, end: usize) -> usize {
-        (self.next() % end as u64) as usize
+/// The steps of a walk, taken by the cluster itself.
+struct Replay<'a, P: Narrate> {
+    cluster: &'a Cluster<P>,
+    goal: Goal,
+    /// The number of steps that it may still take.
+    left: usize,
+}
+
+impl<P: Narrate> Replay<'_, P> {
+    /// The trace without the steps that it does not need (Zeller and Hildebrandt's delta debugging, 2002).
+    fn shortest(mut self, steps: Vec<Action<P>>) -> Option<Trace> {
+        let mut shortest = self.path(&steps)?;
+        let mut size = shortest.len().div_ceil(2);
+        loop {
+            let (before, mut at) = (shortest.len(), 0);
+            while at + 1 < shortest.len() && self.left > 0 {
+                let kept = shortest
+                    .iter()
+                    .enumerate()
+                    .filter(|(index, _)| !(at..at + size).contains(index));
+                let rest: Vec<_> = kept.filter_map(|(_, (_, action))| action.clone()).collect();
+                match self.path(&rest) {
+                    Some(path) => shortest = path,
+                    None => at += size,
+                }
+            }
+            if size == 1 && shortest.len() == before {
+                break;
+            }
+            size = size.div_ceil(2);
+        }
+        let property = match self.goal {
+            Goal::Panic => None,
+            Goal::OnTheWay(property) | Goal::AtTheEnd(property) => Some(property),
+        };
+        told(self.cluster, &shortest, Then::Found, property)
     }
 
-    /// The next number.
-    #[inline]
-    pub const fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ (mixed >> 31)
+    /// The path to the goal, if the possible ones among `steps` lead there.
+    fn path(&mut self, steps: &[Action<P>]) -> Option<Path<P>> {
+        let (cluster, goal) = (self.cluster, self.goal);
+        let is_early = |state: &State<P>| {
+            !matches!(goal, Goal::AtTheEnd(_)) && goal.is_reached(cluster, state)
+        };
+        let (mut state, mut path) = (cluster.initial_state(), Vec::new());
+        for action in steps {
+            if is_early(&state) {
+                break;
+            }
+            self.left = self.left.saturating_sub(1);
+            let is_possible = possible(cluster, &state).contains(action);
+            if let Some(next) = is_possible.then(|| next_state(cluster, &state, action)).flatten() {
+                path.push((std::mem::replace(&mut state, next), Some(action.clone())));
+            }
+        }
+        goal.is_reached(cluster, &state).then(|| {
+            path.push((state, None));
+            path
+        })
     }
 }

@@ -57,6 +57,8 @@ const EXAMPLES: &str = "Examples:
   check ask single-leader --replicas 4 --ack k=1
                                                what holds in a configuration of your own
   check simulate single-leader --replicas 5    random walks, where there is too much to explore
+  check run generated                          pairs of features, on top of what nodes run
+  check simulate --time 1m generated           long walks with all features at once
   check prove                                  what holds for any number of replicas
   check atlas leaderless --n 2                 what holds in every configuration of n, w and r
   check new my-protocol                        a package for a protocol of your own

@@ -6,27 +6,34 @@ use std::time::{Duration, Instant};
 use std::{env, fs, slice};
 
 use clap::Args;
+use holdfast_cluster::Tier;
+use holdfast_family::generated::GENERATED;
 use holdfast_search::may_resume;
 
 use super::prove::tell_proved;
+use super::saved;
 use super::together::{Joined, Together};
 use super::{Limits, Tiers};
-use crate::catalog::{Entry, Family, families};
-
+use crate::catalog::{Entry, Family, families, family};
 use crate::error::Failure;
 use crate::explore::{Checkpointing, Storage, interrupt};
+use crate::generated::survey;
 pub use crate::limits::explore;
 use crate::limits::explore_storing;
 use crate::meaning::search;
-use crate::report::{Format, Outcome, coverage, site, status, summary, width, write};
+use crate::report::generated::{self, status_of};
+use crate::report::{
+    Format, Outcome, Surveyed, coverage, json, site, status, summary_with, width, write,
+};
 use crate::units::duration;
-use crate::verdict::Status;
+use crate::verdict::{Judged, Status};
 
 /// Options of `check run`.
 #[derive(Args, Debug, Default)]
 pub struct Run {
     /// A subject, such as "stale read", a database, a part of the name of a family, section, scenario or property, or the
-    /// number of a known fact, such as A37.
+    /// number of a known fact, such as A37. The name of a family includes its generated worlds; `generated` means those
+    /// of all families.
     filter: Option<String>,
     /// The scenarios, by how long they take.
     #[arg(long, value_enum, default_value_t)]
@@ -77,10 +84,14 @@ impl Run {
 
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let selected = search(&families, self.filter.as_deref())?;
+        let selected = match self.filter.as_deref() {
+            Some(GENERATED) => Vec::new(),
+            filter => search(&families, filter)?,
+        };
+        let generating = self.generating(&families);
         let (wanted, others): (Vec<_>, Vec<_>) =
             selected.into_iter().partition(|entry| self.tier.include(entry.tier));
-        if wanted.is_empty() {
+        if wanted.is_empty() && generating.is_empty() {
             let said =
                 format!("{} scenarios match, none of this tier: add --tier all", others.len());
             return Err(Failure::Usage(said));
@@ -90,7 +101,7 @@ impl Run {
         if let Some(part) = self.together.part(&self.limits)? {
             let joined = Joined::explore(part, &wanted, self.filter.as_deref(), &self.limits)?;
             if joined.reports() {
-                self.report(slice::from_ref(&joined.outcome), begun, &families, out)?;
+                self.report(slice::from_ref(&joined.outcome), &[], begun, &families, out)?;
             }
             joined.tell(out)?;
             return Ok(joined.outcome.judgement.status());
@@ -102,26 +113,67 @@ impl Run {
             ..Storage::PLAIN
         };
         let outcomes = explore_storing(wanted, &self.limits, self.fail_fast, storage);
-        self.report(&outcomes, begun, &families, out)?;
-        Ok(status(&outcomes))
+        let mut surveys = Vec::new();
+        for tier in
+            [Tier::Quick, Tier::Thorough].into_iter().filter(|tier| self.tier.include(*tier))
+        {
+            let status = status(&outcomes).max(status_of(&surveys));
+            let is_over = interrupt::is_raised() || self.fail_fast && status >= Status::Differs;
+            if !is_over {
+                surveys.extend(survey(&generating, tier, &self.limits, self.fail_fast));
+            }
+        }
+        self.report(&outcomes, &surveys, begun, &families, out)?;
+        let is_cut_short = interrupt::is_raised() && !generating.is_empty();
+        let least = if is_cut_short { Status::Truncated } else { Status::Fine };
+        Ok(status(&outcomes).max(status_of(&surveys)).max(least))
+    }
+
+    /// The families whose generated worlds are explored: all, or the one that the filter names.
+    fn generating<'a>(&self, families: &'a [Family]) -> Vec<&'a Family> {
+        let mut named = match self.filter.as_deref() {
+            None | Some(GENERATED) => families.iter().collect(),
+            Some(name) => Vec::from_iter(family(families, name).ok()),
+        };
+        named.retain(|family| family.generated().is_some());
+        named
     }
 
     fn report(
         &self,
-        outcomes: &[Outcome<'_>],
+        scenarios: &[Outcome<'_>],
+        surveys: &[Surveyed],
         begun: Instant,
         families: &[Family],
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let usual = if outcomes.len() == 1 { Format::Table } else { Format::Summary };
-        let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
-        if format == Format::Summary {
-            summary(outcomes, begun.elapsed(), width(), out)?;
-            if self.filter.is_none() {
-                tell_proved(families, out)?;
-            }
+        let usual = if scenarios.len() == 1 && surveys.is_empty() {
+            Format::Table
         } else {
-            write(outcomes, format, out)?;
+            Format::Summary
+        };
+        let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
+        let failed = surveys.iter().flat_map(|survey| &survey.failed);
+        let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
+        match format {
+            Format::Summary => {
+                let resources = self.limits.of_a_question();
+                let row = |(entry, judged): (&Entry, &Judged)| {
+                    saved::of_world(families, entry, judged, &resources)
+                };
+                summary_with(scenarios, surveys, &row, begun.elapsed(), width(), out)?;
+                let is_fine = status(outcomes).max(status_of(surveys)) == Status::Fine;
+                // Theorems are about the handlers only while the checks that connect the two pass.
+                if self.filter.is_none() && is_fine && !interrupt::is_raised() {
+                    tell_proved(families, out)?;
+                }
+            }
+            Format::Json => json::write(outcomes, surveys, out)?,
+            Format::Table => {
+                write(outcomes, format, out)?;
+                generated::write(surveys, width(), out)?;
+            }
+            Format::Junit | Format::Markdown => write(outcomes, format, out)?,
         }
         if self.coverage && matches!(format, Format::Table | Format::Summary) {
             coverage(outcomes, out)?;

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use holdfast_cluster::{Client, Environment, FaultBudget, Verdict};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_family::generated::{SECTION, SEPARATOR};
 
 use crate::ask::Workload;
-use crate::catalog::{self, Case, Configuration};
+use crate::catalog::{self, Case, Configuration, Entry, Family};
 use crate::explore::{Shrunk, Trace};
 use crate::schedule::{self, Allowance, Job, Resources};
 use crate::source;
@@ -84,6 +85,26 @@ impl Saved {
         ];
         source::row(&self.name, &question, world, &judged.filter_map(claim).collect::<Vec<_>>())
     }
+}
+
+/// The violation that a generated world has shown, with the requests and faults that it needs. `None` for a scenario.
+pub(super) fn of_world(
+    families: &[Family],
+    world: &Entry,
+    judged: &Judged,
+    resources: &Resources,
+) -> Option<String> {
+    let trace = judged.trace.as_ref().filter(|_| world.section == SECTION)?;
+    let settings = world.settings.iter().map(|setting| (setting.flag, setting.value.as_str()));
+    let configuration = catalog::family(families, world.family).ok()?.configured(settings).ok()?;
+    let (_, features) = world.name.split_once(SEPARATOR)?;
+    let saved = Saved::new(&features.replace(['+', '=', '/'], "-"), &configuration);
+    let is_it = |statement: &Statement| *statement == judged.statement;
+    // What is judged at rest may need all of the budget.
+    let smallest = saved.smallest(&world.case(), (judged.statement.name, trace), resources, is_it);
+    smallest.or_else(|| {
+        Some(saved.scenario(&world.environment, world.clients, std::iter::once(judged)))
+    })
 }
 
 /// The faults and requests of a world.

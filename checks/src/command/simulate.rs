@@ -1,10 +1,14 @@
 //! `check simulate`: random walks, where the state space is too large to explore.
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::thread;
 use std::time::Duration;
 
 use clap::{Args, Command};
+use holdfast_cluster::{Client, Environment};
+use holdfast_family::generated::{EVERYTHING, GENERATED};
+use holdfast_family::promised::Promised;
 
 use super::Limits;
 use super::ask::judge;
@@ -16,11 +20,15 @@ use crate::report::{Tone, marked, steps_to, styled};
 use crate::suggest::unknown;
 use crate::units::{duration, seconds, thousands};
 use crate::verdict::{Kind, Statement, Status};
-use crate::walks::{Gait, Violation, Walks, walk, walk_each};
+use crate::walks::{Gait, Violation, Walks, walk_each_promised, walk_promised};
 
 const ABOUT: &str = "\
 Takes random walks through a scenario, or through the clusters with which `check ask` explores a configuration. \
 Prints each violation with its seed, shortened. A run without violations proves nothing.";
+
+/// The default lengths of walks: through a world in which everything happens at once, and through others.
+const LONG: usize = 3_000;
+const SHORT: usize = 100;
 
 /// Options of `check simulate`.
 #[derive(Args, Debug)]
@@ -32,9 +40,9 @@ pub struct Simulate {
     /// The number of walks in each cluster, instead of a time limit: the same walks on every machine.
     #[arg(long, value_name = "N", conflicts_with_all = ["time", "threads", "seed"])]
     walks: Option<u64>,
-    /// The greatest number of steps in a walk.
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
-    steps: u16,
+    /// The greatest number of steps in a walk [default: 100, and 3000 where everything happens at once].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    steps: Option<u16>,
     /// The seed of the first walk. The same seed repeats the same walk.
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -47,7 +55,8 @@ pub struct Simulate {
     /// Prints the smallest scenario with the shortest violation for the table, in Rust, and nothing else.
     #[arg(long, value_name = "NAME")]
     save: Option<String>,
-    /// A scenario, or a family with the flags of `check ask`, such as single-leader --replicas 5.
+    /// A scenario, or a family with the flags of `check ask`, such as single-leader --replicas 5. With
+    /// `generated`, and a family or none: long walks on the settings of nodes, with all faults and operators at once.
     #[arg(
         required = true,
         trailing_var_arg = true,
@@ -60,7 +69,9 @@ pub struct Simulate {
 impl Simulate {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let (worlds, asked) = worlds(&families, &self.what)?;
+        let Walkable { worlds, promises, asked } = Walkable::of(&families, &self.what)?;
+        let is_promised =
+            |at: usize, one: &Statement| promises[at].get(one.name) == Some(&Promised::Here);
         let known = || worlds.iter().flat_map(|world| &world.statements).map(|one| one.name);
         if let Some(name) = self.property.iter().find(|name| known().all(|known| known != *name)) {
             return Err(Failure::Usage(unknown("property", name, known())));
@@ -74,10 +85,12 @@ impl Simulate {
         let cores = thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
         let threads = self.threads.map_or(cores, u64::from);
         let places: Vec<_> = worlds.iter().map(Case::place).collect();
-        let gait = Gait { steps: self.steps.into(), seed: self.seed, threads };
+        let is_long = worlds.iter().any(|world| world.name.contains(EVERYTHING));
+        let steps = self.steps.map_or(if is_long { LONG } else { SHORT }, usize::from);
+        let gait = Gait { steps, seed: self.seed, threads };
         let walks = match self.walks {
-            Some(count) => walk_each(&places, gait.steps, count, is_sought),
-            None => walk(&places, gait, is_sought, &ticket),
+            Some(count) => walk_each_promised(&places, gait.steps, count, is_sought, &is_promised),
+            None => walk_promised(&places, gait, is_sought, &is_promised, &ticket),
         };
         if let Some((place, seed, trace)) = &walks.panicked {
             let heading = format!("a handler panicked in {} steps", trace.steps());
@@ -93,11 +106,14 @@ impl Simulate {
             writeln!(out, "{}", smallest(&saved, &walks, &worlds, is_sought)?)?;
             return Ok(Status::Differs);
         }
-        tell(&walks, &worlds, out)?;
+        let broken = tell(&walks, &worlds, &promises, out)?;
         let Walks { count, steps, kinds, found, .. } = &walks;
         let result = match found.len() {
             0 => "no violation found, which proves nothing".to_owned(),
-            violated => format!("{violated} properties violated"),
+            violated if promises.iter().flatten().all(|(_, it)| *it == Promised::Unknown) => {
+                format!("{violated} properties violated")
+            }
+            violated => format!("{violated} properties violated, {broken} of them promised"),
         };
         let (count, steps) = (thousands(*count as usize), thousands(*steps as usize));
         let (worlds, kinds, took) = (worlds.len(), kinds.len(), seconds(ticket.elapsed()));
@@ -114,20 +130,80 @@ pub(super) fn worlds(
     families: &[Family],
     what: &[String],
 ) -> Result<(Vec<Case>, Option<Configuration>), Failure> {
-    let (name, flags) = what.split_first().map_or(("", &[][..]), |(name, rest)| (name, rest));
-    let Ok(family) = catalog::family(families, name) else {
-        let entry = find(families, name)?;
-        let family = catalog::family(families, entry.family)?;
-        return Ok((vec![entry.case()], judge::configuration(family, entry)));
-    };
-    let words = std::iter::once(name).chain(flags.iter().map(String::as_str));
-    let flags = (family.flags)(Command::new(family.name))
-        .try_get_matches_from(words)
-        .map_err(|error| Failure::Usage(error.to_string()))?;
-    let configuration = (family.read)(&flags)?;
-    let Worlds { explored, walked, .. } = configuration.worlds(None)?;
-    let cases = explored.into_iter().chain(walked).map(|workload| workload.case);
-    Ok((cases.collect(), Some(configuration)))
+    Walkable::of(families, what).map(|Walkable { worlds, asked, .. }| (worlds, asked))
+}
+
+/// The clusters to walk through.
+struct Walkable {
+    worlds: Vec<Case>,
+    /// For each of them, what is promised of its properties.
+    promises: Vec<Promises>,
+    /// Their configuration, if they have one and flags can choose it.
+    asked: Option<Configuration>,
+}
+
+type Promises = BTreeMap<&'static str, Promised>;
+
+impl Walkable {
+    fn of(families: &[Family], what: &[String]) -> Result<Self, Failure> {
+        let (name, flags) = what.split_first().map_or(("", &[][..]), |(name, rest)| (name, rest));
+        if name == GENERATED {
+            return Self::generated(families, flags);
+        }
+        let Ok(family) = catalog::family(families, name) else {
+            let entry = find(families, name)?;
+            let asked = judge::configuration(catalog::family(families, entry.family)?, entry);
+            let promises =
+                promises(&entry.case(), asked.as_ref(), entry.environment, entry.clients);
+            return Ok(Self { worlds: vec![entry.case()], promises: vec![promises], asked });
+        };
+        let words = std::iter::once(name).chain(flags.iter().map(String::as_str));
+        let flags = (family.flags)(Command::new(family.name))
+            .try_get_matches_from(words)
+            .map_err(|error| Failure::Usage(error.to_string()))?;
+        let configuration = (family.read)(&flags)?;
+        let Worlds { explored, walked, .. } = configuration.worlds(None)?;
+        let each = explored.into_iter().chain(walked).map(|world| {
+            let promises =
+                promises(&world.case, Some(&configuration), world.environment, world.clients);
+            (world.case, promises)
+        });
+        let (worlds, promises) = each.unzip();
+        Ok(Self { worlds, promises, asked: Some(configuration) })
+    }
+
+    /// The long walks of the families with these `names`, or of all. They judge only what is promised.
+    fn generated(families: &[Family], names: &[String]) -> Result<Self, Failure> {
+        let named = names
+            .iter()
+            .map(|name| catalog::family(families, name))
+            .collect::<Result<Vec<_>, _>>()?;
+        let chosen = if named.is_empty() { families.iter().collect() } else { named };
+        let entries = chosen
+            .into_iter()
+            .filter_map(Family::generated)
+            .flat_map(|generated| generated.walked());
+        let worlds: Vec<_> = entries.map(|entry| entry.case()).collect();
+        if worlds.is_empty() {
+            return Err(Failure::Usage(
+                "worlds are generated only for the protocols that nodes run".to_owned(),
+            ));
+        }
+        let all =
+            |world: &Case| world.statements.iter().map(|one| (one.name, Promised::Here)).collect();
+        Ok(Self { promises: worlds.iter().map(all).collect(), worlds, asked: None })
+    }
+}
+
+fn promises(
+    world: &Case,
+    of: Option<&Configuration>,
+    environment: Environment,
+    clients: &'static [Client],
+) -> Promises {
+    let promised =
+        |name| of.map_or(Promised::Unknown, |of| of.promised(name, environment, clients));
+    world.statements.iter().map(|one| (one.name, promised(one.name))).collect()
 }
 
 /// The smallest scenario with the shortest violation, and claims about the properties that are sought.
@@ -151,17 +227,42 @@ fn smallest(
     })
 }
 
-fn tell(walks: &Walks, worlds: &[Case], out: &mut dyn Write) -> Result<(), Failure> {
-    let mut found: Vec<_> = walks.found.iter().collect();
-    found.sort_by_key(|(name, violation)| (violation.trace.steps(), **name));
-    for (at, (name, Violation { place, property, seed, trace })) in found.iter().enumerate() {
+/// Prints the violations, those of promises first. Returns how many those are.
+fn tell(
+    walks: &Walks,
+    worlds: &[Case],
+    promises: &[Promises],
+    out: &mut dyn Write,
+) -> Result<usize, Failure> {
+    let promised = |name: &str, violation: &Violation| promises[violation.place].get(name).copied();
+    let mut found: Vec<_> =
+        walks.found.iter().map(|(name, it)| (promised(name, it), name, it)).collect();
+    found.sort_by_key(|(promised, name, it)| {
+        (*promised != Some(Promised::Here), it.trace.steps(), **name)
+    });
+    for (at, (promised, name, Violation { place, property, seed, trace })) in
+        found.iter().enumerate()
+    {
+        let (tone, standing) = match promised {
+            Some(Promised::Here) => {
+                (Tone::Bad, Some("These settings promise it under these faults.".to_owned()))
+            }
+            Some(Promised::Elsewhere(when)) => {
+                (Tone::Open, Some(format!("Not promised here. It is promised {when}.")))
+            }
+            Some(Promised::Nowhere) => (Tone::Open, Some("No setting promises it.".to_owned())),
+            Some(_) | None => (Tone::Bad, None),
+        };
         let heading = format!("{name} violated in {} steps", trace.steps());
         let world = &worlds[*place];
-        writeln!(out, "{}  {}, seed {seed}", styled(Tone::Bad, &heading), world.name)?;
+        writeln!(out, "{}  {}, seed {seed}", styled(tone, &heading), world.name)?;
+        if let Some(standing) = standing {
+            writeln!(out, "  {standing}")?;
+        }
         if at == 0 {
             let finding = marked(&world.statements[*property], Some(trace));
             writeln!(out, "\n{}", steps_to(trace, &finding))?;
         }
     }
-    Ok(())
+    Ok(found.iter().filter(|(promised, ..)| *promised == Some(Promised::Here)).count())
 }

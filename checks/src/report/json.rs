@@ -5,13 +5,21 @@ use std::io::{self, Write};
 use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
-use super::{Outcome, status};
+use super::{Outcome, Surveyed, generated, status};
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Status};
 
-pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write(
+    outcomes: &[Outcome<'_>],
+    surveys: &[Surveyed],
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let scenarios: Vec<_> = outcomes.iter().map(scenario).collect();
-    let report = json!({ "status": word(status(outcomes)), "scenarios": scenarios });
+    let status = status(outcomes).max(generated::status_of(surveys));
+    let mut report = json!({ "status": word(status), "scenarios": scenarios });
+    if !surveys.is_empty() {
+        report["generated"] = surveys.iter().map(survey).collect();
+    }
     serde_json::to_writer_pretty(&mut *out, &report)?;
     writeln!(out)
 }
@@ -93,4 +101,23 @@ pub(crate) fn told(trace: Option<&Trace>) -> Value {
         json!({ "headline": moment.headline, "details": moment.details().collect::<Vec<_>>() })
     });
     steps.collect()
+}
+
+fn survey(survey: &Surveyed) -> Value {
+    let Surveyed { family, coverage, worlds, kept, states, time, .. } = survey;
+    json!({
+        "family": family,
+        "combinations": survey.combinations(),
+        "status": word(survey.status()),
+        "worlds": worlds,
+        "as_promised": kept,
+        "states": states,
+        "seconds": time.as_secs_f64(),
+        "features": coverage.features,
+        "covered": coverage.covered,
+        "impossible": coverage.impossible,
+        "idle": coverage.idle,
+        "too_large": coverage.too_large,
+        "never_acting": coverage.never_acting,
+    })
 }

@@ -6,6 +6,7 @@ mod coverage;
 mod diagram;
 mod finding;
 mod fitted;
+pub(crate) mod generated;
 mod html;
 pub(crate) mod json;
 mod junit;
@@ -25,6 +26,7 @@ pub use coverage::{Covered, coverage, covered};
 pub use diagram::draw;
 pub use finding::{happened, marked, rule};
 pub use fitted::Fitted;
+pub(crate) use generated::Surveyed;
 pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub use known_for::known_for;
@@ -32,6 +34,7 @@ pub use known_for::known_for;
 pub(crate) use markdown::table as markdown_table;
 pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
 pub use summary::summary;
+pub(crate) use summary::summary_with;
 pub use table::{Tone, styled};
 pub use trace::{list, steps, steps_to};
 pub use wrap::{wrap, wrap_whole};
@@ -78,7 +81,7 @@ pub fn write(outcomes: &[Outcome<'_>], format: Format, out: &mut dyn Write) -> i
             summary(outcomes, times.sum(), width(), out)
         }
         Format::Table => table::write(outcomes, out),
-        Format::Json => json::write(outcomes, out),
+        Format::Json => json::write(outcomes, &[], out),
         Format::Junit => junit::write(outcomes, out),
         Format::Markdown => markdown::write(outcomes, out),
     }

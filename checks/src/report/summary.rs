@@ -6,13 +6,14 @@ use std::time::Duration;
 use super::causes::{Cause, Difference, causes};
 use super::known_for::known_for;
 use super::{
-    Outcome, Tone, by_family, columns, count, rule, status, styled, trace, wrap_whole as wrap,
+    Outcome, Surveyed, Tone, by_family, columns, count, generated, rule, status, styled, trace,
+    wrap_whole as wrap,
 };
-use crate::catalog::program;
+use crate::catalog::{Entry, program};
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
 use crate::units::{seconds, thousands};
-use crate::verdict::{Status, words};
+use crate::verdict::{Judged, Status, words};
 
 /// The number of further causes after the nearest.
 const OTHER_CAUSES: usize = 4;
@@ -29,9 +30,28 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    summary_with(outcomes, &[], &|_| None, took, width, out)
+}
+
+/// The same with generated worlds. `row` writes a failure in one of them as a row for the table.
+pub(crate) fn summary_with(
+    scenarios: &[Outcome<'_>],
+    surveys: &[Surveyed],
+    row: &dyn Fn((&Entry, &Judged)) -> Option<String>,
+    took: Duration,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let failed = surveys.iter().flat_map(|survey| &survey.failed);
+    let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
     let causes = causes(outcomes);
     if let Some((nearest, others)) = causes.split_first() {
         nearest_cause(nearest, width, out)?;
+        if let Difference::Property(judged) = nearest.difference
+            && let Some(row) = row((nearest.outcome.entry, judged))
+        {
+            writeln!(out, "  As a row for the table:\n{row}\n")?;
+        }
         other_causes(others, width, out)?;
     }
     for outcome in outcomes {
@@ -41,8 +61,11 @@ pub fn summary(
             writeln!(out)?;
         }
     }
-    families(outcomes, width, out)?;
-    verdict(outcomes, took, width, out)?;
+    if !scenarios.is_empty() {
+        families(scenarios, width, out)?;
+        verdict(scenarios, took, width, out)?;
+    }
+    generated::write(surveys, width, out)?;
     next(outcomes, causes.first(), width, out)
 }
 

@@ -50,3 +50,51 @@ fn nodes_run_in_it() {
     assert!(history.contains("redis-cli"), "{history}");
     assert!(history.contains("holdfast reenact asynchronous-failover"), "{history}");
 }
+
+#[test]
+fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("asked");
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).expect("the folder is ours");
+    let path = |name: &str| folder.join(name).display().to_string();
+    assert!(holdfast(&["node", "keygen", &path("shop.key")]).status.success());
+    let replica = |id| {
+        format!(
+            "[[replicas]]\nid = {id}\npeers = \"127.0.0.1:700{id}\"\nclient = \"127.0.0.1:710{id}\"\n"
+        )
+    };
+    let replicas: String = (0..3).map(replica).collect();
+    for (protocol, policies) in [
+        ("single-leader", ""),
+        ("single-leader", "ack = \"k=1\"\nelection = \"best-reachable\""),
+        ("leaderless", "w = 1"),
+        ("multi-leader/convergent", ""),
+        ("multi-leader/home-region", ""),
+        ("multi-leader/locking", ""),
+        ("multi-leader/certification", ""),
+    ] {
+        let head = format!("name = \"shop\"\nprotocol = \"{protocol}\"\nkey = \"shop.key\"");
+        let file = format!("{head}\n[policies]\n{policies}\n{replicas}");
+        std::fs::write(path("shop.toml"), file).expect("the folder is ours");
+        let printed = holdfast(&["node", "check-config", &path("shop.toml")]);
+        assert!(printed.status.success(), "{printed:?}");
+        std::fs::write(path("printed.toml"), printed.stdout).expect("the folder is ours");
+        let [answer, again] = ["shop.toml", "printed.toml"].map(|name| {
+            let quickly = [
+                "--only-small",
+                "--no-advice",
+                "--format=json",
+                "--writers=1",
+                "--crashes=0",
+                "--suspicions=0",
+                "--repeats=0",
+                "--network=fifo",
+            ];
+            let text = said(&[&["ask", "--cluster", &path(name)][..], &quickly].concat());
+            let lines = text.lines().filter(|line| !line.contains("\"seconds\""));
+            lines.collect::<Vec<_>>().join("\n").replace(name, "")
+        });
+        assert!(answer.contains("linearizable"), "{protocol}: {answer}");
+        assert_eq!(answer, again, "{protocol}");
+    }
+}

@@ -105,6 +105,11 @@ pub trait Hosted:
         self
     }
 
+    /// Whether replica `me` takes part with `durable` although it has reason to doubt it: the others cannot do without it.
+    fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {
+        false
+    }
+
     /// The durable state of a replica, if it is always the one that the replica has persisted last. Then the driver keeps
     /// no copy from step to step: the replica would have to copy what it changes of shared parts.
     fn durable(&self, _replica: &Self::Replica) -> Option<Self::Durable> {

@@ -76,6 +76,10 @@ impl Hosted for SingleLeader {
         })
     }
 
+    fn is_needed(&self, me: ReplicaId, remembered: &Remembered) -> bool {
+        remembered.durable().is_some_and(|durable| self.is_indispensable(me, durable.members()))
+    }
+
     fn syncs_at_once(&self) -> bool {
         self.sends_first()
     }

@@ -91,6 +91,14 @@ fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<
             continue;
         };
         heard = reply.outcome.to_string();
+        if let (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) =
+            (change, &reply.outcome)
+        {
+            heard += &format!(
+                ". Without replica {}, a majority has to answer: remove a lost member first",
+                member.0
+            );
+        }
         whom = match reply.outcome {
             Outcome::Done => return Ok(()),
             Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {

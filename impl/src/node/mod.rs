@@ -149,7 +149,7 @@ impl Node {
         if store.cut() > 0 && store.evidence().is_none() {
             tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
         }
-        rejoin::rejoin(&protocol, &mut store, random_word()?).map_err(disk(options))?;
+        rejoin::rejoin(&protocol, me, &mut store, random_word()?).map_err(disk(options))?;
         let boot = Boot { count: store.boot(), salt: random_word()? };
         if options.is_new {
             let boot = Boot { count: GREETED_AT, ..boot };

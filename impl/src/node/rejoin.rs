@@ -2,18 +2,22 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use holdfast_models::vocabulary::ReplicaId;
+
 use crate::disk::{Disk, DiskError, Store};
 use crate::hosted::Hosted;
 
 /// Lets the protocol mark the durable state as in doubt, and syncs it, before the replica starts.
 pub(super) fn rejoin<P: Hosted, D: Disk>(
     protocol: &P,
+    me: ReplicaId,
     store: &mut Store<D, P::Durable>,
     random: u64,
 ) -> Result<(), DiskError> {
     let evidence = store.evidence();
     let Some(durable) = store.durable() else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
+    let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
     }

@@ -16,9 +16,11 @@ const TIME_TO_ELECT: Duration = Duration::from_secs(2);
 
 /// Only the leader and another replica have the updates. That replica's disk loses them, the leader fails, and the
 /// third replica returns.
-fn assert_no_loss_with_a_forgetful_disk(name: &str, copy: fn(&Path), forget: fn(&Path)) {
-    let mut processes = Processes::new(name, 3, "");
-    processes.start_all();
+fn assert_no_loss_with_a_forgetful_disk(
+    mut processes: Processes,
+    copy: fn(&Path),
+    forget: fn(&Path),
+) {
     let leader = processes.elected(&[0, 1, 2]);
     let (forgetful, away) = ((leader + 1) % 3, (leader + 2) % 3);
     write(&processes, leader, 0..20);
@@ -49,6 +51,12 @@ fn assert_no_loss_with_a_forgetful_disk(name: &str, copy: fn(&Path), forget: fn(
     }
 }
 
+fn three(name: &str, policies: &str) -> Processes {
+    let mut processes = Processes::new(name, 3, policies);
+    processes.start_all();
+    processes
+}
+
 fn write(processes: &Processes, replica: usize, keys: std::ops::Range<usize>) {
     for index in keys {
         let answer =
@@ -60,7 +68,7 @@ fn write(processes: &Processes, replica: usize, keys: std::ops::Range<usize>) {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_acknowledged_update_is_lost_if_one_log_loses_its_end() {
-    assert_no_loss_with_a_forgetful_disk("short-log", |_| (), cut_log);
+    assert_no_loss_with_a_forgetful_disk(three("short-log", ""), |_| (), cut_log);
 }
 
 /// Cuts the last log file in half.
@@ -75,8 +83,22 @@ fn cut_log(folder: &Path) {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_acknowledged_update_is_lost_if_one_folder_is_an_older_copy() {
+    assert_no_loss_with_an_older_copy(three("older-copy", ""));
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_cluster_that_has_grown_from_one_member_doubts_an_older_copy() {
+    let processes = three("grown-copy", "members = [0]");
+    for new in ["1", "2"] {
+        processes.wait("it joins", |of| of.kv(&["join", new]).0 == Some(0));
+    }
+    assert_no_loss_with_an_older_copy(processes);
+}
+
+fn assert_no_loss_with_an_older_copy(processes: Processes) {
     let copy = |folder: &Path| copy_files(folder, &folder.with_extension("copy"));
-    assert_no_loss_with_a_forgetful_disk("older-copy", copy, |folder| {
+    assert_no_loss_with_a_forgetful_disk(processes, copy, |folder| {
         fs::remove_dir_all(folder).expect("it is ours");
         copy_files(&folder.with_extension("copy"), folder);
     });

@@ -47,6 +47,37 @@ fn new_replicas_of_a_single_leader_join_and_outvote_nobody() {
 }
 
 #[test]
+fn replicas_that_have_joined_elect_one_of_them_after_a_restart() {
+    let mut processes = Processes::new("joined", 3, "members = [0]");
+    processes.start_all();
+    for new in ["1", "2"] {
+        processes.wait("it joins", |of| of.kv(&["join", new]).0 == Some(0));
+    }
+    assert_eq!(processes.ask_again(0, &["SET", "x", "1"]), "+OK");
+    (0..3).for_each(|id| processes.kill(id));
+    (1..3).for_each(|id| processes.start(id));
+    assert_eq!(processes.ask_again(1, &["GET", "x"]), "1");
+    assert_eq!(processes.ask_again(2, &["SET", "x", "2"]), "+OK");
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_live_member_is_not_removed_while_another_one_is_lost() {
+    let mut processes = Processes::new("wrong-member", 3, "");
+    processes.start_all();
+    let leader = processes.elected(&[0, 1, 2]);
+    let (live, lost) = ((leader + 1) % 3, (leader + 2) % 3);
+    processes.kill(lost);
+    // An answer counts until the leader's next heartbeat.
+    std::thread::sleep(std::time::Duration::from_secs(1));
+    let (code, said) = processes.kv(&["--deadline", "1000", "leave", &live.to_string()]);
+    assert_eq!(code, Some(1), "{said}");
+    assert!(said.contains("remove a lost member first"), "{said}");
+    assert_eq!(processes.ask_again(leader, &["SET", "x", "1"]), "+OK");
+    processes.wait("the lost one leaves", |of| of.kv(&["leave", &lost.to_string()]).0 == Some(0));
+}
+
+#[test]
 fn the_others_refuse_a_file_with_more_replicas() {
     for protocol in [
         "leaderless",

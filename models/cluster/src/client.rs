@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{
 };
 use serde::Serialize;
 
-use super::Next;
+use super::{Directive, Next};
 
 /// One client of a scenario and its script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -103,6 +103,11 @@ pub struct Custom(pub &'static dyn CustomRequest);
 pub trait CustomRequest: Debug + Send + Sync {
     /// The request as an operation.
     fn operation(&self) -> Operation;
+
+    /// The directive that it is. Other requests are none.
+    fn directive(&self) -> Option<Directive> {
+        None
+    }
 }
 
 impl<T: Serialize + Debug + Send + Sync> CustomRequest for T {

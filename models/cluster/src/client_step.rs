@@ -2,8 +2,8 @@
 
 use super::faults::spend;
 use super::{
-    Address, Body, ClientState, Cluster, Envelope, Heard, NetworkKind, Session, Shared, State,
-    Step, Waiting,
+    Address, Body, ClientState, Cluster, Directive, Envelope, Heard, NetworkKind, Session, Shared,
+    State, Step, Waiting,
 };
 use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::Protocol;
@@ -105,7 +105,16 @@ impl<P: Protocol> Cluster<P> {
     pub(super) fn next_request(&self, state: &State<P>, client: ClientId) -> Option<Operation> {
         let index = client.0 as usize;
         match self.next_step(state, index)? {
-            Step::Ask(ask, _) => Some(ask.operation()),
+            step @ Step::Ask(ask, _) => {
+                let operation = ask.operation();
+                let Some(Directive::Insist(_, attempts)) = step.directive() else {
+                    return Some(operation);
+                };
+                let records = state.history.sessions()[index].iter().rev();
+                let failed =
+                    records.take_while(|it| it.operation == operation && !it.is_acknowledged());
+                (failed.count() < attempts.into()).then_some(operation)
+            }
             Step::Next(next, _) => (next.request)(Heard::of(&state.history.sessions()[index])),
             Step::Tell(_) | Step::HearFrom(_) => None,
         }
@@ -160,7 +169,10 @@ impl<P: Protocol> Cluster<P> {
                 }
             }
         }
-        self.go_on(state, client);
+        let directive = self.next_step(state, index).and_then(Step::directive);
+        if !(says_no && matches!(directive, Some(Directive::Insist(..)))) {
+            self.go_on(state, client);
+        }
     }
 }
 
@@ -178,7 +190,7 @@ pub(super) fn is_awaited<M>(clients: &[ClientState], to: Address, body: &Body<M>
 }
 
 /// The outcome without the hint where else to ask.
-fn without_hints(outcome: &Outcome) -> Outcome {
+pub(super) fn without_hints(outcome: &Outcome) -> Outcome {
     match outcome {
         Outcome::Refused(Refusal::NotLeader { .. }) => {
             Outcome::Refused(Refusal::NotLeader { leader: None })

@@ -88,6 +88,11 @@ impl<P: Protocol> Property<P> {
         pub const EVERY_CLIENT_IS_DONE =
             witness("every-client-is-done", |view| view.clients_are_done());
 
+        /// Every fault of the budget has happened, and every client has been answered.
+        pub const EVERYTHING_HAPPENS = witness("everything-happens", |view| {
+            view.clients_are_done() && view.faults_are_spent()
+        });
+
         /// In the end every client has an answer to each of its requests.
         pub const EVERY_REQUEST_IS_ANSWERED =
             eventually("every-request-is-answered", |view| view.clients_are_done());

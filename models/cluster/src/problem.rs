@@ -1,6 +1,6 @@
 //! Scenarios that make no sense.
 
-use super::{At, Cluster, FaultBudget, NetworkKind, Step};
+use super::{At, Cluster, Directive, FaultBudget, NetworkKind, Stage, Step};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -43,6 +43,18 @@ impl<P: Protocol> Cluster<P> {
 
     fn misled(&self, me: usize, step: &Step, replicas: u8) -> Option<String> {
         let has_client = |client: &u8| usize::from(*client) < self.clients.len();
+        if let Some(Directive::Prepare(stages)) = step.directive() {
+            if !std::ptr::eq(step, &self.clients[0].script[0]) {
+                return Some(
+                    "only the first step of the first client can be a preparation".to_owned(),
+                );
+            }
+            let stranger = stages.iter().flat_map(Stage::replicas).find(|id| *id >= replicas)?;
+            return Some(format!(
+                "the preparation names replica {stranger}, and the last one is {}",
+                replicas - 1
+            ));
+        }
         match step {
             Step::Ask(_, At::Replica(at)) | Step::Next(_, At::Replica(at)) => (*at >= replicas)
                 .then(|| {

@@ -1,7 +1,9 @@
 //! Stories: paths through a cluster in words.
 
 use super::titles::with_titles;
-use super::{Action, Address, Body, Cluster, Envelope, Narrate, Shared, State, Step, Stimulus};
+use super::{
+    Action, Address, Body, Cluster, Envelope, Narrate, Shared, State, Step, Stimulus, preparation,
+};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId};
 
@@ -56,20 +58,45 @@ pub struct Arrow {
     pub sent_after: usize,
 }
 
-/// Narrates a path: states and the actions that follow them, the last without one.
+/// Narrates a path: states and the actions that follow them, the last without one. The stages of a preparation come first.
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
+    let prepared = prepared(cluster);
+    let before = prepared.len();
     let moments = path.windows(2).filter_map(|pair| {
         let action = pair[0].1.as_ref()?;
         let mut moment = moment(cluster, &pair[0].0, action, &pair[1].0);
         if let (Some(arrow), Some(envelope)) = (&mut moment.arrow, action.arriving()) {
-            arrow.sent_after = sent_after(path, envelope);
+            arrow.sent_after = before + sent_after(path, envelope);
         }
         Some(moment)
     });
     let clients = (0..cluster.clients.len() as u64).map(ClientId).map(Address::Client);
     let everyone = clients.chain(cluster.replicas().map(Address::Replica));
     let participants = everyone.map(|address| (address, title(cluster, address))).collect();
-    Story { participants, moments: moments.collect(), cycle: 0 }
+    Story { participants, moments: prepared.into_iter().chain(moments).collect(), cycle: 0 }
+}
+
+/// The stages of the preparation, a step each, with the changes of every replica.
+fn prepared<P: Narrate>(cluster: &Cluster<P>) -> Vec<Moment> {
+    let mut moments = Vec::new();
+    if preparation(cluster.clients).is_empty() {
+        return moments;
+    }
+    cluster.prepared(|stage, before, after| {
+        let changes = cluster.replicas().filter_map(|id| {
+            let [was, is] = [before, after].map(|state| state.place(id).process.as_ref());
+            let changes = cluster.protocol.change(was.map(|was| &*was.replica), &is?.replica);
+            (!changes.is_empty()).then(|| format!("at {id}, {}", changes.join(", ")))
+        });
+        moments.push(Moment {
+            arrow: None,
+            place: None,
+            headline: with_titles(cluster, &format!("Preparation: {stage}")),
+            changes: changes.map(|text| with_titles(cluster, &text)).collect(),
+            sends: Vec::new(),
+        });
+    });
+    moments
 }
 
 /// The number of steps of `path` after which a message was first in flight.

@@ -4,16 +4,31 @@ use super::faults::spend;
 use super::replica_step::Extent;
 use super::state::ACTED_ON_OBSOLETE;
 use super::{
-    Action, Address, Body, ClientState, Cluster, Environment, Judge, Network, Place, Shared, State,
-    Stimulus, View,
+    Action, Address, Body, ClientState, Cluster, Environment, Judge, Network, Place, Shared, Stage,
+    State, Stimulus, View,
 };
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 
 impl<P: Protocol> Cluster<P> {
-    /// The first state: every replica started, no request sent.
+    /// The first state: every replica started, the preparation done, no other request sent.
     #[must_use]
     pub fn initial_state(&self) -> State<P> {
+        self.prepared(|_, _, _| {}).0
+    }
+
+    /// The first state, if every request of the preparation that has to succeed does, or a handler panics.
+    #[must_use]
+    pub fn prepared_state(&self) -> Option<State<P>> {
+        let (state, is_complete) = self.prepared(|_, _, _| {});
+        (is_complete || state.panicked.is_some()).then_some(state)
+    }
+
+    /// The first state, and whether the preparation is complete. `passed` gets each stage with the states around it.
+    pub(super) fn prepared(
+        &self,
+        passed: impl FnMut(Stage, &State<P>, &State<P>),
+    ) -> (State<P>, bool) {
         let mut state = State {
             places: vec![Place::blank(); usize::from(self.protocol.replicas())],
             network: Network::empty(),
@@ -27,15 +42,16 @@ impl<P: Protocol> Cluster<P> {
         };
         for replica in self.replicas() {
             self.start(&mut state, replica);
-            if self.environment.down.contains(replica) {
-                state.place_mut(replica).process = None;
-            }
+        }
+        let is_complete = self.prepare(&mut state, passed);
+        for replica in self.replicas().filter(|id| self.environment.down.contains(*id)) {
+            state.place_mut(replica).process = None;
         }
         for client in 0..self.clients.len() {
             self.skip_finished_steps(&mut state, client);
         }
         state.broken = self.settle(&mut state);
-        state
+        (state, is_complete)
     }
 
     /// The state after `action`; `None` if it changes nothing.

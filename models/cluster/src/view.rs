@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use super::{Cluster, Disk, State};
+use super::{Cluster, Disk, FaultBudget, State, Step};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
@@ -209,6 +209,33 @@ impl<'a, P: Protocol> View<'a, P> {
     pub fn doubts(&self, replica: ReplicaId) -> u64 {
         self.look_at(replica);
         self.state.place(replica).doubts
+    }
+
+    /// Whether `replica` has gone down for good.
+    #[must_use]
+    pub fn is_gone(&self, replica: ReplicaId) -> bool {
+        self.look_at(replica);
+        self.state.place(replica).is_gone
+    }
+
+    /// The state, for a caller that reads its places only.
+    pub(super) fn with_all_places(&self) -> &'a State<P> {
+        self.ids().for_each(|replica| self.look_at(replica));
+        self.state
+    }
+
+    /// The steps of all scripts that are not finished.
+    pub(super) fn steps_left(&self) -> impl Iterator<Item = &'static Step> {
+        self.look(|seen| seen.clients = true);
+        let clients = self.cluster.clients.iter().zip(&self.state.clients);
+        clients.flat_map(|(client, at)| &client.script[at.next..])
+    }
+
+    /// Whether every fault of the budget has happened, and every copy of a disk was put back.
+    pub(super) fn faults_are_spent(&self) -> bool {
+        self.look(|seen| seen.clients = true);
+        self.state.budget == FaultBudget::NONE
+            && self.ids().all(|id| self.disk(id).copied.is_none())
     }
 
     /// Quiescence: whether only faults could change anything.

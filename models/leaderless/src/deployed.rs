@@ -36,8 +36,8 @@ impl Deployed for Leaderless {
             }
             other => other,
         };
-        // Nodes take these from their timers.
-        let patience = Some(Patience { fallback: 1, deadline: 1 });
+        // Nodes take these from their timers. In a model, a request may be overdue at any moment.
+        let patience = Some(Patience { fallback: 0, deadline: 0 });
         Self { versions, patience, batch: self.batch.min(2), ..self }
     }
 }

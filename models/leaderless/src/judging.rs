@@ -10,7 +10,7 @@ use holdfast_contract::consistency::{OperationId, Record, has_seen};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaId, ReplicaSet, Timestamp};
 
-type Moment<'a> = View<'a, Leaderless>;
+pub(super) type Moment<'a> = View<'a, Leaderless>;
 
 impl Remembering for Leaderless {
     fn durable(replica: &Replica) -> &Durable {
@@ -297,7 +297,11 @@ pub(super) fn is_set_again(
 ) -> bool {
     let (mut after, mut effects) = (replica.clone(), Effects::none());
     policy.step(id, &mut after, Timestamp::default(), Input::Timeout(timer), &mut effects);
-    let had_time = policy.patience.is_some() && is_awaited(policy, replica, timer);
+    let is_patient = policy.patience.is_some_and(|patience| {
+        timer == Timer::Fallback && patience.fallback > 0
+            || timer == Timer::Deadline && patience.deadline > 0
+    });
+    let had_time = is_patient && is_awaited(policy, replica, timer);
     let is_needed = had_time || is_awaited(policy, &after, timer);
     !is_needed || effects.arm.contains(&timer)
 }

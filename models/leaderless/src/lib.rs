@@ -36,6 +36,8 @@ mod obsolete; // §6 messages that exploration may drop
 #[cfg(feature = "model-checking")]
 pub mod properties; // §5 properties
 #[cfg(feature = "model-checking")]
+pub mod promises; // §5 under which settings and faults they are promised
+#[cfg(feature = "model-checking")]
 pub mod witnesses; // §5 witnesses
 #[cfg(feature = "model-checking")]
 mod judging; // §5 predicates of both

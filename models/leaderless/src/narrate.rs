@@ -124,7 +124,7 @@ impl Narrate for Leaderless {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != NO_ACKNOWLEDGED_UPDATE_IS_LOST.name {
-            return None;
+            return holdfast_cluster::calm::violation(property, view);
         }
         let mut updates = effective(view);
         let (_, update, key) =

@@ -14,7 +14,7 @@ use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
-common_properties! { for Leaderless; EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
+common_properties! { for Leaderless; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
 properties! { for Leaderless;
 

@@ -17,15 +17,18 @@ impl Leaderless {
         environment: &Environment,
         clients: &[Client],
     ) -> Option<&'static Theorem> {
-        if !self.stores_as_proved() || !disks_remember(environment) {
+        if !self.stores_as_proved() || !disks_remember(environment) || !happens_once(environment) {
             return None;
         }
-        // If every read quorum has the latest acknowledged write, or a newer one, then some replica has it.
-        let follow = [READ_QUORUMS_MEET_WRITE_QUORUMS, NO_ACKNOWLEDGED_UPDATE_IS_LOST];
-        if follow.iter().any(|known| known.name == property) {
-            return Some(&QUORUM_READS);
+        // The theorem is about what disks have held. Those of replicas that are lost for good are gone.
+        let lost = environment.faults.permanent_crashes;
+        if property == READ_QUORUMS_MEET_WRITE_QUORUMS.name {
+            return (lost == 0).then_some(&QUORUM_READS);
         }
-        let is_plain = happens_once(environment) && only_reads_and_writes(clients);
+        if property == NO_ACKNOWLEDGED_UPDATE_IS_LOST.name {
+            return (lost < self.write_quorum).then_some(&QUORUM_READS);
+        }
+        let is_plain = only_reads_and_writes(clients);
         let follows_from = |strongest: Guarantee| {
             // Only additions can take effect twice, and the theorems have none.
             let is_meant = |weaker: &&Guarantee| {
@@ -50,6 +53,8 @@ impl Leaderless {
             write_quorum: self.write_quorum,
             read_quorum: self.read_quorum,
             write_back: self.write_back,
+            // For anti-entropy alone, which is off.
+            batch: self.batch,
             ..Self::majority(self.replicas)
         };
         *self == usual

@@ -19,7 +19,8 @@ pub enum Changing {
 pub enum Joining {
     /// It counts from the moment its addition is appended, even with an empty log.
     AtOnce,
-    /// It copies the log as a learner, which counts for nothing. Its addition is refused until it has caught up.
+    /// It copies the log as a learner, which counts for nothing. Its addition is refused until it has caught up. Any
+    /// change is refused unless a majority of the new members has answered lately.
     AsLearner,
 }
 

@@ -10,18 +10,26 @@ use super::turn::Turn;
 use super::{AckRule, Rejoin, Remembered, Safeguard, SingleLeader};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, LogPosition, Operation, ReplicaId, RequestId,
+    ClientId, Command, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
 
 impl SingleLeader {
-    /// Whether replicas can be in doubt: the others have to be a majority, and to go on as one.
+    /// Whether replicas can be in doubt: the others have to be a majority, and to go on as one. The members may grow to
+    /// all replicas.
     #[must_use]
     pub fn can_doubt(&self) -> bool {
         // A witness would not learn that its return is in the log.
         self.ack == AckRule::Majority
             && self.elects_by_majority()
-            && self.members.len() >= 3
+            && self.replicas >= 3
             && self.without_data().is_empty()
+    }
+
+    /// Whether `me` takes part although its disk may have forgotten: its log has it as one of fewer than three `members`,
+    /// who could never end its doubt. In a cluster that began with three, such a log may be from the middle of a replacement.
+    #[must_use]
+    pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
+        self.members.len() < 3 && members.len() < 3 && members.contains(me)
     }
 
     /// See [`holdfast_contract::protocol::Protocol::doubting`].

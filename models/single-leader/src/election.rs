@@ -41,16 +41,20 @@ impl Turn<'_> {
     /// whose removal is not acknowledged yet may have to lead to complete it (Ongaro, *Consensus*, 2014,
     /// §4.2.2).
     pub(super) fn is_outsider(&self) -> bool {
-        let leaving = self.voters().union(self.replica.exposed.members);
+        let known = self.voters().union(self.replica.exposed.members);
         let may_stand = self.policy.has(Safeguard::LeavingMembersStand);
-        !if may_stand { leaving } else { self.replica.members }.contains(self.me)
+        if may_stand {
+            !known.contains(self.me) && !self.replica.awaiting_removal().contains(self.me)
+        } else {
+            !self.replica.members.contains(self.me)
+        }
     }
 
     pub(super) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.stand(electorate);
         let epoch = self.replica.durable.epoch;
         let last = self.replica.durable.log.last_mark();
-        for voter in electorate.without(self.me).iter() {
+        for voter in electorate.union(self.leaving()).without(self.me).iter() {
             self.send(voter, Message::RequestVote { epoch, last });
         }
         self.effects.arm.push(Timer::Suspect);
@@ -58,6 +62,16 @@ impl Turn<'_> {
             self.effects.arm.push(Timer::Decide);
         }
         self.count_votes();
+    }
+
+    /// The replicas whose removal may still be undone. Their votes do not count, but they have to hear of this epoch: one of
+    /// them may be the only replica that can win, and its requests of an earlier epoch are ignored here.
+    pub(super) fn leaving(&self) -> ReplicaSet {
+        if self.policy.elects_by_majority() {
+            self.replica.awaiting_removal()
+        } else {
+            ReplicaSet::EMPTY
+        }
     }
 
     /// Becomes the first candidate of a new epoch.

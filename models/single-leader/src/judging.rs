@@ -148,6 +148,11 @@ fn log_holds(durable: &Durable, id: OperationId) -> bool {
         || durable.snapshot.answered(asked_by).is_some_and(|last| last.request >= asked)
 }
 
+/// Whether the log of some replica holds the update: in memory, or on its disk while it is down.
+pub(super) fn is_anywhere(view: &Moment<'_>, id: OperationId) -> bool {
+    view.ids().filter_map(|replica| durable_of(view, replica)).any(|durable| log_holds(durable, id))
+}
+
 pub(super) fn is_on_disk(view: &Moment<'_>, replica: ReplicaId, id: OperationId) -> bool {
     let synced = view.disk(replica).synced.as_deref().and_then(Remembered::durable);
     synced.is_some_and(|durable| log_holds(durable, id))
@@ -169,6 +174,8 @@ pub(super) fn is_kept(view: &Moment<'_>, id: ReplicaId, replica: &Replica, kept:
         Role::Leader(leader) if view.protocol().awaits_own_disk() => {
             (leader.synced, &kept.snapshot)
         }
+        // It has stepped down, and acknowledges nothing before a later epoch is synced.
+        Role::Follower if view.protocol().awaits_own_disk() => (LogPosition::ZERO, &kept.snapshot),
         Role::Follower | Role::Candidate(_) | Role::Leader(_) => {
             (replica.commit_position, &durable.snapshot)
         }

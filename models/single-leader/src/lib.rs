@@ -53,6 +53,12 @@ mod succession; // §5 properties of one leader after another
 #[cfg(feature = "model-checking")]
 mod fencing; // §5 properties of epochs, votes and leases
 #[cfg(feature = "model-checking")]
+mod quorums; // §5 properties of every use of a quorum
+#[cfg(feature = "model-checking")]
+pub mod recovering; // §5 progress once faults end
+#[cfg(feature = "model-checking")]
+pub mod promises; // §5 under which settings and faults properties are promised
+#[cfg(feature = "model-checking")]
 pub mod witnesses; // §5 witnesses
 #[cfg(feature = "model-checking")]
 mod judging; // §5 predicates of both

@@ -1,8 +1,22 @@
 //! Membership changes, by entries of the log: one member at a time, or [jointly](super::joint).
 
 use super::leading::Leading;
-use super::{Durable, Joining, Leader, Safeguard};
-use holdfast_contract::vocabulary::{LogPosition, Operation, Refusal, ReplicaSet};
+use super::{Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
+use holdfast_contract::vocabulary::{
+    LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, is_majority,
+};
+
+impl SingleLeader {
+    /// Whether a leader refuses a change of members unless a majority of the new ones answers.
+    pub(super) const fn checks_changes(&self) -> bool {
+        matches!(self.joining, Joining::AsLearner)
+    }
+
+    /// Whether a leader keeps track of the followers that answer: for that, or for check-quorum.
+    pub(super) const fn counts_answers(&self) -> bool {
+        self.checks_changes() || matches!(self.election, Election::PreVote)
+    }
+}
 
 impl Leading<'_> {
     /// Two majorities intersect if their sets differ by one member. So a change waits until the last one
@@ -19,7 +33,26 @@ impl Leading<'_> {
             self.is_changing() && self.policy.has(Safeguard::OneChangeAtATime)
                 || self.awaits_own_commit()
         };
-        waits.then_some(Refusal::ChangeUnderWay)
+        if waits {
+            return Some(Refusal::ChangeUnderWay);
+        }
+        (!self.could_go_on(operation)).then_some(Refusal::Unavailable)
+    }
+
+    /// Whether a majority of the members after `change` answers. Otherwise the change would never commit, and no other one
+    /// could undo it (etcd's `strict-reconfig-check`). A follower in doubt answers, and acknowledges nothing.
+    fn could_go_on(&self, change: &Operation) -> bool {
+        let mut members = self.replica.members;
+        if let Operation::AddReplica(added) = *change {
+            members = members.with(added);
+        } else if let Operation::RemoveReplica(removed) = *change {
+            members = members.without(removed);
+        }
+        let is_empty = self.replica.commit_position == LogPosition::ZERO;
+        let acknowledges =
+            |id: &ReplicaId| is_empty || self.leader.matched(*id) > LogPosition::ZERO;
+        let answering: ReplicaSet = self.leader.heard.iter().filter(acknowledges).collect();
+        !self.policy.checks_changes() || is_majority(answering.with(self.me), members)
     }
 
     /// Whether this leader has committed no entry of its own epoch, and has to before it changes who decides.
@@ -47,7 +80,11 @@ impl Leading<'_> {
                 Operation::AddReplica(added) => {
                     added.0 < self.policy.replicas && is_enough(members.with(*added))
                 }
-                Operation::RemoveReplica(removed) => is_enough(members.without(*removed)),
+                Operation::RemoveReplica(removed) => {
+                    let has_successor =
+                        *removed != self.me || self.policy.election != Election::Never;
+                    has_successor && is_enough(members.without(*removed))
+                }
                 Operation::Read { .. }
                 | Operation::Write { .. }
                 | Operation::Delete { .. }
@@ -86,12 +123,25 @@ impl Leading<'_> {
     /// by then the others hold the entry, and hear that it is committed.
     pub(super) fn leave_if_removed(&mut self) {
         let exposed = &self.replica.exposed;
-        let is_removed = !exposed.members.contains(self.me);
+        let is_removed = !self.replica.members.union(exposed.members).contains(self.me)
+            && !self.replica.awaiting_removal().contains(self.me);
         let is_committed = exposed.applied.position <= self.replica.commit_position;
         if is_removed && is_committed && !self.awaits_end() {
             self.replicate();
             self.step_down(None);
         }
+    }
+}
+
+impl Replica {
+    /// The replicas that the log removes by entries that are not known to be committed. The store cannot tell: after a
+    /// restart it is the snapshot, which may be from before they joined.
+    pub(super) fn awaiting_removal(&self) -> ReplicaSet {
+        let all = ReplicaSet::first(ReplicaSet::CAPACITY);
+        let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);
+        uncommitted
+            .flat_map(|(_, entry)| all.difference(entry.command.members_after(all)).iter())
+            .collect()
     }
 }
 

@@ -46,7 +46,7 @@ fn is_past(
     // Where an acknowledgement can only advance the commit index.
     // A leader that keeps entries compacts its log one step at a time, with any message that arrives.
     let compacts_at_once = policy.compact_after.is_none() || policy.compact_keeping == 0;
-    let answers_count = policy.election == Election::PreVote;
+    let answers_count = policy.counts_answers();
     let acks_only_count = compacts_at_once
         && !answers_count
         && policy.eviction == Eviction::Never

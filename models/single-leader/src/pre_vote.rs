@@ -24,7 +24,7 @@ impl Turn<'_> {
         self.replica.contact = Contact::Missed(ReplicaSet::EMPTY.with(self.me));
         let epoch = self.replica.durable.epoch;
         let last = self.replica.durable.log.last_mark();
-        for member in self.others().iter() {
+        for member in self.others().union(self.leaving()).without(self.me).iter() {
             self.send(member, Message::PreVote { epoch, last });
         }
         self.effects.arm.push(Timer::Suspect);
@@ -74,7 +74,7 @@ impl Turn<'_> {
 impl Leading<'_> {
     /// A follower answers this leader.
     pub(super) fn count_answer(&mut self, follower: ReplicaId) {
-        if self.policy.election == Election::PreVote {
+        if self.policy.counts_answers() {
             self.leader.heard = self.leader.heard.with(follower);
         }
     }

@@ -1,10 +1,10 @@
 //! Properties of replicas: invariants, transition invariants and liveness.
 
 use super::judging::{
-    agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_complete,
-    is_kept, is_on_disk, is_told_by_differences, is_written, leaders, leads, logs_match,
-    promised_disks, registry, replica, replica_of, replicas, requests_are_unique, shows_a_prefix,
-    written,
+    agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_anywhere,
+    is_complete, is_kept, is_on_disk, is_told_by_differences, is_written, leaders, leads,
+    logs_match, promised_disks, registry, replica, replica_of, replicas, requests_are_unique,
+    shows_a_prefix, written,
 };
 use super::trying::{
     answers_alike, copies_faithfully, is_elected_by_equals, sends_clients_on,
@@ -17,17 +17,20 @@ use holdfast_contract::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_contract::vocabulary::LogPosition;
 
 pub use super::fencing::*;
+pub use super::quorums::*;
 pub use super::steps::*;
 pub use super::succession::*;
 
-common_properties! { for SingleLeader; EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY }
+common_properties! { for SingleLeader; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY }
 
 properties! { for SingleLeader;
 
-    /// Every acknowledged write is in the current leader's log.
+    /// Every acknowledged write is in the current leader's log, and in some replica's while there is no leader.
     pub const NO_ACKNOWLEDGED_UPDATE_IS_LOST = invariant("no-acknowledged-update-is-lost", |view| {
-        authorities(view)
-            .all(|leader| no_lost_acknowledged_write(view.history(), |id| holds(leader, id)))
+        let is_somewhere = || no_lost_acknowledged_write(view.history(), |id| is_anywhere(view, id));
+        let mut leaders = authorities(view).peekable();
+        (leaders.peek().is_some() || is_somewhere())
+            && leaders.all(|leader| no_lost_acknowledged_write(view.history(), |id| holds(leader, id)))
     });
 
     /// Every value that was read is in the current leader's log.

@@ -44,7 +44,12 @@ impl SingleLeader {
         let is_about_reads = Guarantee::ALL.iter().any(|guarantee| {
             guarantee.name() == property && Guarantee::Linearizable.implies(*guarantee)
         });
-        if !disks_remember(environment) {
+        // The theorems say that every later leader has a write, and nothing where every copy of it is gone.
+        let may_vanish =
+            usize::from(environment.faults.permanent_crashes) >= self.fewest_copies(clients);
+        if !disks_remember(environment)
+            || property == NO_ACKNOWLEDGED_UPDATE_IS_LOST.name && may_vanish
+        {
             return None;
         }
         match changes(clients) {
@@ -121,6 +126,15 @@ impl SingleLeader {
             AckRule::All => Some(self.members.len()),
             AckRule::Majority => Some(majority(self.members.len())),
             AckRule::InSync { .. } => None,
+        }
+    }
+
+    /// How many replicas hold what is acknowledged at least, also after `clients` have changed the members.
+    fn fewest_copies(&self, clients: &[Client]) -> usize {
+        match (self.ack, changes(clients)) {
+            (AckRule::InSync { at_least }, _) => at_least.into(),
+            (_, 0) => self.copies().unwrap_or(1),
+            (_, _) => 1,
         }
     }
 

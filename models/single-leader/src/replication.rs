@@ -1,8 +1,8 @@
 //! Log replication at the leader: what it sends, and what it learns from the answers.
 
 use super::leading::Leading;
-use super::{Message, Progress, Safeguard, Timer};
-use holdfast_contract::vocabulary::{LogMark, LogPosition, ReplicaId, Timestamp};
+use super::{Election, Message, Progress, Safeguard, Timer};
+use holdfast_contract::vocabulary::{LogMark, LogPosition, ReplicaId, ReplicaSet, Timestamp};
 
 impl Leading<'_> {
     /// Sends every follower and learner what it has not been sent.
@@ -46,6 +46,10 @@ impl Leading<'_> {
     pub(super) fn on_heartbeat(&mut self) {
         for progress in self.leader.followers.values_mut() {
             progress.next = progress.matched.max(progress.held).next();
+        }
+        if self.policy.election != Election::PreVote {
+            // With pre-vote, check-quorum does this.
+            self.leader.heard = ReplicaSet::EMPTY;
         }
         let proposal = self.leader.proposal(self.policy);
         self.effects.arm.push(Timer::Heartbeat);

@@ -184,7 +184,8 @@ pub struct Leader {
     pub in_sync: ReplicaSet,
     /// Updates whose clients wait, in the order of the log.
     pub pending: Vec<PendingUpdate>,
-    /// The followers that have answered since it last counted them. Kept for [`super::Election::PreVote`] alone.
+    /// The followers that have answered since the last check of the quorum with [`super::Election::PreVote`], or else since
+    /// the last heartbeat with [`super::Joining::AsLearner`]. Empty with other policies.
     pub heard: ReplicaSet,
     /// Learners: replicas that copy the log before they become members. The next leader knows none of them.
     pub learners: ReplicaSet,

@@ -3,7 +3,7 @@
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
 use super::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
-use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, SyncPolicy};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
@@ -61,7 +61,12 @@ impl Protocol for SingleLeader {
         // Where disks are trusted again, an operator has decided so.
         let doubt = remembered.and_then(Remembered::doubt);
         replica.doubt = doubt.filter(|_| self.rejoin != Rejoin::Trusted);
+        let is_needed =
+            replica.doubt.take_if(|_| self.is_indispensable(me, replica.members)).is_some();
         let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        if is_needed {
+            turn.keep(SyncPolicy::BeforeRelease);
+        }
         match remembered {
             None => turn.start_first(),
             Some(_) => turn.start_again(),

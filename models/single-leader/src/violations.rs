@@ -1,6 +1,6 @@
 //! Violations in words: what was lost or undone, and why.
 
-use super::judging::{authorities, holds, leaders, leads, replica_of};
+use super::judging::{authorities, holds, is_anywhere, leaders, leads, replica_of};
 use super::properties::{NO_ACKNOWLEDGED_UPDATE_IS_LOST, NO_READ_IS_UNDONE, ONE_LEADER_PER_EPOCH};
 use super::state::{FIRST_EPOCH, FIRST_LEADER};
 use super::{Replica, SingleLeader};
@@ -20,21 +20,23 @@ pub(super) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
         let twice = epochs.windows(2).find(|two| two[0] == two[1])?[0];
         Some(Violation { what: format!("Split brain: two replicas lead in {twice}"), why: None })
     } else {
-        None
+        holdfast_cluster::calm::violation(property, view)
     }
 }
 
 fn lost(view: &View<'_, SingleLeader>) -> Option<Violation> {
-    let history = view.history();
-    authorities(view).find_map(|leader| {
-        let mut updates = history.acknowledged_updates().filter(|(id, record)| {
-            record.operation.concerns_data() && !record.changed_nothing() && !holds(leader, *id)
+    let told = |is_kept: &dyn Fn(OperationId) -> bool, (without, why): (&str, &str)| {
+        let mut updates = view.history().acknowledged_updates().filter(|(id, record)| {
+            record.operation.concerns_data() && !record.changed_nothing() && !is_kept(*id)
         });
         let update = named(&updates.next()?.1.operation);
-        let (without, why) = missing(leader);
         let what = format!("Lost: {update} was acknowledged, and {without}");
         Some(Violation { what, why: Some(why.to_owned()) })
-    })
+    };
+    let nowhere = ("no replica has it any more", "every replica that had them loses them");
+    authorities(view)
+        .find_map(|leader| told(&|id| holds(leader, id), missing(leader)))
+        .or_else(|| told(&|id| is_anywhere(view, id), nowhere))
 }
 
 fn undone(view: &View<'_, SingleLeader>) -> Option<Violation> {

@@ -98,7 +98,9 @@ fn waits_for_the_required_replicas(
     match policy.eviction {
         Eviction::Never => policy.controller().is_some() || leader.in_sync == replica.members,
         Eviction::Registered => {
-            leader.registry.proposed.is_some() || leader.in_sync == leader.registry.in_sync
+            policy.controller().is_none()
+                || leader.registry.proposed.is_some()
+                || leader.in_sync == leader.registry.in_sync
         }
         Eviction::Deposed | Eviction::Local => true,
     }
@@ -121,7 +123,9 @@ fn notices_silence(
             timers.contains(&Timer::Suspect) && (!decides || timers.contains(&Timer::Decide))
         }
         Role::Leader(leader) => {
-            let gives_up = policy.ack_timeout != AckTimeout::Block && !leader.pending.is_empty();
+            let gives_up = policy.ack_timeout != AckTimeout::Block
+                && !leader.pending.is_empty()
+                && !leader.degraded;
             let evicts = matches!(policy.eviction, Eviction::Local | Eviction::Registered);
             let watches = |follower| timers.contains(&Timer::Evict(follower));
             let leaves_to = |follower| timers.contains(&Timer::HandOver(follower));

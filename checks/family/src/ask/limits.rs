@@ -65,6 +65,10 @@ impl Limits<'_> {
 
     /// Whether the flags allow clients with these scripts.
     pub(crate) fn allow(&self, clients: &[Client]) -> bool {
+        // A preparation is made for one configuration.
+        if !holdfast_cluster::preparation(clients).is_empty() {
+            return false;
+        }
         let count = |is_wanted: fn(&Client) -> bool| {
             clients.iter().filter(|client| is_wanted(client)).count()
         };

@@ -14,6 +14,7 @@ use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
 use crate::error::Failure;
 use crate::explore::Explorable;
 use crate::family::{Protocols, Setting};
+use crate::promised::{Promised, promised};
 use crate::proved::{Proved, of_question};
 use crate::recorded::recorded;
 use crate::situations::{Way, grown, mixtures, situations, tried};
@@ -36,6 +37,12 @@ pub(super) trait Asked: Any + fmt::Debug + Send + Sync {
     ) -> Arc<dyn Explorable>;
     fn enough_replicas(&self) -> Option<u8>;
     fn proved(&self) -> Vec<Proved>;
+    fn promised(
+        &self,
+        property: &str,
+        environment: Environment,
+        clients: &'static [Client],
+    ) -> Promised;
     fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure>;
     fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure>;
     fn mixtures(&self) -> Result<Vec<Workload>, Failure>;
@@ -127,6 +134,15 @@ impl<P: Protocols> Asked for Of<P> {
 
     fn proved(&self) -> Vec<Proved> {
         of_question(&self.world, &self.question)
+    }
+
+    fn promised(
+        &self,
+        property: &str,
+        environment: Environment,
+        clients: &'static [Client],
+    ) -> Promised {
+        promised(&self.question.protocol, property, environment, clients)
     }
 
     fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure> {

@@ -16,6 +16,7 @@ use crate::error::Failure;
 use crate::explore::Explorable;
 use crate::family::{Protocols, Setting, question};
 use crate::flags::said;
+use crate::promised::Promised;
 use crate::proved::Proved;
 use crate::situations::Way;
 use crate::source::Source;
@@ -119,18 +120,34 @@ impl Configuration {
     }
 
     /// The same configuration with fewer replicas, and their number, if it makes and breaks the same promises, and no
-    /// limit names one of those that would be missing.
+    /// limit names one of those that would be missing. Nor where several replicas may crash: two of three are a majority,
+    /// and two of five are not.
     #[must_use]
     pub fn with_enough_replicas(&self) -> Option<(u8, Self)> {
         const OF_REPLICAS: [&str; 4] = ["suspecting", "down", "cut", "partition"];
         let is_named = self.limits().iter().any(|limit| OF_REPLICAS.contains(&limit.flag));
-        let enough = self.0.enough_replicas().filter(|_| !is_named)?;
+        const CRASHES: [&str; 5] =
+            ["crashes", "unclean-crashes", "amnesias", "forgets", "permanent-crashes"];
+        let crashes = self.limits().iter().filter(|limit| CRASHES.contains(&limit.flag));
+        let crashes: u32 = crashes.filter_map(|limit| limit.value.parse::<u32>().ok()).sum();
+        let enough = self.0.enough_replicas().filter(|_| !is_named && crashes <= 1)?;
         Some((enough, self.with("replicas", &enough.to_string()).ok()?))
     }
 
     /// The properties that hold for any number of replicas, each with the theorem. Guarantees come first.
     pub fn proved(&self) -> Vec<Proved> {
         self.0.proved()
+    }
+
+    /// Whether it promises `property` in a world with this environment and these clients.
+    #[must_use]
+    pub fn promised(
+        &self,
+        property: &str,
+        environment: Environment,
+        clients: &'static [Client],
+    ) -> Promised {
+        self.0.promised(property, environment, clients)
     }
 
     /// The worlds in which its properties are judged: those made for it, and the environments and clients of the

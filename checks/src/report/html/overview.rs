@@ -23,9 +23,14 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
         |name: &str, text: String| files::write(&folder.join(name).with_extension("html"), &text);
     fs::create_dir_all(folder).map_err(failed("making", folder))?;
     for outcome in outcomes {
-        write(outcome.entry.name, scenario(outcome))?;
+        write(&page_of(outcome.entry.name), scenario(outcome))?;
     }
     write("index", whole("Holdfast: what replication promises", &overview(outcomes)))
+}
+
+/// The file name for a scenario. That of a generated world has characters with a meaning in paths and links.
+fn page_of(name: &str) -> String {
+    name.replace([':', '/'], "-")
 }
 
 fn overview(outcomes: &[Outcome<'_>]) -> String {
@@ -74,7 +79,7 @@ fn row(outcome: &Outcome<'_>, terms: &[&str]) -> Option<String> {
     let tone = tone(judged.finding);
     let result = if judgement.status() >= Status::Differs { "differs" } else { tone };
     Some(format!(
-        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{name}.html\">{}</a>\
+        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{page}.html\">{}</a>\
          <br><code class=\"faint\">{name}</code></td><td><code>{}</code> \
          <span class=\"{tone}\">{}</span></td><td class=\"number\">{}</td></tr>\n",
         escaped(&entry.terms().collect::<Vec<_>>().join("|")),
@@ -86,5 +91,6 @@ fn row(outcome: &Outcome<'_>, terms: &[&str]) -> Option<String> {
         states(judgement),
         family = entry.family,
         name = entry.name,
+        page = page_of(entry.name),
     ))
 }

@@ -203,7 +203,11 @@ fn a_locking_file_is_parsed_completely() {
             "",
             "line 6, policies.conflict: \"wait\" does not fit: deadlocks would last",
         ),
-        ("lock-life = 200", "lock-life = 0", "line 7, policies.lock-life: 1 at least"),
+        (
+            "lock-life = 200",
+            "lock-life = 0",
+            "line 7, policies.lock-life: \"0\" does not fit: 1 at least",
+        ),
         ("heedless", "reckless", "line 8, policies.read: \"reckless\" is not possible: one of"),
     ];
     for (from, to, expected) in table {

@@ -245,6 +245,27 @@ mod tests {
     }
 
     #[test]
+    fn subsets_latest_updates_and_gaps_follow_from_the_dots() {
+        for (set, context) in contexts() {
+            let of_first = dots(set).filter(|dot| dot.replica == ReplicaId(0));
+            let latest = of_first.map(|dot| dot.counter).max().unwrap_or_default();
+            assert_eq!(context.latest(ReplicaId(0)), latest);
+            assert_eq!(context.latest(ReplicaId(1)), u64::from(set >> 3));
+            assert_eq!(context.has_gaps(), ![0, 1, 3, 7].contains(&(set & 7)), "{context}");
+            for (other_set, other) in contexts() {
+                assert_eq!(context.is_subset(&other), set & !other_set == 0, "{context}, {other}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_context_is_within_bounds_that_it_just_reaches() {
+        let context: Context = [dot(0, 1), dot(0, 3)].into_iter().collect();
+        assert!(context.is_within(3, 1) && context.is_within(4, 2));
+        assert!(!context.is_within(2, 1) && !context.is_within(3, 0));
+    }
+
+    #[test]
     fn counters_at_their_end_do_not_overflow() {
         let mut context = Context::default();
         context.insert(dot(0, u64::MAX));

@@ -7,10 +7,12 @@ use crate::{Agreement, Leaderless, Membership, Safeguard, Safeguards, Versions, 
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, Protocols, Triggers};
+use holdfast_family::generated::{Events, Repertoire};
 use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
@@ -89,6 +91,38 @@ impl Protocols for Leaderless {
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
+    }
+
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let events = [
+            Events::Common,
+            Events::Quorums,
+            Events::Timeouts,
+            Events::SecondTimeout,
+            Events::Clocks,
+        ];
+        let mut repertoire = Repertoire::new(3, &events);
+        repertoire.values = vec![
+            ("n", &["2"]),
+            ("w", &["1", "3"]),
+            ("r", &["1", "3"]),
+            ("versions", &["wall-clock", "commit-wait=1", "hybrid-clock", "siblings"]),
+            ("batch", &["1"]),
+        ];
+        repertoire.needs = vec![
+            ("ties", &["versions=wall-clock", "two-writers"]),
+            ("fallback", &["n=2", "w=1", "r=1", "timeout"]),
+            ("hints", &["fallback=keeps-hints", "n=2", "w=1", "r=1", "second-timeout"]),
+            ("partial", &["timeout"]),
+            ("batch", &["anti-entropy=ranges", "repetition", "another-key"]),
+            ("deletion=reaped-after-a-while", &["delete", "timeout"]),
+        ];
+        repertoire.weight = 5;
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -31,6 +31,8 @@ mod order; // §4 requests to the log
 #[cfg(feature = "model-checking")]
 pub mod properties; // §6 properties
 #[cfg(feature = "model-checking")]
+pub mod promises; // §5 under which settings and faults they are promised
+#[cfg(feature = "model-checking")]
 pub mod witnesses; // §6 witnesses
 #[cfg(feature = "model-checking")]
 mod judging; // §6 predicates of both

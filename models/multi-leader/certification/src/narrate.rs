@@ -66,7 +66,7 @@ impl Narrate for Certification {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED.name {
-            return None;
+            return holdfast_cluster::calm::violation(property, view);
         }
         let mut updates = view.history().acknowledged_updates();
         let (_, update) = updates.find(|(id, record)| {

@@ -10,7 +10,7 @@ use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
 common_properties! { for Certification;
-    EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 properties! { for Certification;

@@ -89,7 +89,7 @@ impl Narrate for Convergent {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != NO_WRITE_GIVES_WAY_UNSEEN.name {
-            return None;
+            return holdfast_cluster::calm::violation(property, view);
         }
         let key = view.running().find_map(|(_, replica)| {
             let mut writes = applied_writes(view, replica);

@@ -11,7 +11,12 @@ pub(super) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
                 && events.iter().all(|event| delivered.contains(event.dot))
         }
         (Message::State(told), Propagation::States) => {
-            policy.merges_once() && told.delivered.is_subset(delivered)
+            // A refusal is an answer without an update.
+            let mut answers = told.answered.iter();
+            let are_known = answers.all(|(client, last)| {
+                receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
+            });
+            policy.merges_once() && told.delivered.is_subset(delivered) && are_known
         }
         // The updates that it asks for may be made later.
         (Message::Have(_), Propagation::Events) => false,

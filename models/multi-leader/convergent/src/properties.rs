@@ -17,7 +17,7 @@ use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
 common_properties! { for Convergent;
-    EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
     REPLICAS_AGREE_IN_THE_END
 }
 

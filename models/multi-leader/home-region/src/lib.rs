@@ -30,6 +30,8 @@ mod obsolete; // §6 messages that exploration may drop
 #[cfg(feature = "model-checking")]
 pub mod properties; // §6 properties
 #[cfg(feature = "model-checking")]
+pub mod promises; // §5 under which settings and faults they are promised
+#[cfg(feature = "model-checking")]
 pub mod witnesses; // §6 witnesses
 #[cfg(feature = "model-checking")]
 mod judging; // §6 predicates of both

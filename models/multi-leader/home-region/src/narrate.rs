@@ -4,7 +4,7 @@ use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use super::state::{Change, Entry};
 use super::{HomeRegion, Message, Record, Replica, Timer};
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Key;
 
 impl Narrate for HomeRegion {
@@ -12,6 +12,10 @@ impl Narrate for HomeRegion {
 
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        holdfast_cluster::calm::violation(property, view)
+    }
 
     fn message(message: &Message) -> String {
         match message {

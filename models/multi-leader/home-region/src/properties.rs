@@ -8,7 +8,7 @@ use holdfast_cluster::judging::{
 use holdfast_cluster::{Property, common_properties, properties};
 
 common_properties! { for HomeRegion;
-    EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 properties! { for HomeRegion;

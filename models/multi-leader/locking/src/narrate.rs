@@ -4,13 +4,17 @@ use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use super::state::Cell;
 use super::{Locking, Message, Replica, Timer};
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
 
 impl Narrate for Locking {
     derived_kinds!();
 
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        holdfast_cluster::calm::violation(property, view)
+    }
 
     fn message(message: &Message) -> String {
         match message {

@@ -9,7 +9,7 @@ use holdfast_cluster::judging::{
 use holdfast_cluster::{Property, common_properties, properties};
 
 common_properties! { for Locking;
-    EVERY_REQUEST_IS_ANSWERED DOUBTS_END QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 properties! { for Locking;

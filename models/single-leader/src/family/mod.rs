@@ -1,5 +1,7 @@
 //! Single-leader replication on the command line.
 
+pub mod repertoire;
+
 use crate::proof::REPLICATED_LOG;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
@@ -12,10 +14,12 @@ use crate::{
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Places, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{ONLY_FAULTS, Protocols, Triggers, applying};
+use holdfast_family::generated::{Events, Repertoire};
 use holdfast_family::trial::Shown;
 use holdfast_prove::theorem::Theorem;
 
@@ -134,9 +138,23 @@ impl Protocols for SingleLeader {
         Some(Deployment::of())
     }
 
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let mut repertoire = repertoire::of_log(repertoire::failover);
+        repertoire.events.push(Events::Members);
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
+    }
+
     fn properties() -> Vec<Property<Self>> {
         [INVARIANTS, ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_REST, ABOUT_HANDLERS, ABOUT_THE_END]
             .concat()
+    }
+
+    fn reads_by_token(&self) -> bool {
+        self.read == ReadRule::FollowerWithToken
     }
 
     fn triggers(&self) -> Triggers {
@@ -204,13 +222,7 @@ impl Protocols for SingleLeader {
                 moving: [1, 2],
                 told: "reads-at-a-deposed-leader",
             },
-            session: match self.read {
-                ReadRule::FollowerWithToken => Session::WithToken,
-                ReadRule::LeaderLocal
-                | ReadRule::Lease { .. }
-                | ReadRule::ReadIndex
-                | ReadRule::FollowerLocal => Session::Plain,
-            },
+            session: if self.reads_by_token() { Session::WithToken } else { Session::Plain },
             // The registry stands for a replicated service that does not fail.
             spared: self.controller().into_iter().chain(self.second_monitor()).collect(),
             invariants: applying(&self, INVARIANTS),

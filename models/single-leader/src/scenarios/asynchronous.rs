@@ -33,7 +33,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
+        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 4;
 
     "follower-reads" [A04 A06]
         "What does a client see that writes at the leader and always reads at one follower?"

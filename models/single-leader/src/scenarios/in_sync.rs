@@ -77,8 +77,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
 
     "last-replica-loses-its-log" [A30]
         "Does an acknowledged write survive if the last in-sync replica loses unsynced data and keeps leading?"
-        without(Safeguard::UncleanLeavesInSync, lazy(2, 1)),
-        controlled(2).with_unclean_crashes(1).with_suspicions(1), ONE_WRITE;
+        without(Safeguard::UncleanLeavesInSync, lazy(2, 2)),
+        controlled(2).with_unclean_crashes(1).with_suspicions(1).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 9;
@@ -104,8 +104,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         lazy(2, 2), controlled(2).with_unclean_crashes(2).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE 7;
-        holds NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        violated SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
 
     "eligible-while-nothing-is-acknowledged" [A33]
         "Can a replica become leader that left the in-sync set when it was too small to acknowledge writes?"

@@ -66,14 +66,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Snapshot and log
         without(Safeguard::SnapshotBeforeLog, SAVING), ONE_CRASH, ADD_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 9;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 9;
 
     "position-is-saved-first"
         "May a replica save the position up to which it has applied the log before the data?"
         without(Safeguard::PositionNotAhead, SAVING), ONE_CRASH, ADD_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
 
     "data-is-saved-first"
         "May a replica save its data before the position up to which it has applied the log?"

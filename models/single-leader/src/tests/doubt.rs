@@ -61,3 +61,25 @@ fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
     assert_eq!(bench.receive(1, holds(4)), Effects::none());
     assert_eq!(bench.positions(), (0, 0), "none of it is an acknowledgement");
 }
+
+#[test]
+fn the_entry_of_an_earlier_return_ends_no_doubt() {
+    let mut bench = forgetful(IN_DOUBT);
+    let earlier = asked(1, ClientId::of(ReplicaId(1)).0, NONCE - 1, write(1));
+    assert_eq!(bench.receive(0, append(1, mark(0, 0), &[earlier], 1)).send, [to(0, holds(1))]);
+}
+
+#[test]
+fn another_return_is_news_to_a_leader() {
+    let mut bench = Bench::leader(IN_DOUBT, 0);
+    bench.receive(1, holds(0));
+    let (epoch, position) = (Epoch(1), at(0));
+    let again = Message::AppendedInDoubt { epoch, position, incarnation: NONCE, nonce: NONCE + 1 };
+    assert!(!IN_DOUBT.is_obsolete(&again, ReplicaId(1), &bench.replica));
+}
+
+#[test]
+fn a_replica_in_doubt_grants_no_pre_vote() {
+    let asking = Message::PreVote { epoch: Epoch(1), last: mark(0, 0) };
+    assert_eq!(forgetful(IN_DOUBT).receive(2, asking).send, []);
+}

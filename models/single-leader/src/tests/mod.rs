@@ -17,6 +17,7 @@ mod dataless;
 mod doubt;
 mod election;
 mod following;
+mod growth;
 mod hand_over;
 mod in_sync;
 mod joint;

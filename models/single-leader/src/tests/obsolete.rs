@@ -222,3 +222,12 @@ fn an_acknowledgement_of_an_evicted_follower_is_not_obsolete() {
     bench.fire(Timer::Evict(ReplicaId(1)));
     assert!(!is_obsolete(&bench, 1, &appended(1, 1)));
 }
+
+#[test]
+fn no_answer_is_obsolete_to_a_leader_that_counts_them() {
+    let mut bench = Bench::leader(SingleLeader { election: Election::PreVote, ..MAJORITY }, 1);
+    for answer in [appended(1, 1), confirmed(1, 0, 0)] {
+        bench.receive(1, answer.clone());
+        assert!(!is_obsolete(&bench, 1, &answer), "{answer:?}");
+    }
+}

@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, mark, request_vote, to};
-use crate::{Contact, Election, Message, Role, SingleLeader, Timer};
+use crate::{Contact, Election, Message, ReadRule, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId};
 
 const PRE_VOTE: SingleLeader =
@@ -117,4 +117,20 @@ fn a_replica_alone_needs_no_agreement() {
     bench.restart();
     bench.fire(Timer::Suspect);
     assert!(matches!(bench.replica().role, Role::Leader(_)));
+}
+
+#[test]
+fn a_heartbeat_between_two_checks_forgets_no_answer() {
+    let mut bench = Bench::leader(PRE_VOTE, 1);
+    bench.receive(2, appended(1, 1));
+    bench.fire(Timer::Heartbeat);
+    bench.fire(Timer::CheckQuorum);
+    assert!(matches!(bench.replica().role, Role::Leader(_)));
+}
+
+#[test]
+fn a_replica_that_has_promised_a_lease_grants_no_pre_vote() {
+    let read = ReadRule::Lease { duration: 1, promise: 3 };
+    let mut bench = Bench::follower(SingleLeader { read, ..PRE_VOTE }, &[1]);
+    assert_eq!(bench.receive(2, pre_vote(1, 1)).send, []);
 }

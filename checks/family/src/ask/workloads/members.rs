@@ -15,7 +15,10 @@ impl<P: Narrate> Plan<'_, P> {
         let suspecting = members.iter().last().filter(|_| *replicas < FEW)?;
         let is_member = |id: &u8| members.contains(ReplicaId(*id));
         let joining = (1..*replicas).filter(|id| !is_member(id)).map(Ask::AddReplica);
+        // A majority of those that stay outnumbers the replicas that may be lost for good.
+        let staying = 2 * usize::from(self.environment.faults.permanent_crashes);
         let leaving = (1..*replicas).rev().filter(is_member).map(Ask::RemoveReplica);
+        let leaving = leaving.take(members.len().saturating_sub(staying));
         let changes = joining.chain(leaving).take(OPERATORS);
         let operators = changes.map(|change| self.client([(change, 0)]));
         let environment =

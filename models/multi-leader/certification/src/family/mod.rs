@@ -7,11 +7,14 @@ use holdfast_cluster::{Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, Triggers};
+use holdfast_family::generated::Repertoire;
 use holdfast_prove::theorem::Theorem;
+use holdfast_single_leader::family::repertoire::{failover, of_log};
 
 /// Invariants of replicas, independent of what clients are told.
 const INVARIANTS: &[Property<Certification>] = &[
@@ -56,6 +59,32 @@ impl Protocols for Certification {
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
+    }
+
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let mut repertoire = of_log(|of: &Self, roles| failover(&of.log, roles));
+        repertoire.needs.push(("certificate", &["transaction", "two-writers"]));
+        // The members of its log do not change.
+        repertoire.values.push(("joining", &[]));
+        // Transactions wait for their decision, and read at their own replica.
+        repertoire.values.insert(0, ("read", &["leader", "lease=1/3"]));
+        repertoire.values.push(("ack-timeout", &["degrade"]));
+        repertoire.of_transactions = &["no-write-skew", "no-read-only-anomaly", "no-long-fork"];
+        repertoire.weight = 6;
+        let heavier = [
+            ("reordering", 4),
+            ("duplicates", 2),
+            ("failover", 6),
+            ("two-writers", 6),
+            ("put-back", 4),
+            ("former-leader", 1),
+        ];
+        repertoire.weights.splice(0..0, heavier);
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -3,8 +3,8 @@
 use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use crate::{Certification, Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Author, ClientId, Outcome, RequestId, Value};
-use holdfast_single_leader::{self as single_leader, Persistence, SingleLeader};
+use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, RequestId, Value};
+use holdfast_single_leader::{self as single_leader, Election, Persistence, SingleLeader};
 
 #[test]
 fn a_session_waits_at_a_replica_that_lacks_what_it_has_seen() {
@@ -117,4 +117,15 @@ fn the_log_hears_from_its_own_disk() {
     let synced = alone.disk.as_ref().and_then(|disk| alone.protocol.synced(disk));
     bench.at(0, |alone| alone.receive(0, synced.expect("the leader waits for it")));
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
+}
+
+#[test]
+fn a_controller_refuses_transactions() {
+    let log = SingleLeader {
+        election: Election::Appointed { unclean: false },
+        ..SingleLeader::majority(2)
+    };
+    let mut bench = Bench::start(Certification { log, ..Certification::write_sets(2) });
+    bench.ask(2, 1, 1, write("x", "1"));
+    assert_eq!(bench.heard(), [(1, Outcome::Refused(Refusal::NotLeader { leader: None }))]);
 }

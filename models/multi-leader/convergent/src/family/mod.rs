@@ -5,10 +5,12 @@ use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::Property;
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Data, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, applying};
+use holdfast_family::generated::{Events, Repertoire};
 use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
@@ -100,6 +102,35 @@ impl Protocols for Convergent {
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
+    }
+
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let events = [Events::Common, Events::ThirdReplica, Events::Clocks, Events::Collections];
+        let mut repertoire = Repertoire::new(2, &events);
+        repertoire.values = vec![("batch", &["1"])];
+        repertoire.needs = vec![
+            ("register", &["two-writers"]),
+            ("counter=additions", &["add"]),
+            ("counter", &["add", "propagation=states"]),
+            ("limit", &["add", "two-writers"]),
+            ("set", &["set"]),
+            ("text", &["text", "two-writers"]),
+            ("collection", &["set", "set=tombstones", "repetition"]),
+            ("delivery=any", &["register=lamport-clock", "lagging"]),
+            (
+                "delivery=fifo",
+                &["register=lamport-clock", "three", "lagging", "read-elsewhere", "two-writers"],
+            ),
+            ("topology", &["three"]),
+        ];
+        // Each copy of a total is added again.
+        repertoire.endless = vec![&["counter=sum-of-totals", "duplicates"]];
+        repertoire.weight = 2;
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -1,7 +1,8 @@
 //! Counters, their limits, and escrow.
 
 use super::bench::{Bench, Updates, add, key, made, receivers};
-use crate::{Change, Convergent, CounterRule, Limit, Message, Propagation, Sum};
+use crate::{Change, Convergent, Counter, CounterRule, Limit, Message, Propagation, Sum};
+use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value};
 
 fn limited(limit: Limit) -> Convergent {
@@ -145,4 +146,35 @@ fn only_a_larger_total_replaces_a_counter_where_the_larger_wins() {
         zero.receive(1, one.state());
         assert_eq!(zero.cell().counter.of(ReplicaId(0)).plus, own_part);
     }
+}
+
+#[test]
+fn a_total_below_the_range_shows_as_its_least_number() {
+    let mut counter = Counter::default();
+    [0, 1].into_iter().for_each(|replica| counter.add(ReplicaId(replica), i64::MIN));
+    assert_eq!(counter.value(), i64::MIN);
+}
+
+#[test]
+fn summing_totals_counts_removals_twice_as_it_does_additions() {
+    let mut counter = Counter::default();
+    counter.add(ReplicaId(0), -2);
+    counter.merge(CounterRule::SumOfTotals, &counter.clone());
+    assert_eq!(counter.value(), -4);
+}
+
+#[test]
+fn a_state_with_a_refusal_is_obsolete_only_once_that_is_known() {
+    let policy = Convergent { propagation: Propagation::States, ..limited(Limit::Escrow) };
+    let [mut zero, mut one] = [0, 1].map(|me| Bench::start(policy, me));
+    let is_obsolete =
+        |state: &Message, at: &Bench| policy.is_obsolete(state, ReplicaId(0), &at.replica);
+    let states = [1, 2].map(|request| {
+        zero.ask(1, request, add(-1));
+        let state = zero.state();
+        assert!(!is_obsolete(&state, &one));
+        one.receive(0, state.clone());
+        state
+    });
+    assert!(states.iter().all(|state| is_obsolete(state, &one)));
 }

@@ -1,7 +1,7 @@
 //! Recovery of a replica whose disk has forgotten updates.
 
 use super::bench::{Bench, Updates, add, made};
-use crate::{Convergent, CounterRule, Durable, Message, Timer};
+use crate::{Convergent, CounterRule, Delivery, Durable, Message, Propagation, Timer};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
@@ -78,4 +78,12 @@ fn a_duplicate_of_a_state_does_not_say_that_its_sender_has_the_shared_one() {
     network.in_flight.extend(states);
     network.deliver_if(|_, to, _| to == 0);
     assert_eq!(network.replicas[0].durable.doubt, Some(NONCE));
+}
+
+#[test]
+fn recovery_needs_states_without_gaps_that_may_be_merged_twice() {
+    let unordered = Convergent { delivery: Delivery::Any, ..THREE };
+    assert!(!unordered.can_recover());
+    assert!(Convergent { propagation: Propagation::States, ..unordered }.can_recover());
+    assert!(!Convergent { counter: CounterRule::SumOfTotals, ..THREE }.can_recover());
 }

@@ -5,10 +5,12 @@ use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
+use holdfast_family::generated::{Events, Repertoire};
 
 /// Invariants of replicas, independent of what clients are told.
 const INVARIANTS: &[Property<HomeRegion>] = &[
@@ -68,6 +70,19 @@ impl Protocols for HomeRegion {
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
+    }
+
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let mut repertoire =
+            Repertoire::new(2, &[Events::Common, Events::ThirdReplica, Events::Timeouts]);
+        repertoire.values = vec![("batch", &["1"])];
+        repertoire.needs = vec![("timeout", &["disaster=take-over"])];
+        repertoire.weight = 2;
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

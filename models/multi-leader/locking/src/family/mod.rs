@@ -6,10 +6,12 @@ use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::{Locking, Safeguard, Safeguards, scenarios, shown};
 use holdfast_cluster::Property;
 
+use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
+use holdfast_family::generated::{Events, Repertoire};
 use holdfast_family::trial::Shown;
 use holdfast_prove::theorem::Theorem;
 
@@ -61,6 +63,34 @@ impl Protocols for Locking {
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
+    }
+
+    fn repertoire() -> Option<Repertoire<Self>> {
+        let events = [Events::Common, Events::ThirdReplica, Events::Timeouts, Events::Clocks];
+        let mut repertoire = Repertoire::new(2, &events);
+        repertoire.values = vec![("lock-life", &["1"])];
+        repertoire.needs = vec![
+            ("conflict=wait", &["lock-life=1", "two-writers"]),
+            ("timeout", &["two-writers"]),
+            ("lock-life", &["two-writers", "tick"]),
+        ];
+        // Each copy of a refused request is a new transaction, and each copy of a question in doubt takes a grant.
+        repertoire.endless = vec![
+            &["duplicates", "diverged"],
+            &["duplicates", "lagging"],
+            &["duplicates", "two-writers"],
+            &["duplicates", "crash"],
+            &["duplicates", "power-failure"],
+            &["duplicates", "disk-loss"],
+            &["duplicates", "put-back"],
+        ];
+        repertoire.weight = 4;
+        repertoire.weights = vec![("two-writers", 3), ("timeout", 1)];
+        Some(repertoire)
+    }
+
+    fn promises() -> &'static [Promise<Self>] {
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

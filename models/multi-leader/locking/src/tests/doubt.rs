@@ -117,3 +117,27 @@ fn a_coordinator_aborts_what_another_replica_has_neither_prepared_nor_applied() 
     network.in_flight.clear();
     assert_eq!(at_rest(network, [1, 2, 0]), [None; 3]);
 }
+
+#[test]
+fn a_recovered_replica_has_the_later_answer_of_each_client() {
+    let mut network = committed(0);
+    let copy = network.replicas[1].durable.clone();
+    network.fire(0, Timer::Repeat);
+    network.deliver();
+    network.ask(0, 1, 2, add(1));
+    network.deliver();
+    network.forget(1, &copy, NONCE);
+    network.deliver();
+    assert_eq!(network.replicas[1].durable.answered, network.replicas[0].durable.answered);
+}
+
+#[test]
+fn states_count_only_after_all_others_have_disregarded_the_old_promises() {
+    let mut network = committed(0);
+    network.forget(1, &Durable::default(), NONCE);
+    for other in [0, 2] {
+        let told = network.replicas[usize::from(other)].receive(1, Message::Recover(NONCE));
+        network.replicas[1].receive(other, told.send[0].1.clone());
+    }
+    assert_eq!(network.replicas[1].durable.doubt, Some(NONCE));
+}

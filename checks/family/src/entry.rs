@@ -1,0 +1,169 @@
+//! A scenario whose protocol's type is erased.
+
+use std::sync::Arc;
+
+use holdfast_cluster::{Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict};
+use holdfast_contract::settings::Table;
+
+use crate::case::Case;
+use crate::error::Failure;
+use crate::explore::{Explorable, Exploration};
+use crate::family::{Protocols, Setting, differences};
+use crate::proved::{Proved, of_scenario};
+use crate::suggest::unknown;
+use crate::verdict::{Judgement, Statement};
+
+/// A scenario.
+#[derive(Clone)]
+pub struct Entry {
+    /// The name of its family.
+    pub family: &'static str,
+    /// The title of its section.
+    pub section: &'static str,
+    /// Its name.
+    pub name: &'static str,
+    /// The known facts that it decides, by number.
+    pub rows: &'static [&'static str],
+    /// The question that it answers.
+    pub question: &'static str,
+    /// The tier, by duration.
+    pub tier: Tier,
+    /// The `Debug` text of the scenario's definition.
+    pub put_as: String,
+    /// The differences between its configuration and the family's default.
+    pub settings: Vec<Setting>,
+    /// The safeguards that are off.
+    pub without: Vec<String>,
+    /// The environment of the replicas.
+    pub environment: Environment,
+    /// The clients with their scripts.
+    pub clients: &'static [Client],
+    /// Its properties that hold for any number of replicas.
+    pub proved: Vec<Proved>,
+    /// Its properties with their claimed verdicts, in the order of judgement. The last is the foundation of the
+    /// search.
+    pub claims: Vec<(Statement, Verdict)>,
+    /// What these properties are about, in the same order.
+    pub subjects: Vec<Subject>,
+    /// Why exploring it makes no sense, if that is known.
+    pub problem: Option<String>,
+    /// The cluster to explore.
+    pub cluster: Arc<dyn Explorable>,
+    /// The same cluster with the safeguard that is off here. `None` if none is off, or several are.
+    pub safeguarded: Option<Safeguarded>,
+}
+
+/// A scenario's cluster with all safeguards, and the properties that are violated without one.
+pub type Safeguarded = Case;
+
+impl Entry {
+    pub(crate) fn new<P: Protocols>(
+        section: &'static str,
+        scenario: &Scenario<P>,
+        table: Option<&Table<P>>,
+    ) -> Self {
+        let claims =
+            scenario.verdicts.iter().map(|(property, verdict)| (Statement::of(property), *verdict));
+        let mut cluster = Cluster::new(scenario);
+        cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
+        Self {
+            family: P::NAME,
+            section,
+            name: scenario.name,
+            rows: scenario.rows,
+            question: scenario.question,
+            tier: scenario.tier,
+            put_as: format!(
+                "{:?} {:?} {:?}",
+                scenario.protocol, scenario.environment, scenario.clients
+            ),
+            settings: differences(table, &scenario.protocol),
+            without: scenario.protocol.without(),
+            environment: scenario.environment,
+            clients: scenario.clients,
+            proved: of_scenario(scenario),
+            claims: claims.chain([(Statement::foundation::<P>(), Verdict::Holds)]).collect(),
+            subjects: cluster.properties.iter().map(Property::subject).collect(),
+            problem: cluster.problem(),
+            cluster: Arc::new(cluster),
+            safeguarded: safeguarded(scenario),
+        }
+    }
+
+    /// Refuses a scenario that makes no sense.
+    pub(crate) fn sensible(&self) -> Result<&Self, Failure> {
+        match &self.problem {
+            Some(problem) => Err(Failure::Usage(format!("scenario {}: {problem}", self.name))),
+            None => Ok(self),
+        }
+    }
+
+    /// Compares a search of its cluster with its claims.
+    #[must_use]
+    pub fn judgement(&self, exploration: Exploration) -> Judgement {
+        Judgement::new(exploration, self.claims.iter().map(|(what, claim)| (*what, Some(*claim))))
+    }
+
+    /// Its cluster and properties, without claims.
+    #[must_use]
+    pub fn case(&self) -> Case {
+        let statements = self.claims.iter().map(|(statement, _)| *statement).collect();
+        Case { name: self.name, statements, cluster: Arc::clone(&self.cluster) }
+    }
+
+    /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one of its
+    /// properties.
+    #[must_use]
+    pub fn matches(&self, filter: &str) -> bool {
+        let filter = filter.to_lowercase();
+        self.terms().any(|term| term.to_lowercase().contains(&filter))
+    }
+
+    /// The names of its family, itself, its section, rows and properties.
+    pub fn terms(&self) -> impl Iterator<Item = &'static str> {
+        let properties = self.claims.iter().map(|(statement, _)| statement.name);
+        [self.family, self.name, self.section]
+            .into_iter()
+            .chain(self.rows.iter().copied())
+            .chain(properties)
+    }
+
+    /// The index of the property called `name`.
+    ///
+    /// # Errors
+    /// If the scenario judges no such property.
+    pub fn property(&self, name: &str) -> Result<usize, Failure> {
+        let names = || self.claims.iter().map(|(statement, _)| statement.name);
+        names().position(|other| other == name).ok_or_else(|| {
+            let what = format!("property of {}", self.name);
+            Failure::Usage(unknown(&what, name, names()))
+        })
+    }
+
+    /// The most interesting property: the first that is violated, else the first that is reached, else the first.
+    #[must_use]
+    pub fn most_telling(&self) -> usize {
+        let first = |wanted: fn(Verdict) -> bool| {
+            self.claims.iter().position(|(_, verdict)| wanted(*verdict))
+        };
+        first(|verdict| matches!(verdict, Verdict::Violated { .. }))
+            .or_else(|| first(|verdict| verdict == Verdict::Reached))
+            .unwrap_or_default()
+    }
+}
+
+fn safeguarded<P: Protocols>(scenario: &Scenario<P>) -> Option<Safeguarded> {
+    let [_] = <[String; 1]>::try_from(scenario.protocol.without()).ok()?;
+    let is_violated = |verdict| matches!(verdict, Verdict::Violated { .. });
+    let violated = scenario.verdicts.iter().filter(|(_, verdict)| is_violated(*verdict));
+    let mut cluster = Cluster::new(scenario);
+    cluster.protocol = cluster.protocol.with_all_safeguards();
+    cluster.properties = violated.map(|(property, _)| *property).collect();
+    Some(Case::of(scenario.name, cluster))
+}
+
+impl std::fmt::Debug for Entry {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Entry").field("name", &self.name).finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,235 @@
+//! The features of one protocol, and sets of them.
+
+use holdfast_cluster::interned;
+use holdfast_contract::settings::Deployment;
+
+use super::Repertoire;
+use super::events::{Described, EVENTS, Event};
+use crate::error::Failure;
+use crate::family::Protocols;
+use crate::suggest::unknown;
+
+/// The weight of a client that writes once.
+const WRITER: i8 = 3;
+
+/// Some features of one protocol, a bit for each.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Set(u128);
+
+impl Set {
+    pub(super) const EMPTY: Self = Self(0);
+
+    pub(super) const fn of(feature: usize) -> Self {
+        Self(1 << feature)
+    }
+
+    pub(super) const fn contains(self, feature: usize) -> bool {
+        self.0 >> feature & 1 == 1
+    }
+
+    pub(super) const fn union(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    pub(super) const fn intersection(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
+    pub(super) const fn difference(self, other: Self) -> Self {
+        Self(self.0 & !other.0)
+    }
+
+    pub(super) const fn is_subset(self, other: Self) -> bool {
+        self.0 & !other.0 == 0
+    }
+
+    pub(super) const fn len(self) -> usize {
+        self.0.count_ones() as usize
+    }
+
+    /// Its subsets of `size` features.
+    pub(super) fn subsets(self, size: usize) -> Vec<Self> {
+        let Some(smaller) = size.checked_sub(1) else { return vec![Self::EMPTY] };
+        let (mut later, mut subsets) = (self, Vec::new());
+        while let Some(first) = later.next() {
+            subsets
+                .extend(later.subsets(smaller).into_iter().map(|rest| rest.union(Self::of(first))));
+        }
+        subsets
+    }
+}
+
+/// The indices of its features, in order.
+impl Iterator for Set {
+    type Item = usize;
+
+    fn next(&mut self) -> Option<usize> {
+        let first = (self.0 != 0).then(|| self.0.trailing_zeros() as usize)?;
+        self.0 &= self.0 - 1;
+        Some(first)
+    }
+}
+
+impl FromIterator<usize> for Set {
+    fn from_iter<I: IntoIterator<Item = usize>>(features: I) -> Self {
+        features.into_iter().fold(Self::EMPTY, |set, feature| set.union(Self::of(feature)))
+    }
+}
+
+/// An event, or a value of a setting.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Feature {
+    pub(super) name: &'static str,
+    pub(super) what: What,
+    /// About the binary logarithm of the factor by which it multiplies the states.
+    weight: i8,
+    /// The features that exclude it.
+    pub(super) rivals: Set,
+    /// The features without which it does not act, as far as they are known without a trial.
+    pub(super) needs: Set,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum What {
+    Event(&'static Described),
+    Setting(&'static str, &'static str),
+}
+
+impl What {
+    const fn subject(self) -> &'static str {
+        match self {
+            Self::Event(event) => event.subject,
+            Self::Setting(name, _) => name,
+        }
+    }
+}
+
+/// All features of one protocol: its events, and then the values of its settings that nodes do not have by default.
+#[derive(Debug)]
+pub(super) struct Features {
+    all: Vec<Feature>,
+    /// The combinations whose worlds have no end.
+    endless: Vec<Set>,
+    /// The weight of the world without features.
+    weight: i8,
+}
+
+impl Features {
+    pub(super) fn of<P: Protocols>(deployment: &Deployment<P>, repertoire: &Repertoire<P>) -> Self {
+        let events = EVENTS.iter().filter(|event| repertoire.events.contains(&event.group));
+        let mut all: Vec<_> = events.map(|event| (event.name, What::Event(event))).collect();
+        let usual = deployment.model(repertoire.replicas, &[]).ok();
+        for setting in deployment.settings() {
+            let listed = repertoire.values.iter().find(|(name, _)| *name == setting.name);
+            let values = match listed {
+                Some((_, values)) => values,
+                None if setting.names.is_empty() => &["1", "2"][..],
+                None => &setting.names,
+            };
+            let usual = usual.as_ref().and_then(|usual| setting.get(usual));
+            for value in values.iter().filter(|value| usual.as_deref() != Some(**value)) {
+                let name = interned(&format!("{}={value}", setting.name));
+                all.push((name, What::Setting(setting.name, value)));
+            }
+        }
+        assert!(all.len() <= u128::BITS as usize, "a set has a bit for each feature");
+        let matching = |is_wanted: &dyn Fn(&'static str, What) -> bool| -> Set {
+            (0..all.len()).filter(|at| is_wanted(all[*at].0, all[*at].1)).collect()
+        };
+        let feature = |&(name, what): &(&'static str, What)| {
+            let is_event = |what| matches!(what, What::Event(_));
+            let rivals = matching(&|other, of| {
+                other != name && of.subject() == what.subject() && is_event(of) == is_event(what)
+            });
+            let is_for_it = |key: &str| key == name || !is_event(what) && key == what.subject();
+            let listed = repertoire.needs.iter().find(|(key, _)| is_for_it(key));
+            let needs = matching(&|other, of| match (what, of) {
+                (What::Event(event), What::Event(of))
+                    if event.event.needs().contains(&of.event) =>
+                {
+                    true
+                }
+                _ => listed.is_some_and(|(_, needs)| needs.contains(&other)),
+            });
+            let weight = match (repertoire.weights.iter().find(|(key, _)| *key == name), what) {
+                (Some((_, weight)), _) => *weight,
+                (None, What::Event(event)) => event.weight,
+                (None, What::Setting(..)) => 0,
+            };
+            Feature { name, what, weight, rivals, needs }
+        };
+        let endless =
+            repertoire.endless.iter().map(|names| matching(&|name, _| names.contains(&name)));
+        Self {
+            all: all.iter().map(feature).collect(),
+            endless: endless.collect(),
+            weight: repertoire.weight,
+        }
+    }
+
+    pub(super) fn all(&self) -> &[Feature] {
+        &self.all
+    }
+
+    /// The events in `set`, with their indices.
+    pub(super) fn events(&self, set: Set) -> impl Iterator<Item = (usize, &'static Described)> {
+        set.filter_map(|at| match self.all[at].what {
+            What::Event(event) => Some((at, event)),
+            What::Setting(..) => None,
+        })
+    }
+
+    /// Those of the `wanted` events that the protocol has.
+    pub(super) fn those(&self, wanted: &[Event]) -> Set {
+        let events = self.events((0..self.all.len()).collect());
+        events.filter(|(_, it)| wanted.contains(&it.event)).map(|(at, _)| at).collect()
+    }
+
+    pub(super) fn has(&self, set: Set, wanted: Event) -> bool {
+        self.events(set).any(|(_, event)| event.event == wanted)
+    }
+
+    /// The settings in `set`, as names with values.
+    pub(super) fn settings(&self, set: Set) -> Vec<(&'static str, &'static str)> {
+        let setting = |at: usize| match self.all[at].what {
+            What::Setting(name, value) => Some((name, value)),
+            What::Event(_) => None,
+        };
+        set.filter_map(setting).collect()
+    }
+
+    /// Whether no feature in `set` excludes another one.
+    pub(super) fn fit(&self, mut set: Set) -> bool {
+        let all = set;
+        set.all(|at| self.all[at].rivals.intersection(all) == Set::EMPTY)
+    }
+
+    /// About the binary logarithm of the number of states in the world of `set`.
+    pub(super) fn weight(&self, set: Set) -> i8 {
+        if self.endless.iter().any(|endless| endless.is_subset(set)) {
+            return i8::MAX;
+        }
+        let events: Vec<_> = self.events(set).map(|(_, event)| *event).collect();
+        let without_writer = if Event::have_a_writer(&events) { 0 } else { WRITER };
+        set.fold(self.weight - without_writer, |sum, at| sum.saturating_add(self.all[at].weight))
+    }
+
+    /// The names of the features in `set`, with `+` between them.
+    pub(super) fn spelt(&self, set: Set) -> String {
+        set.map(|at| self.all[at].name).collect::<Vec<_>>().join("+")
+    }
+
+    /// The set that [`Self::spelt`] spells so.
+    pub(super) fn read(&self, names: &str) -> Result<Set, Failure> {
+        let find = |name: &str| {
+            self.all.iter().position(|feature| feature.name == name).ok_or_else(|| {
+                Failure::Usage(unknown(
+                    "feature",
+                    name,
+                    self.all.iter().map(|feature| feature.name),
+                ))
+            })
+        };
+        names.split('+').filter(|name| !name.is_empty()).map(find).collect()
+    }
+}

@@ -1,0 +1,135 @@
+//! Generated worlds: small worlds that no person wrote, on top of what nodes run.
+//!
+//! A *feature* is a value of a setting, or an event: a fault, a kind of request, a prepared state, or what an operator does.
+//! A world has a few features, and is named after them: `single-leader:join+read+read=lease=1/3`. In it, every property
+//! is judged that its configuration promises under its faults.
+//!
+//! `events` lists the events, `sketch` and `setup` turn features into a world, `trial` finds a run in which they all act,
+//! and `plan` chooses worlds until every pair or triple of features has acted together in one.
+
+mod events;
+mod everything;
+mod features;
+mod generator;
+mod plan;
+mod setup;
+mod sketch;
+mod trial;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::Arc;
+
+use holdfast_cluster::Tier;
+
+pub use crate::repertoire::{Events, Failover, Repertoire, Roles};
+pub use plan::Coverage;
+
+use crate::entry::Entry;
+use crate::error::Failure;
+use crate::family::Protocols;
+use events::Event;
+use features::{Set, What};
+use generator::{Generator, Typed};
+use trial::Trial;
+
+/// The title of the section that generated worlds stand in.
+pub const SECTION: &str = "Generated worlds";
+
+/// The word for all generated worlds on command lines.
+pub const GENERATED: &str = "generated";
+
+/// The part of a name by which a world is one for long walks.
+pub const EVERYTHING: &str = ":everything";
+
+/// The character between the name of a family and the features of one of its worlds.
+pub const SEPARATOR: char = ':';
+
+/// The least number of worlds for long walks with the nodes' own settings.
+const FEWEST_WALKED: usize = 18;
+
+/// The generated worlds of one family.
+#[derive(Clone)]
+pub struct Generated(Arc<dyn Generator>);
+
+/// The worlds of one tier, and what they cover.
+#[derive(Debug)]
+pub struct Plan {
+    /// The combinations of features.
+    pub coverage: Coverage,
+    of: Generated,
+    tier: Tier,
+    worlds: Vec<(Set, Trial)>,
+}
+
+impl Plan {
+    /// The worlds, made one at a time: the thorough tier has too many to keep.
+    pub fn worlds(&self) -> impl Iterator<Item = Entry> {
+        self.worlds.iter().filter_map(|(set, trial)| self.of.0.entry(*set, trial, self.tier).ok())
+    }
+}
+
+impl Generated {
+    pub(crate) fn of<P: Protocols>() -> Option<Self> {
+        Some(Self(Arc::new(Typed::<P>::new()?)))
+    }
+
+    /// The names of all features.
+    #[must_use]
+    pub fn features(&self) -> Vec<&'static str> {
+        self.0.features().all().iter().map(|feature| feature.name).collect()
+    }
+
+    /// Worlds for every pair of features in the quick tier, and for every triple in the thorough one. The same handlers always
+    /// give the same plan.
+    #[must_use]
+    pub fn plan(&self, tier: Tier) -> Plan {
+        let (worlds, coverage) = plan::plan(&*self.0, tier);
+        Plan { coverage, of: self.clone(), tier, worlds }
+    }
+
+    /// The worlds of long walks, each with all faults at once: as many with the nodes' own settings as with others. They are
+    /// too large to exhaust.
+    #[must_use]
+    pub fn walked(&self) -> Vec<Entry> {
+        let features = self.0.features();
+        let is_setting = |at: &usize| matches!(features.all()[*at].what, What::Setting(..));
+        let settings = (0..features.all().len()).filter(is_setting).map(|at| {
+            features.all()[at].needs.filter(is_setting).collect::<Set>().union(Set::of(at))
+        });
+        let settings: Vec<_> = settings.collect();
+        let each = settings.iter().cycle().take(settings.len().max(FEWEST_WALKED));
+        let sets = each.flat_map(|settings| [Set::EMPTY, *settings]).enumerate().map(
+            |(number, settings)| {
+                // The lists have lengths without a common factor, so their combinations vary.
+                let events = Event::VARYING.map(|events| events[number / 2 % events.len()]);
+                settings.union(features.those(&events)).union(features.those(&[Event::Everything]))
+            },
+        );
+        let sets: BTreeSet<_> = sets.collect();
+        sets.into_iter()
+            .filter_map(|set| self.0.entry(set, &Trial::default(), Tier::Thorough).ok())
+            .collect()
+    }
+
+    /// The world with these features, whose names have `+` between them.
+    ///
+    /// # Errors
+    /// If there is no such feature, or nodes do not run the features together.
+    pub fn world(&self, features: &str) -> Result<Entry, Failure> {
+        let set = self.0.features().read(features)?;
+        let is_walked = self.0.features().has(set, Event::Everything);
+        let trial = if is_walked {
+            Trial::default()
+        } else {
+            self.0.trial(set, trial::PATIENT).map_err(Failure::Usage)?
+        };
+        self.0.entry(set, &trial, Tier::Quick).map_err(Failure::Usage)
+    }
+}
+
+impl fmt::Debug for Generated {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Generated").field(&self.features()).finish()
+    }
+}

@@ -1,0 +1,318 @@
+//! The choice of worlds: a greedy covering array (Cohen, Dalal, Fredman and Patton, *The AETG system*, 1997).
+//!
+//! A world *covers* a combination of features if they act in one run of it, and if it makes every promise that the
+//! combination makes by itself. A combination of events is covered only with the nodes' own settings, and
+//! none by a world that is split, or has lost a member, unless that is part of it.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use holdfast_cluster::Tier;
+
+use super::events::Event;
+use super::features::{Features, Set};
+use super::generator::{Generator, Made};
+use super::trial::{HASTY, PATIENT, Trial};
+use crate::explore::interrupt;
+
+/// The limits of a tier.
+struct Limits {
+    /// The number of features in a combination.
+    strength: usize,
+    /// The weight up to which a world takes further features.
+    filled: i8,
+    /// The weight beyond which a world is lean, if the protocol allows.
+    whole: i8,
+    /// The weight beyond which a world is too large to exhaust in the tier's time.
+    heaviest: i8,
+}
+
+const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 14 };
+const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 20, ..PAIRS };
+const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
+
+/// The numbers of features, and of events among them, up to which a world takes further ones.
+const MOST_FEATURES: usize = 9;
+const MOST_EVENTS: usize = 4;
+
+/// What became of the combinations of a protocol's features: its pairs, or its triples.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// The number of features.
+    pub features: usize,
+    /// The number of combinations that a world covers.
+    pub covered: usize,
+    /// The number of combinations that nodes do not run, such as two values of one setting.
+    pub impossible: usize,
+    /// The combinations whose features did not act together in any trial: mostly, one leaves the other nothing to do.
+    pub idle: Vec<String>,
+    /// The combinations whose smallest world is too large to exhaust, or has no end.
+    pub too_large: Vec<String>,
+    /// The features that act in no world.
+    pub never_acting: Vec<&'static str>,
+}
+
+/// The worlds of a tier, and what they cover. The thorough tier also has the pairs that are too large for the quick one.
+/// After Ctrl-C, the plan is incomplete.
+pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<(Set, Trial)>, Coverage) {
+    match tier {
+        Tier::Quick => Planner::new(generator, &PAIRS).plan(|_| true),
+        Tier::Thorough => {
+            let (mut worlds, _) =
+                Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > PAIRS.heaviest);
+            let (more, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
+            let large: BTreeSet<_> = worlds.iter().map(|(world, _)| *world).collect();
+            worlds.extend(more.into_iter().filter(|(world, _)| !large.contains(world)));
+            (worlds, coverage)
+        }
+    }
+}
+
+struct Planner<'a> {
+    generator: &'a dyn Generator,
+    features: &'a Features,
+    limits: &'a Limits,
+    /// The features that nodes run, and the events among them.
+    all: Set,
+    events: Set,
+    /// The feature that makes a world smaller, if the protocol has it.
+    lean: Set,
+    impairing: Set,
+    /// For each feature, the others without which it does not act.
+    needs: Vec<Set>,
+    /// For each combination without one of its features, the features that complete it to one that is still open.
+    open: BTreeMap<Set, Set>,
+    promises: BTreeMap<Set, Option<Made>>,
+    /// The trials so far, with their number of runs.
+    tried: BTreeSet<(Set, u64)>,
+    kept: BTreeSet<Set>,
+    worlds: Vec<(Set, Trial)>,
+    covered: BTreeSet<Set>,
+    acted: Set,
+    idle: Vec<Set>,
+    too_large: Vec<Set>,
+    coverage: Coverage,
+}
+
+impl<'a> Planner<'a> {
+    fn new(generator: &'a dyn Generator, limits: &'a Limits) -> Self {
+        let features = generator.features();
+        let all: Set = (0..features.all().len()).collect();
+        let lean = features.those(&[Event::Lean]);
+        let all = all.difference(lean).difference(features.those(&[Event::Everything]));
+        let mut planner = Self {
+            generator,
+            features,
+            limits,
+            all,
+            lean,
+            impairing: features.those(&Event::IMPAIRING),
+            events: features.events(all).map(|(at, _)| at).collect(),
+            needs: features.all().iter().map(|feature| feature.needs).collect(),
+            open: BTreeMap::new(),
+            promises: BTreeMap::new(),
+            tried: BTreeSet::new(),
+            kept: BTreeSet::new(),
+            worlds: Vec::new(),
+            covered: BTreeSet::new(),
+            acted: Set::EMPTY,
+            idle: Vec::new(),
+            too_large: Vec::new(),
+            coverage: Coverage::default(),
+        };
+        planner.all = all.filter(|at| planner.promises_of(Set::of(*at)).is_some()).collect();
+        planner.coverage.features = planner.all.len();
+        planner.find_needs();
+        planner
+    }
+
+    /// Covers the combinations whose smallest worlds have a weight that `is_wanted`.
+    fn plan(mut self, is_wanted: impl Fn(i8) -> bool) -> (Vec<(Set, Trial)>, Coverage) {
+        let features = self.features;
+        let mut combinations = self.all.subsets(self.limits.strength);
+        combinations.retain(|it| is_wanted(features.weight(self.smallest(*it))));
+        // Events first; then the heavy ones, whose worlds cover light ones on the way.
+        combinations.sort_by_cached_key(|it| {
+            (!it.is_subset(self.events), Reverse(features.weight(self.with_needs(*it))))
+        });
+        combinations.iter().for_each(|combination| self.open(*combination));
+        for combination in combinations.into_iter().take_while(|_| !interrupt::is_raised()) {
+            self.cover(combination);
+        }
+        let Self { worlds, mut coverage, all, acted, idle, too_large, covered, .. } = self;
+        let left = |sets: Vec<Set>| -> Vec<_> {
+            sets.into_iter()
+                .filter(|it| !covered.contains(it))
+                .map(|it| features.spelt(it))
+                .collect()
+        };
+        (coverage.idle, coverage.too_large) = (left(idle), left(too_large));
+        coverage.covered = covered.len();
+        if !interrupt::is_raised() {
+            coverage.never_acting =
+                all.difference(acted).map(|at| features.all()[at].name).collect();
+        }
+        (worlds, coverage)
+    }
+
+    /// Gives each setting of which nothing is known the lightest event with which it acts, if it needs one.
+    fn find_needs(&mut self) {
+        let settings = self.all.difference(self.events);
+        let mut unknown: Set = settings.filter(|at| self.needs[*at] == Set::EMPTY).collect();
+        let mut contexts: Vec<_> = self.events.map(|at| self.with_needs(Set::of(at))).collect();
+        contexts.sort_by_key(|context| self.features.weight(*context));
+        for context in std::iter::once(Set::EMPTY).chain(contexts) {
+            if unknown == Set::EMPTY {
+                return;
+            }
+            for setting in self.generator.acting(context, unknown, HASTY) {
+                self.needs[setting] = context;
+                unknown = unknown.difference(Set::of(setting));
+            }
+        }
+    }
+
+    /// `set` with what its features need, and what those of them need that are events, as far as that fits.
+    fn with_needs(&self, set: Set) -> Set {
+        let with = |grown: Set, needed: usize| {
+            let fits = self.features.all()[needed].rivals.intersection(grown) == Set::EMPTY;
+            if fits { grown.union(Set::of(needed)) } else { grown }
+        };
+        let grown = set.flat_map(|at| self.needs[at]).fold(set, with);
+        grown.intersection(self.events).flat_map(|at| self.needs[at]).fold(grown, with)
+    }
+
+    fn smallest(&self, combination: Set) -> Set {
+        let whole = self.with_needs(combination);
+        if self.features.weight(whole) > self.limits.whole { whole.union(self.lean) } else { whole }
+    }
+
+    /// The promises in the smallest world of `set`. `None` if nodes do not run it.
+    fn promises_of(&mut self, set: Set) -> Option<Made> {
+        self.promises_in(self.with_needs(set))
+    }
+
+    fn promises_in(&mut self, world: Set) -> Option<Made> {
+        let generator = self.generator;
+        *self.promises.entry(world).or_insert_with(|| generator.promises(world).ok())
+    }
+
+    fn open(&mut self, combination: Set) {
+        if !self.features.fit(combination) || self.promises_of(combination).is_none() {
+            self.coverage.impossible += 1;
+            return;
+        }
+        for last in combination.map(Set::of) {
+            let completing = self.open.entry(combination.difference(last)).or_default();
+            *completing = completing.union(last);
+        }
+    }
+
+    fn close(&mut self, combination: Set) {
+        for last in combination.map(Set::of) {
+            self.open
+                .entry(combination.difference(last))
+                .and_modify(|it| *it = it.difference(last));
+        }
+    }
+
+    fn is_open(&self, combination: Set) -> bool {
+        combination.take(1).any(|first| {
+            let completing = self.open.get(&combination.difference(Set::of(first)));
+            completing.is_some_and(|completing| completing.contains(first))
+        })
+    }
+
+    /// Adds a world that covers `combination`: one with further features, or else its smallest.
+    fn cover(&mut self, combination: Set) {
+        if !self.is_open(combination) {
+            return;
+        }
+        let smallest = self.smallest(combination);
+        if self.features.weight(smallest) > self.limits.heaviest {
+            self.too_large.push(combination);
+            return self.close(combination);
+        }
+        let filled = self.filled(smallest, combination.is_subset(self.events));
+        for (world, runs) in [(filled, HASTY), (smallest, PATIENT)] {
+            if self.is_open(combination) && self.tried.insert((world, runs)) {
+                self.try_world(world, runs, combination);
+            }
+        }
+        if self.is_open(combination) {
+            self.idle.push(combination);
+            self.close(combination);
+        }
+    }
+
+    /// `world` with the features that complete the most open combinations, as long as it keeps its promises.
+    fn filled(&mut self, mut world: Set, only_events: bool) -> Set {
+        let made = self.promises_in(world);
+        let heaviest = self.limits.filled.max(self.features.weight(world));
+        let mut candidates = if only_events { self.events } else { self.all }.difference(world);
+        while world.len() < MOST_FEATURES {
+            let mut gains = vec![0; self.needs.len()];
+            for part in world.subsets(self.limits.strength - 1) {
+                let completing = self.open.get(&part).copied().unwrap_or_default();
+                completing.intersection(candidates).for_each(|at| gains[at] += 1);
+            }
+            let mut best: Vec<_> = candidates.filter(|at| gains[*at] > 0).collect();
+            best.sort_by_key(|at| Reverse(gains[*at]));
+            let mut larger = None;
+            for at in best {
+                candidates = candidates.difference(Set::of(at));
+                let grown = world.union(self.with_needs(Set::of(at)));
+                let is_made = |promises: Option<Made>| {
+                    promises.zip(made).is_some_and(|(it, made)| made & !it == 0)
+                };
+                if self.features.weight(grown) <= heaviest
+                    && grown.difference(world).intersection(self.impairing) == Set::EMPTY
+                    && grown.intersection(self.events).len()
+                        <= MOST_EVENTS.max(world.intersection(self.events).len())
+                    && self.features.fit(grown)
+                    && is_made(self.promises_of(Set::of(at)))
+                    && is_made(self.promises_in(grown))
+                {
+                    larger = Some(grown);
+                    break;
+                }
+            }
+            let Some(larger) = larger else { break };
+            (world, candidates) = (larger, candidates.difference(larger));
+        }
+        world
+    }
+
+    /// Keeps `world` if it covers `wanted`.
+    fn try_world(&mut self, world: Set, runs: u64, wanted: Set) {
+        let Some(made) = self.promises_in(world) else { return };
+        let Ok(trial) = self.generator.trial(world, runs) else { return };
+        if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {
+            return;
+        }
+        for acted in &trial.acted {
+            self.acted = self.acted.union(*acted);
+            let settings = world.difference(self.events).difference(self.lean);
+            let impairing = world.intersection(self.impairing);
+            for combination in acted.difference(self.lean).subsets(self.limits.strength) {
+                let masks = if combination.is_subset(self.events) {
+                    settings.union(impairing)
+                } else {
+                    impairing
+                };
+                let is_masked = !masks.is_subset(self.with_needs(combination));
+                if !is_masked
+                    && !self.covered.contains(&combination)
+                    && self.promises_of(combination).is_some_and(|its| its & !made == 0)
+                {
+                    self.close(combination);
+                    self.covered.insert(combination);
+                }
+            }
+        }
+        if self.kept.insert(world) {
+            self.worlds.push((world, trial));
+        }
+    }
+}

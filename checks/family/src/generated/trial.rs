@@ -1,0 +1,184 @@
+//! Trials: a few random runs through a world, as witnesses that its features act together.
+//!
+//! An event acts when it happens. A setting acts once the same steps lead to other messages, replies or disks than they do
+//! with the nodes' own value.
+
+use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, Narrate, State, View};
+use holdfast_contract::protocol::Purpose;
+use holdfast_contract::vocabulary::{Outcome, Refusal};
+
+use super::events::{Event, Sign};
+use super::features::{Features, Set};
+use super::setup::Setup;
+use crate::explore::Random;
+
+/// The number of runs through a world whose features have other worlds to act in, and through one that is their last.
+pub(super) const HASTY: u64 = 4;
+pub(super) const PATIENT: u64 = 24;
+
+/// The steps of one run at most.
+const LONGEST: usize = 120;
+
+/// The result of a trial.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Trial {
+    /// The features that acted, in each run.
+    pub(super) acted: Vec<Set>,
+    /// Whether in some run every fault happened, and every client was answered.
+    pub(super) is_complete: bool,
+}
+
+/// A world on trial.
+pub(super) struct Tried<'a, P: Narrate> {
+    pub(super) features: &'a Features,
+    pub(super) set: Set,
+    pub(super) setup: &'a Setup,
+    pub(super) cluster: &'a Cluster<P>,
+    /// For each setting, the same cluster with the nodes' own value. Settings without one always act.
+    pub(super) twins: Vec<(usize, Option<Cluster<P>>)>,
+}
+
+impl<P: Narrate> Tried<'_, P> {
+    /// Takes up to `runs` runs, until all features act in one, and one is complete. None acts if the preparation fails.
+    pub(super) fn trial(&self, runs: u64) -> Trial {
+        let mut trial = Trial::default();
+        let Some(first) = self.cluster.prepared_state() else { return trial };
+        let all = self.twins.iter().map(|(at, _)| *at).collect::<Set>().union(self.set);
+        for seed in 0..runs {
+            let (acted, last) = self.run(first.clone(), Random(seed));
+            // The search has to see a panic.
+            let acted = if last.panicked.is_some() { all } else { acted };
+            trial.acted.push(acted);
+            trial.is_complete |= View::new(self.cluster, &last).clients_are_done()
+                && last.budget == FaultBudget::NONE
+                && last.places.iter().all(|place| place.disk.copied.is_none());
+            if acted == all && trial.is_complete {
+                break;
+            }
+        }
+        trial
+    }
+
+    fn run(&self, mut state: State<P>, mut random: Random) -> (Set, State<P>) {
+        let given = self.features.events(self.set).filter(|(_, event)| event.sign == Sign::Given);
+        let without_twin = self.twins.iter().filter(|(_, twin)| twin.is_none());
+        let mut acted: Set =
+            given.map(|(at, _)| at).chain(without_twin.map(|(at, _)| *at)).collect();
+        // Some runs have their faults early, and some late.
+        let calm = 1 + 3 * random.below(3);
+        let twins =
+            self.twins.iter().filter_map(|(at, twin)| Some((*at, twin.as_ref()?, state.clone())));
+        let mut twins: Vec<_> = twins.collect();
+        for _ in 0..LONGEST {
+            let Some((action, next)) = self.step(&state, calm, &mut random) else { break };
+            let events = self.features.events(self.set.difference(acted));
+            let events =
+                events.filter(|(_, it)| self.shows(it.event, it.sign, &state, &action, &next));
+            let events: Set = events.map(|(at, _)| at).collect();
+            let parted =
+                twins.extract_if(.., |(_, twin, own)| !keeps_up(twin, own, &action, &next));
+            acted = acted.union(events).union(parted.map(|(at, ..)| at).collect());
+            state = next;
+        }
+        (acted, state)
+    }
+
+    /// A random action that changes the state. A fault is `calm` times less likely than another one.
+    fn step(
+        &self,
+        state: &State<P>,
+        calm: usize,
+        random: &mut Random,
+    ) -> Option<(Action<P>, State<P>)> {
+        let mut actions = Vec::new();
+        self.cluster.actions(state, &mut actions);
+        while !actions.is_empty() {
+            let at = random.below(actions.len());
+            if actions[at].is_fault(self.cluster) && random.below(calm) > 0 {
+                continue;
+            }
+            let action = actions.swap_remove(at);
+            if let Some(next) = self.cluster.next_state(state, &action) {
+                return Some((action, next));
+            }
+        }
+        None
+    }
+
+    fn shows(
+        &self,
+        event: Event,
+        sign: Sign,
+        before: &State<P>,
+        action: &Action<P>,
+        after: &State<P>,
+    ) -> bool {
+        let timer = match action {
+            Action::Fire { replica, timer } => {
+                Some((*replica, self.cluster.protocol.purpose(*timer)))
+            }
+            _ => None,
+        };
+        match sign {
+            Sign::Given => true,
+            Sign::Step(kind) => Kind::of(action) == kind,
+            Sign::Repetition => timer.is_some_and(|(_, purpose)| purpose == Purpose::Progress),
+            Sign::Suspicion { is_at_server } => timer.is_some_and(|(replica, purpose)| {
+                let [was, is] = [before, after]
+                    .map(|of| of.place(replica).process.as_ref().map(|it| &it.replica));
+                purpose == Purpose::Suspicion
+                    && (replica == self.setup.server) == is_at_server
+                    && (was != is || before.network != after.network)
+            }),
+            Sign::LastSuspicion => after.budget.suspicions == 0,
+            Sign::Requests => self.takes_up(event, before, action, after),
+        }
+    }
+
+    /// Whether a replica takes up the last request that `event` adds. An operator's change has to succeed, unless the
+    /// cluster is impaired. A follower that sends a reader on has done its part.
+    fn takes_up(
+        &self,
+        event: Event,
+        before: &State<P>,
+        action: &Action<P>,
+        after: &State<P>,
+    ) -> bool {
+        let mut requests = self.setup.requests.iter().filter(|(of, ..)| *of == event);
+        let is_impaired = Event::IMPAIRING.iter().any(|event| self.features.has(self.set, *event));
+        let request = if is_impaired { requests.next() } else { requests.next_back() };
+        let Some(&(_, client, step)) = request else { return false };
+        if self.setup.clients[client].script[step].directive().is_some() && !is_impaired {
+            let last = after.history.sessions()[client].last();
+            return after.clients[client].next > step
+                && last.is_some_and(|it| it.is_acknowledged());
+        }
+        let is_it = |address| matches!(address, Address::Client(id) if id.0 == client as u64);
+        let is_turned_away = after.network.iter().any(|sent| match &sent.body {
+            Body::Reply(reply) if is_it(sent.to) => matches!(
+                reply.outcome,
+                Outcome::Refused(
+                    Refusal::NotLeader { .. } | Refusal::Unsupported | Refusal::ChangeImpossible
+                )
+            ),
+            Body::Reply(_) | Body::Request(_) | Body::Message(_) => false,
+        });
+        action.arriving().is_some_and(|arrived| is_it(arrived.from))
+            && before.clients[client].next == step
+            && (!is_turned_away || event == Event::ReadElsewhere)
+    }
+}
+
+/// Lets `twin` take `action` in its `own` state. Returns whether its messages and disks are still those of `other`.
+fn keeps_up<P: Narrate>(
+    twin: &Cluster<P>,
+    own: &mut State<P>,
+    action: &Action<P>,
+    other: &State<P>,
+) -> bool {
+    if let Some(next) = twin.next_state(own, action) {
+        *own = next;
+    }
+    let mut places = own.places.iter().zip(&other.places);
+    own.network == other.network && places.all(|(one, other)| one.disk == other.disk)
+}

@@ -1,0 +1,107 @@
+//! What a protocol tells the generator of worlds.
+
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+/// The events of a protocol, and what its settings need in order to act. The settings themselves come from its
+/// [deployment](crate::family::Protocols::deployment).
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Repertoire<P> {
+    /// The number of replicas in a world that chooses no size.
+    pub replicas: u8,
+    /// The events that apply to it.
+    pub events: Vec<Events>,
+    /// The values to try of settings whose values have no names. Others are tried with 1 and 2.
+    pub values: Vec<(&'static str, &'static [&'static str])>,
+    /// Features without which a setting, or one of its values, has no effect. For others, the first event is found with
+    /// which they act.
+    pub needs: Vec<(&'static str, &'static [&'static str])>,
+    /// About the binary logarithm of the number of states in a world without features: one write, and no fault.
+    pub weight: i8,
+    /// What features add to that logarithm, if it is not the usual: nothing for a setting.
+    pub weights: Vec<(&'static str, i8)>,
+    /// Combinations of features whose worlds have no end, since a counter grows with each copy of a message.
+    pub endless: Vec<&'static [&'static str]>,
+    /// The timeouts with which a replica takes over, or stops waiting for another one.
+    pub failover: fn(&P, Roles) -> Failover,
+    /// Whether the last node is a controller with these settings, and no replica.
+    pub has_controller: fn(&[(&str, &str)]) -> bool,
+    /// The timers of the serving replica by which it notices that a member is lost, by their names.
+    pub noticing: &'static [&'static str],
+    /// Settings of the model with which the replacements of members stay in the log, and are in no snapshot.
+    pub keeping_the_log: &'static [(&'static str, &'static str)],
+    /// Properties that search for an order of transactions, beside the guarantees that do. Long walks leave them out.
+    pub of_transactions: &'static [&'static str],
+}
+
+impl<P> Repertoire<P> {
+    /// The repertoire of a protocol whose smallest interesting cluster has so many replicas.
+    #[must_use]
+    pub fn new(replicas: u8, events: &[Events]) -> Self {
+        Self {
+            replicas,
+            events: events.to_vec(),
+            values: Vec::new(),
+            needs: Vec::new(),
+            weight: 4,
+            weights: Vec::new(),
+            endless: Vec::new(),
+            failover: |_, roles| Failover::by(ReplicaSet::EMPTY.with(roles.successor), 0),
+            has_controller: |_| false,
+            noticing: &[],
+            keeping_the_log: &[],
+            of_transactions: &[],
+        }
+    }
+}
+
+/// A group of events that a protocol has or lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Events {
+    /// Crashes, lost messages, partitions, retries; writes, reads and deletions; restarts and copies of disks.
+    Common,
+    /// Three replicas, where two are usual.
+    ThirdReplica,
+    /// Four and five replicas that are split, where majorities decide.
+    Quorums,
+    /// Timeouts that suspect other replicas.
+    Timeouts,
+    /// One more timeout, at any replica.
+    SecondTimeout,
+    /// Ticks and jumps of clocks.
+    Clocks,
+    /// Failovers in a log with one leader.
+    Log,
+    /// Members that join and leave.
+    Members,
+    /// Transactions, and keys with a time to live.
+    Transactions,
+    /// Sets and texts.
+    Collections,
+}
+
+/// The replicas of a failover.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Roles {
+    /// The replica that takes over.
+    pub successor: ReplicaId,
+    /// As many other running members as a majority needs, if it reaches so many.
+    pub supporters: ReplicaSet,
+}
+
+/// The timeouts of a failover.
+#[derive(Clone, Copy, Debug)]
+pub struct Failover {
+    pub(crate) suspecting: ReplicaSet,
+    pub(crate) ticks: u8,
+}
+
+impl Failover {
+    /// One timeout for each of the replicas `suspecting`, after so many `ticks` of all clocks.
+    #[must_use]
+    pub const fn by(suspecting: ReplicaSet, ticks: u8) -> Self {
+        Self { suspecting, ticks }
+    }
+}

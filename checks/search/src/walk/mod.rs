@@ -1,0 +1,280 @@
+//! Random walks by numbers.
+//!
+//! A walk takes one step of each state, so it asks the model for less than a search does. A replica's part is its node
+//! without messages: the walk keeps those in flight itself. Few such nodes exist, and each reaction of one is computed once.
+//!
+//! Walks with a uniform choice of steps rarely get far, since most steps undo progress. So each walk prefers some kinds of
+//! steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). A seed always gives the same walk.
+
+mod known;
+mod random;
+mod terrain;
+
+pub use random::Random;
+pub use terrain::{Letter, Medium, Offer, Properties, Reacted, Terrain};
+
+use std::sync::Arc;
+
+use crate::tables::{Front, Tables};
+use known::Known;
+
+/// The number of steps after which a walk draws new preferences, and over which one fault of each kind is spread.
+const PHASE: usize = 100;
+
+/// The number of messages that can arrive, beyond which no timer repeats any.
+const CROWD: usize = 32;
+
+/// Walks through one model. It remembers what the model has answered.
+pub struct Walker<'a> {
+    known: Known<'a>,
+    /// The nodes, the front, and the properties that the last step has violated.
+    row: Vec<u32>,
+    /// The messages in flight to replicas, in the order of sending.
+    in_flight: Vec<Letter>,
+    choices: Vec<Choice>,
+}
+
+/// One walk.
+#[derive(Clone, Debug, Default)]
+pub struct Walk {
+    /// The numbers of its actions, and of their kinds.
+    pub steps: Vec<(u32, u8)>,
+    /// The row of its last state, without the messages in flight to replicas.
+    pub last: Vec<u32>,
+    /// The properties that the last state violates.
+    pub violated: Properties,
+    /// Whether a handler has panicked.
+    pub has_panicked: bool,
+}
+
+/// A step that may be possible.
+#[derive(Clone, Copy)]
+struct Choice {
+    offer: Offer,
+    by: By,
+}
+
+#[derive(Clone, Copy)]
+enum By {
+    Front,
+    /// A replica, with the index of the message that the step takes.
+    Replica(u8, Option<usize>),
+    /// The clocks with these bits.
+    Clocks(u32),
+}
+
+impl<'a> Walker<'a> {
+    /// A walker that knows nothing of `terrain` yet.
+    #[must_use]
+    pub fn new(terrain: Arc<dyn Terrain + 'a>) -> Self {
+        Self {
+            known: Known::new(terrain),
+            row: Vec::new(),
+            in_flight: Vec::new(),
+            choices: Vec::new(),
+        }
+    }
+
+    /// The number of reactions and judgements that it remembers: a measure of its memory, and of the model's.
+    #[must_use]
+    pub fn remembered(&self) -> usize {
+        self.known.len()
+    }
+
+    /// Takes up to `longest` steps, until one of the properties `sought` is violated.
+    ///
+    /// # Panics
+    /// If a property does.
+    pub fn walk(&mut self, seed: u64, longest: usize, sought: Properties) -> Walk {
+        let (mut random, mut walk) = (Random(seed), Walk::default());
+        (self.row, self.in_flight) = self.known.start();
+        let mut weights = [0; 256];
+        loop {
+            walk.has_panicked = self.front().has_panicked;
+            if !walk.has_panicked {
+                self.list();
+                walk.violated = self.judge(sought);
+            }
+            if walk.has_panicked || walk.violated != 0 || walk.steps.len() == longest {
+                break;
+            }
+            if walk.steps.len() % PHASE == 0 {
+                weights = [(); 256].map(|()| [1, 64, 256, 1024][random.below(4)]);
+            }
+            let Some(step) = self.step(&weights, longest.div_ceil(PHASE) as u64, &mut random)
+            else {
+                break;
+            };
+            walk.steps.push((step.action, step.kind));
+        }
+        Walk { last: self.row.clone(), ..walk }
+    }
+
+    fn replicas(&self) -> usize {
+        self.row.len() - 2
+    }
+
+    fn front(&mut self) -> Front {
+        self.known.front(self.row[self.replicas()])
+    }
+
+    /// Lists the steps that the budget allows. Some change nothing.
+    fn list(&mut self) {
+        let (front, replicas) = (self.front(), self.replicas());
+        let Self { known, row, in_flight, choices } = self;
+        choices.clear();
+        let mut offer = |offers: &[Offer], by| {
+            let allowed = offers.iter().filter(|offer| offer.conditions.are_in(front.conditions));
+            choices.extend(allowed.map(|offer| Choice { offer: *offer, by }));
+        };
+        offer(known.front_offers(row[replicas]), By::Front);
+        let mut links = [0_u64; 16];
+        for (at, letter) in in_flight.iter().enumerate() {
+            let (to, link) = (usize::from(letter.to), 1 << letter.from);
+            let waits = known.medium == Medium::Ordered && links[to] & link != 0;
+            links[to] |= link;
+            offer(known.letter_offers(*letter, row[to], waits), By::Replica(letter.to, Some(at)));
+        }
+        for (me, node) in row[..replicas].iter().enumerate() {
+            offer(known.own_offers(me, *node), By::Replica(me as u8, None));
+        }
+        if front.may_tick {
+            for (clocks, tick) in known.ticks(&row[..replicas]) {
+                offer(&[tick], By::Clocks(clocks));
+            }
+        }
+        if front.is_stable && !self.known.is_hasty && self.any_effect(|offer| !offer.is_fault) {
+            self.choices.retain(|choice| !choice.offer.is_fault);
+        }
+    }
+
+    /// Whether one of the listed steps that `counts` changes the state.
+    fn any_effect(&mut self, counts: impl Fn(Offer) -> bool) -> bool {
+        (0..self.choices.len())
+            .any(|at| counts(self.choices[at].offer) && self.effect(self.choices[at]).is_some())
+    }
+
+    /// The properties that the state violates.
+    fn judge(&mut self, sought: Properties) -> Properties {
+        let busy = self.known.judge(&self.row, false, sought);
+        let is_stable = self.front().is_stable;
+        let is_quiescent =
+            self.known.looks_at_rest && !self.any_effect(|offer| is_stable || !offer.is_fault);
+        let found = if is_quiescent { self.known.judge(&self.row, true, sought) } else { busy };
+        found | Properties::from(self.row[self.replicas() + 1]) & sought
+    }
+
+    /// Takes a random step that changes the state. Faults are `spread` times rarer than their weight says.
+    fn step(&mut self, weights: &[u64; 256], spread: u64, random: &mut Random) -> Option<Offer> {
+        let arriving =
+            self.choices.iter().filter(|it| it.offer.takes_message && !it.offer.is_fault).count();
+        let is_crowded = self.known.medium != Medium::Duplicating && arriving > CROWD;
+        let weight =
+            |Choice { offer, .. }: &Choice| match (offer.is_fault, offer.repeats && is_crowded) {
+                (_, true) => 1,
+                (true, false) => weights[usize::from(offer.kind)],
+                (false, false) => weights[usize::from(offer.kind)] * spread,
+            };
+        let mut all: u64 = self.choices.iter().map(weight).sum();
+        while all > 0 {
+            let mut left = random.next() % all;
+            let is_chosen = |choice: &Choice| {
+                left.checked_sub(weight(choice)).map(|rest| left = rest).is_none()
+            };
+            let at = self.choices.iter().position(is_chosen)?;
+            let choice = self.choices.swap_remove(at);
+            all -= weight(&choice);
+            if let Some(effect) = self.effect(choice) {
+                self.apply(choice, effect);
+                return Some(choice.offer);
+            }
+        }
+        None
+    }
+
+    /// The effect of a step, unless it changes nothing.
+    fn effect(&mut self, Choice { offer, by }: Choice) -> Option<Effect> {
+        let front = self.row[self.replicas()];
+        let (reaction, before) = match by {
+            By::Clocks(_) => {
+                return Some(Effect {
+                    reaction: None,
+                    front: self.known.charge(front, Tables::ONE_TICK),
+                });
+            }
+            By::Front => (self.known.front_step(front, offer.action)?, front),
+            By::Replica(me, _) => {
+                let node = self.row[usize::from(me)];
+                (self.known.react(me, node, offer.action)?, node)
+            }
+        };
+        let Reacted { part, charge, .. } = *self.known.reaction(reaction);
+        let after = if matches!(by, By::Front) { part } else { self.known.charge(front, charge) };
+        let Reacted { mail, counts_if_new, .. } = self.known.reaction(reaction);
+        let is_news = mail.iter().any(|letter| self.is_new(*letter));
+        let is_taken =
+            offer.takes_message && (offer.is_loss || self.known.medium != Medium::Duplicating);
+        let changes = is_news || !counts_if_new && (is_taken || part != before || after != front);
+        changes.then_some(Effect { reaction: Some(reaction), front: after })
+    }
+
+    fn is_new(&self, letter: Letter) -> bool {
+        let is_there = self.known.medium == Medium::Duplicating && self.in_flight.contains(&letter);
+        let to = usize::from(letter.to);
+        !is_there && !self.known.terrain.is_gone(to, self.row[to])
+    }
+
+    fn apply(&mut self, Choice { offer, by }: Choice, effect: Effect) {
+        let (before, replicas) = (self.row.clone(), self.replicas());
+        let was_in_danger = self.front().in_danger;
+        self.row[replicas] = effect.front;
+        match by {
+            By::Replica(_, Some(at)) if offer.is_loss => {
+                let lost = self.in_flight[at];
+                self.in_flight.retain(|letter| *letter != lost);
+            }
+            By::Replica(_, Some(at)) if self.known.medium != Medium::Duplicating => {
+                _ = self.in_flight.remove(at)
+            }
+            By::Clocks(clocks) => self.change_nodes(clocks, Known::tick),
+            By::Replica(..) | By::Front => {}
+        }
+        if let Some(reaction) = effect.reaction {
+            let Reacted { part, mail, closes, .. } = self.known.reaction(reaction);
+            if let By::Replica(me, _) = by {
+                self.row[usize::from(me)] = *part;
+                self.in_flight.retain(|letter| !closes || letter.to != me);
+            }
+            for letter in mail {
+                if self.is_new(*letter) {
+                    self.in_flight.push(*letter);
+                }
+            }
+        }
+        if was_in_danger && !self.front().in_danger {
+            self.change_nodes(u32::MAX, Known::leave_danger);
+        }
+        self.row[replicas + 1] = self.known.judge_step(&before, &self.row);
+    }
+
+    /// Changes the nodes of the replicas with these bits.
+    fn change_nodes(&mut self, replicas: u32, change: fn(&mut Known<'a>, usize, u32) -> u32) {
+        for me in (0..self.replicas()).filter(|me| replicas >> me & 1 == 1) {
+            self.row[me] = change(&mut self.known, me, self.row[me]);
+        }
+    }
+}
+
+impl std::fmt::Debug for Walker<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Walker").field("row", &self.row).finish_non_exhaustive()
+    }
+}
+
+/// What a step changes.
+#[derive(Clone, Copy)]
+struct Effect {
+    /// The number of its reaction. A tick has none.
+    reaction: Option<u32>,
+    front: u32,
+}

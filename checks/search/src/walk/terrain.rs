@@ -1,0 +1,97 @@
+//! The interface between a model and a walk.
+
+use crate::Space;
+use crate::space::Judged;
+use crate::tables::Conditions;
+
+/// A model that computes single steps. Its nodes have no messages.
+pub trait Terrain: Space + Send {
+    /// How messages travel.
+    fn medium(&self) -> Medium;
+
+    /// The row of the initial state, and the messages in flight to its replicas.
+    fn start(&self) -> (Vec<u32>, Vec<Letter>);
+
+    /// The steps of a front, without ticks.
+    fn front_offers(&self, front: u32) -> Vec<Offer>;
+
+    /// The steps of a node of replica `me` that take no message.
+    fn own_offers(&self, me: usize, node: u32) -> Vec<Offer>;
+
+    /// The steps that take `letter`. They depend on its receiver's `node` only by whether it runs.
+    fn letter_offers(&self, letter: Letter, node: u32) -> Vec<Offer>;
+
+    /// Whether the replica of a node runs.
+    fn runs(&self, me: usize, node: u32) -> bool;
+
+    /// Whether the replica of a node has gone down for good.
+    fn is_gone(&self, me: usize, node: u32) -> bool;
+
+    /// The reaction of a front to one of its steps. `None` if nothing changes.
+    fn front_step(&self, front: u32, action: u32) -> Option<Reacted>;
+
+    /// The reaction of a node to a step. `None` if nothing changes.
+    fn react(&self, me: usize, node: u32, action: u32) -> Option<Reacted>;
+
+    /// As [`Space::judge`], for more properties than a search has.
+    fn judge_many(&self, row: &[u32], is_quiescent: bool, properties: Properties) -> Vec<Judged>;
+}
+
+/// A set of properties: a bit for each index.
+pub type Properties = u128;
+
+/// How messages travel.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Medium {
+    /// In any order, and any number of times.
+    Duplicating,
+    /// In any order, and once.
+    Unordered,
+    /// In order on each link, and once.
+    Ordered,
+}
+
+/// A message to a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Letter {
+    /// The number of its envelope.
+    pub envelope: u32,
+    /// A number for its sender, below 64.
+    pub from: u8,
+    /// The receiver.
+    pub to: u8,
+}
+
+/// A step that is possible if the front meets its conditions.
+#[derive(Clone, Copy, Debug)]
+pub struct Offer {
+    /// The number of its action.
+    pub action: u32,
+    /// The number of its kind.
+    pub kind: u8,
+    /// The conditions.
+    pub conditions: Conditions,
+    /// Whether it is a fault.
+    pub is_fault: bool,
+    /// Whether it takes a message to a replica.
+    pub takes_message: bool,
+    /// Whether it loses that message, with all its copies.
+    pub is_loss: bool,
+    /// Whether it is a timer that repeats messages.
+    pub repeats: bool,
+}
+
+/// The reaction of a node or a front to a step.
+#[derive(Clone, Debug)]
+pub struct Reacted {
+    /// The node or front afterwards.
+    pub part: u32,
+    /// The messages to replicas, in order.
+    pub mail: Vec<Letter>,
+    /// The number of a node's effect on the front.
+    pub charge: u32,
+    /// Whether the messages in flight to the node are lost.
+    pub closes: bool,
+    /// Whether it only counts as a step if one of its messages is new.
+    pub counts_if_new: bool,
+}

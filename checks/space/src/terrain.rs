@@ -1,0 +1,140 @@
+//! A cluster for random walks: single steps of nodes without messages.
+
+use holdfast_cluster::{Action, Address, Envelope, Narrate, Network, NetworkKind, Shared, State};
+use holdfast_contract::protocol::Purpose;
+use holdfast_search::space::Judged;
+use holdfast_search::tables::{Conditions, Tables};
+use holdfast_search::walk::{Letter, Medium, Offer, Properties, Reacted, Terrain};
+
+use crate::action::{conditions_of, envelope, next_state, possible, price_of, replica_of};
+use crate::parts::{Charge, Parts, address};
+
+impl<P: Narrate> Terrain for Parts<P> {
+    fn medium(&self) -> Medium {
+        match self.cluster.environment.network {
+            NetworkKind::Datagram => Medium::Duplicating,
+            NetworkKind::AtMostOnce => Medium::Unordered,
+            NetworkKind::Fifo => Medium::Ordered,
+        }
+    }
+
+    fn start(&self) -> (Vec<u32>, Vec<Letter>) {
+        let mut state = self.cluster.initial_state();
+        let mail = self.letters(&state, None);
+        state.network.forget(|envelope| matches!(envelope.to, Address::Replica(_)));
+        (self.split(&state), mail)
+    }
+
+    fn front_offers(&self, front: u32) -> Vec<Offer> {
+        let mut actions = possible(&self.cluster, &self.fronts.get(front).state);
+        actions.retain(|action| {
+            replica_of(action).is_none() && !matches!(action, Action::Tick { .. })
+        });
+        // The front has listed them by its own budget.
+        actions.into_iter().map(|action| self.offer(action, Conditions(0))).collect()
+    }
+
+    fn own_offers(&self, me: usize, node: u32) -> Vec<Offer> {
+        self.offers(me, self.node_alone(me, self.tables.node(me, node)), false)
+    }
+
+    fn letter_offers(&self, letter: Letter, node: u32) -> Vec<Offer> {
+        let me = usize::from(letter.to);
+        let mut state = self.node_alone(me, self.tables.node(me, node));
+        state
+            .network
+            .send(self.cluster.environment.network, self.parcels.get(letter.envelope).clone());
+        self.offers(me, state, true)
+    }
+
+    fn runs(&self, me: usize, node: u32) -> bool {
+        self.places.get(self.tables.node(me, node).place).process.is_some()
+    }
+
+    fn is_gone(&self, me: usize, node: u32) -> bool {
+        self.places.get(self.tables.node(me, node).place).is_gone
+    }
+
+    fn front_step(&self, front: u32, action: u32) -> Option<Reacted> {
+        let action = self.actions.get(action);
+        let after = next_state(&self.cluster, &self.fronts.get(front).state, action)?;
+        Some(Reacted {
+            part: self.front_of(&after),
+            mail: self.letters(&after, None),
+            charge: Tables::NO_CHARGE,
+            closes: false,
+            counts_if_new: matches!(action, Action::Retry { .. }),
+        })
+    }
+
+    fn react(&self, me: usize, id: u32, action: u32) -> Option<Reacted> {
+        let (node, action) = (self.tables.node(me, id), self.actions.get(action));
+        let mut inbox = Network::empty();
+        inbox.send(self.cluster.environment.network, Vec::from_iter(envelope(action).cloned()));
+        let after = next_state(
+            &self.cluster,
+            &self.alone(me, node.place, inbox, node.out_of_danger),
+            action,
+        )?;
+        let place = self.places.intern(after.places[me].clone());
+        Some(Reacted {
+            part: self.node(me, place, node.inbox, node.out_of_danger),
+            mail: self.letters(&after, Some(me)),
+            charge: self.charges.intern(Charge::of(price_of(&self.cluster, action), &after)),
+            closes: self.takes_inbox_down(action),
+            counts_if_new: false,
+        })
+    }
+
+    fn judge_many(&self, row: &[u32], is_quiescent: bool, properties: Properties) -> Vec<Judged> {
+        self.judgements(row, is_quiescent, properties)
+    }
+}
+
+impl<P: Narrate> Parts<P> {
+    /// The steps of replica `me` in `state`: those that take a message, or the others.
+    fn offers(&self, me: usize, mut state: State<P>, take_message: bool) -> Vec<Offer> {
+        let mut actions = possible(&self.cluster, &state);
+        actions.retain(|action| {
+            replica_of(action) == Some(me) && envelope(action).is_some() == take_message
+        });
+        state.partitioned = true;
+        let may_be_cut = take_message && !self.cluster.environment.partition.is_empty();
+        let open = may_be_cut.then(|| possible(&self.cluster, &state));
+        let offer = |action: Action<P>| {
+            let is_cut_off = open.as_ref().is_some_and(|open| !open.contains(&action));
+            let conditions = conditions_of(price_of(&self.cluster, &action), &action, is_cut_off);
+            self.offer(action, conditions)
+        };
+        actions.into_iter().map(offer).collect()
+    }
+
+    fn offer(&self, action: Action<P>, conditions: Conditions) -> Offer {
+        Offer {
+            kind: self.counts_as(&action),
+            conditions,
+            is_fault: action.is_fault(&self.cluster),
+            takes_message: envelope(&action).is_some_and(|it| matches!(it.to, Address::Replica(_))),
+            is_loss: matches!(action, Action::Lose(_)),
+            repeats: matches!(action, Action::Fire { timer, .. } if self.cluster.protocol.purpose(timer) == Purpose::Progress),
+            action: self.actions.intern(action),
+        }
+    }
+
+    /// The messages in `state` to replicas other than `sender`.
+    fn letters(&self, state: &State<P>, sender: Option<usize>) -> Vec<Letter> {
+        let letter = |sent: &Shared<Envelope<P::Message>>| {
+            let Address::Replica(to) = sent.to else { return None };
+            let from = match sent.from {
+                Address::Replica(replica) => replica.0,
+                Address::Client(client) => 32 + client.0 as u8,
+            };
+            (Some(sent.to) != sender.map(address)).then(|| Letter {
+                envelope: self.parcels.intern(vec![sent.clone()]),
+                from,
+                to: to.0,
+            })
+        };
+        state.network.iter().filter_map(letter).collect()
+    }
+}

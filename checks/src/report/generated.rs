@@ -1,0 +1,98 @@
+//! The results of generated worlds. Only those that fail are reported one by one.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use holdfast_cluster::Tier;
+use holdfast_family::generated::Coverage;
+
+use super::{Outcome, Tone, columns, styled, wrap_whole};
+use crate::units::{seconds, thousands};
+use crate::verdict::Status;
+
+/// The generated worlds of one family and tier, explored.
+#[derive(Debug)]
+pub(crate) struct Surveyed {
+    pub(crate) family: &'static str,
+    pub(crate) tier: Tier,
+    pub(crate) coverage: Coverage,
+    pub(crate) worlds: usize,
+    /// The number of worlds that were exhausted, and keep their promises.
+    pub(crate) kept: usize,
+    pub(crate) states: usize,
+    /// The time for planning and searching.
+    pub(crate) time: Duration,
+    /// The other worlds.
+    pub(crate) failed: Vec<Outcome<'static>>,
+}
+
+impl Surveyed {
+    pub(crate) fn status(&self) -> Status {
+        let is_tested = self.coverage.never_acting.is_empty();
+        super::status(&self.failed).max(if is_tested { Status::Fine } else { Status::Differs })
+    }
+
+    pub(super) const fn combinations(&self) -> &'static str {
+        match self.tier {
+            Tier::Quick => "pairs",
+            Tier::Thorough => "triples",
+        }
+    }
+}
+
+/// The worst status of all `surveys`.
+pub(crate) fn status_of(surveys: &[Surveyed]) -> Status {
+    surveys.iter().map(Surveyed::status).max().unwrap_or(Status::Fine)
+}
+
+/// For each tier a line for each family, and a verdict.
+pub(crate) fn write(surveys: &[Surveyed], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    for tier in surveys.chunk_by(|one, other| one.tier == other.tier) {
+        writeln!(out)?;
+        table(tier, width, out)?;
+        let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
+        let mut said = format!(
+            "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. They cover {} {} of \
+             settings, faults, requests and operations. Not covered: {} whose features did not act together, and {} that \
+             are too large.",
+            sum(|of| of.kept),
+            sum(|of| of.worlds),
+            sum(|of| of.coverage.covered),
+            tier[0].combinations(),
+            sum(|of| of.coverage.idle.len()),
+            sum(|of| of.coverage.too_large.len()),
+        );
+        for Surveyed { family, coverage, .. } in
+            tier.iter().filter(|of| !of.coverage.never_acting.is_empty())
+        {
+            said += &format!(
+                " Never put to the test in {family}: {}.",
+                coverage.never_acting.join(", ")
+            );
+        }
+        for line in wrap_whole(&said, width) {
+            writeln!(out, "{}", styled(Tone::of(status_of(tier)), &line))?;
+        }
+    }
+    Ok(())
+}
+
+/// Left out where it is too wide: the verdict has the sums.
+fn table(tier: &[Surveyed], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    let heads = ["protocol", "worlds", "as promised", tier[0].combinations(), "states", "time"];
+    let row = |of: &Surveyed| {
+        let counts = [of.worlds, of.kept, of.coverage.covered, of.states].map(thousands);
+        [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
+    };
+    let cells: Vec<_> =
+        [heads.map(str::to_owned).to_vec()].into_iter().chain(tier.iter().map(row)).collect();
+    let table = columns(&cells, |_, column| column > 0);
+    if table.lines().any(|line| line.chars().count() >= width) {
+        return Ok(());
+    }
+    for (index, line) in table.lines().map(str::trim_start).enumerate() {
+        let line = if index == 0 { &styled(Tone::Quiet, line) } else { line };
+        writeln!(out, "{line}")?;
+    }
+    writeln!(out)
+}

@@ -1,0 +1,103 @@
+//! Tests of generated worlds: their names, their plans, and their searches.
+
+use holdfast_check::catalog::{families, family, find};
+use holdfast_check::explore::{End, Sought};
+use holdfast_cluster::Tier;
+
+use crate::support::binary::check;
+use crate::support::supervised::supervised;
+
+#[test]
+fn the_six_protocols_of_nodes_have_worlds_with_all_their_settings() {
+    let families = families();
+    let generated = families.iter().filter_map(|family| Some((family, family.generated()?)));
+    assert_eq!(generated.count(), 6);
+    let features = family(&families, "single-leader").expect("it is built").generated();
+    let features = features.expect("nodes run it").features();
+    for wanted in ["join", "put-back", "five-minority", "election=pre-vote", "leaving=hands-over"] {
+        assert!(features.contains(&wanted), "{wanted}: {features:?}");
+    }
+}
+
+#[test]
+fn a_plan_accounts_for_every_pair_and_is_always_the_same() {
+    let families = families();
+    let generated = family(&families, "locking").expect("it is built").generated();
+    let [plan, again] =
+        [(); 2].map(|()| generated.as_ref().expect("nodes run it").plan(Tier::Quick));
+    let of = &plan.coverage;
+    let pairs = of.covered + of.impossible + of.idle.len() + of.too_large.len();
+    assert_eq!(pairs, of.features * (of.features - 1) / 2);
+    assert!(of.covered > pairs * 4 / 5 && of.never_acting.is_empty(), "{of:?}");
+    assert!(plan.worlds().map(|world| world.name).eq(again.worlds().map(|world| world.name)));
+}
+
+#[test]
+fn a_world_has_the_settings_of_nodes_and_promises_progress() {
+    let families = families();
+    let world = find(&families, "single-leader:crash").expect("it has that feature");
+    let settings: Vec<_> = world.settings.iter().map(|it| (it.flag, it.value.as_str())).collect();
+    let of_nodes = [
+        ("persistence", "in-parallel"),
+        ("rejoin", "in-doubt"),
+        ("joining", "as-learner"),
+        ("compact-after", "2"),
+    ];
+    assert!(of_nodes.iter().all(|it| settings.contains(it)), "{settings:?}");
+    for property in ["makes-progress", "no-acknowledged-update-is-lost", "everything-happens"] {
+        assert!(world.property(property).is_ok(), "{property}");
+    }
+    let asynchronous = find(&families, "single-leader:failover+ack=async").expect("nodes run it");
+    assert!(asynchronous.property("no-acknowledged-update-is-lost").is_err());
+}
+
+#[test]
+fn prepared_worlds_are_explored_as_stateright_explores_them() {
+    let families = families();
+    for name in ["single-leader:replaced+restart-all+failover+lean", "leaderless:lagging+crash"] {
+        let world = find(&families, name).expect("it has those features");
+        let sought = Sought::Everything;
+        let reference =
+            supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
+        for threads in [1, 2] {
+            let found = supervised(|ticket| world.cluster.explore(&sought, threads, ticket));
+            assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
+            assert_eq!(
+                (found.states, &found.traces),
+                (reference.states, &reference.traces),
+                "{name}"
+            );
+        }
+    }
+}
+
+#[test]
+fn explain_takes_the_name_of_a_world_and_shows_its_preparation() {
+    let explained = check(&["explain", "single-leader:grown+read", "everything-happens"]);
+    assert_eq!(explained.code, 0, "{}{}", explained.out, explained.err);
+    assert!(
+        explained.out.contains("Preparation: replica 0 is asked to add replica 2"),
+        "{}",
+        explained.out
+    );
+}
+
+#[test]
+fn wrong_names_of_worlds_are_refused_with_the_reason() {
+    for (name, said) in [
+        ("single-leader:grwon", "did you mean grown"),
+        ("single-leader:four+five-minority", "exclude each other"),
+        ("leaderless:join", "join"),
+    ] {
+        let refused = check(&["explain", name]);
+        assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{name}");
+        assert!(refused.err.replace('\n', " ").contains(said), "{name}: {}", refused.err);
+    }
+}
+
+#[test]
+fn a_run_that_has_not_ended_well_cites_no_proof() {
+    let truncated = check(&["run", "old-entries-wait", "--format", "summary", "--time", "1ms"]);
+    assert_eq!(truncated.code, 3, "{}{}", truncated.out, truncated.err);
+    assert!(!truncated.out.contains("Proved"), "{}", truncated.out);
+}

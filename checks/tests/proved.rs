@@ -1,0 +1,108 @@
+//! Tests that `check ask` cites a theorem only where no search contradicts it.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use holdfast_check::catalog::{Configuration, families, family};
+use holdfast_check::explore::{Sought, Supervisor};
+
+use crate::support::binary::check;
+use crate::support::sample::some;
+
+/// Configurations that some theorem covers.
+const COVERED: [&str; 6] = [
+    "single-leader",
+    "single-leader replicas=2 ack=async",
+    "single-leader ack=in-sync=2 election=appointed eviction=registered",
+    "leaderless",
+    "leaderless w=1 r=3",
+    "leaderless w=3 r=1",
+];
+
+const FAULTS: [&str; 19] = [
+    "crashes=1",
+    "crashes=1 network=datagram",
+    "crashes=1 crash-points=between-effects",
+    "unclean-crashes=1",
+    "amnesias=1",
+    "forgets=1",
+    "permanent-crashes=1",
+    "permanent-crashes=2",
+    "suspicions=2",
+    "retries=1",
+    "give-ups=1",
+    "repeats=1",
+    "losses=1 network=fifo",
+    "ticks=1 clock-skew=1",
+    "clock-jumps=1",
+    "down=0",
+    "cut=0-1",
+    "partition=0-1 partitions=1",
+    "data=counter",
+];
+
+fn configured(words: &str) -> Configuration {
+    let mut words = words.split(' ');
+    let families = families();
+    let family = family(&families, words.next().expect("it names one")).expect("it is built");
+    let settings = words.map(|word| word.split_once('=').expect("it has a value"));
+    family.configured(settings).unwrap_or_else(|why| panic!("{why}"))
+}
+
+/// The properties that are violated in the small worlds of `configuration`, within a second for each.
+fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
+    let supervisor = Supervisor::new(4 << 30);
+    let mut violated = BTreeSet::new();
+    for world in configuration.small_worlds().expect("its limits fit").explored {
+        let ticket = supervisor.watch(Duration::from_secs(1));
+        let found = world.cluster.explore(&Sought::Everything, 1, &ticket);
+        let judged = world.statements.iter().zip(&found.traces);
+        let broken = judged.filter(|(what, trace)| what.kind.is_safety() && trace.is_some());
+        violated.extend(broken.map(|(what, _)| what.name));
+    }
+    violated
+}
+
+#[test]
+fn no_search_contradicts_what_is_proved_under_any_fault() {
+    let all = COVERED.iter().flat_map(|of| FAULTS.map(|fault| format!("{of} {fault}")));
+    let proved: Vec<_> = all.filter(|words| !configured(words).proved().is_empty()).collect();
+    assert!(proved.len() > 40, "only {proved:?}");
+    for words in some(proved, 4) {
+        let configuration = configured(&words);
+        let violated = violated(&configuration);
+        for (property, theorem) in configuration.proved() {
+            assert!(!violated.contains(property), "{words}: {property} by {}", theorem.name);
+        }
+    }
+}
+
+#[test]
+fn nothing_is_proved_where_a_lost_replica_takes_a_write_with_it() {
+    for words in [COVERED[1], COVERED[4]].map(|of| format!("{of} permanent-crashes=1")) {
+        let configuration = configured(&words);
+        assert!(violated(&configuration).contains("no-acknowledged-update-is-lost"), "{words}");
+        assert!(configuration.proved().is_empty(), "{words}");
+    }
+}
+
+#[test]
+fn a_late_copy_of_a_request_is_outside_the_theorem_of_quorums() {
+    assert!(configured("leaderless crashes=1 network=datagram").proved().is_empty());
+    assert!(!configured("leaderless").proved().is_empty());
+}
+
+#[test]
+fn nothing_is_proved_of_a_cluster_that_acknowledges_nothing() {
+    let asked = check(&["ask", "single-leader", "--down", "0,1,2"]);
+    let text = asked.out.replace('\n', " ");
+    assert!(text.contains("no write is ever acknowledged") && !text.contains("proved"), "{text}");
+}
+
+#[test]
+fn five_replicas_are_not_explored_as_three_with_the_same_losses() {
+    let words = "ask single-leader --replicas 5 --election pre-vote --permanent-crashes 2 \
+                 --property somebody-holds-every-acknowledged-update";
+    let asked = check(&words.split(' ').collect::<Vec<_>>());
+    assert_eq!(asked.code, 0, "{}", asked.out);
+}

@@ -1,0 +1,333 @@
+//! The calm period: what a cluster has to achieve once the faults have ended.
+//!
+//! It begins in every state at rest, and is an orderly run: the replicas restart, messages arrive, clocks tick, and a
+//! timeout fires only if its suspicion is right, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
+//! Each replica is the first to time out in one run. So progress is shown for these orders, not for all fair ones.
+
+use std::cmp::Reverse;
+
+use super::orderly::{Orderly, is_success};
+use super::{Ask, Crash, Directive, Property, Stage, Step, View, Violation, preparation};
+use crate::properties;
+use holdfast_contract::protocol::{Protocol, Purpose};
+use holdfast_contract::vocabulary::{
+    ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
+};
+
+/// Rounds for each replica: in each, timers repeat messages, clocks tick, and one timeout fires.
+const ROUNDS: usize = 4;
+
+/// Attempts of a request at a replica that has just served one.
+const ATTEMPTS: usize = 4;
+
+/// What the calm period needs to know of a protocol.
+pub trait Recovering: Protocol {
+    /// The key that is written and read: by default that of most scripts, which the faults may have left locked.
+    const KEY: &'static str = "x";
+
+    /// Whether `replicas`, which run and reach each other, are enough to serve requests.
+    fn suffice(view: &View<'_, Self>, replicas: ReplicaSet) -> bool;
+
+    /// Whether the suspicion that `timer` stands for is right, where `replica` reaches `reached`.
+    fn suspects_rightly(
+        view: &View<'_, Self>,
+        replica: ReplicaId,
+        timer: Self::Timer,
+        reached: ReplicaSet,
+    ) -> bool;
+
+    /// Whether the running replicas hold the same, and none waits for anything.
+    fn has_recovered(view: &View<'_, Self>) -> bool;
+}
+
+/// The name of [`Property::MAKES_PROGRESS`].
+pub const MAKES_PROGRESS: &str = "makes-progress";
+
+/// The name of [`Property::REPLICAS_RECOVER`].
+pub const REPLICAS_RECOVER: &str = "replicas-recover";
+
+impl<P: Recovering> Property<P> {
+    properties! { for P;
+        /// Once faults end and enough members run, one replica goes on serving writes, reads and the operator's changes.
+        pub const MAKES_PROGRESS =
+            invariant("makes-progress", |view| !view.is_quiescent() || progress(view).is_ok());
+
+        /// Once faults end and enough members run, the replicas catch up with each other.
+        pub const REPLICAS_RECOVER =
+            invariant("replicas-recover", |view| !view.is_quiescent() || recovery(view).is_ok());
+    }
+}
+
+/// The violation of `property` in words, if it is a property of the calm period that `view` violates.
+#[must_use]
+pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
+    let what = match property {
+        MAKES_PROGRESS => format!("No progress: {}", progress(view).err()?),
+        REPLICAS_RECOVER => format!("No recovery: {}", recovery(view).err()?),
+        _ => return None,
+    };
+    Some(Violation { what, why: None })
+}
+
+fn progress<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
+    let mut calm = Calm::after(view);
+    let is_changed = scripts(view).any(|step| change(step).is_some());
+    if !calm.find_side(view) {
+        let running = named(calm.side);
+        let said = format!("a change of members was accepted, and {running} are too few to go on");
+        return if is_changed && !is_weakened(view) { Err(said) } else { Ok(()) };
+    }
+    // A change is rightly refused where it would leave too few.
+    let is_whole = !is_weakened(view) && calm.side.len() + removed(view) == view.ids().count();
+    let changes = if is_changed && is_whole { open_changes(view) } else { Vec::new() };
+    for first in calm.side.iter() {
+        let mut calm = Calm { next: first, ..calm.clone() };
+        let served = calm.serve(&changes);
+        calm.without_panic().and(served)?;
+        if !calm.has_timed_out {
+            break;
+        }
+    }
+    Ok(())
+}
+
+fn recovery<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
+    let mut calm = Calm::after(view);
+    for _ in 0..calm.rounds() {
+        let now = calm.run.view();
+        if P::has_recovered(&now) || !P::suffice(&now, calm.side) {
+            return calm.without_panic();
+        }
+        calm.pass_time();
+        calm.time_out();
+    }
+    calm.without_panic()?;
+    let (running, rounds) = (named(calm.side), calm.rounds());
+    Err(format!(
+        "the faults have ended, and after {rounds} rounds of timers {running} still differ or wait"
+    ))
+}
+
+/// Whether a fault of the search has taken a replica away, or put one in doubt.
+fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
+    let is_loss = |stage: &&Stage| matches!(stage, Stage::Crash(_, Crash::Permanent));
+    let lost_before = preparation(view.cluster.clients).iter().filter(is_loss).count();
+    view.ids().filter(|id| view.is_gone(*id)).count() > lost_before
+        || view.ids().any(|id| view.doubts(id) > 0)
+}
+
+/// The number of replicas that the preparation has removed from the members, and that are gone.
+fn removed<P: Protocol>(view: &View<'_, P>) -> usize {
+    let is_removal = |stage: &&Stage| matches!(stage, Stage::Succeed(Ask::RemoveReplica(id), _) if view.is_gone(ReplicaId(*id)));
+    preparation(view.cluster.clients).iter().filter(is_removal).count()
+}
+
+/// The changes of members that operators still insist on, in order.
+fn open_changes<P: Protocol>(view: &View<'_, P>) -> Vec<Operation> {
+    view.steps_left().filter_map(change).map(Ask::operation).collect()
+}
+
+fn scripts<P: Protocol>(view: &View<'_, P>) -> impl Iterator<Item = &'static Step> {
+    view.cluster.clients.iter().flat_map(|client| client.script)
+}
+
+/// The change of members that a step insists on.
+fn change(step: &Step) -> Option<Ask> {
+    match step.directive()? {
+        Directive::Insist(ask @ (Ask::AddReplica(_) | Ask::RemoveReplica(_)), _) => Some(ask),
+        Directive::Insist(..) | Directive::Prepare(_) => None,
+    }
+}
+
+fn named(replicas: ReplicaSet) -> String {
+    let ids: Vec<_> = replicas.iter().map(|id| id.0.to_string()).collect();
+    format!("replicas {}", ids.join(", "))
+}
+
+/// A calm period under way.
+#[derive(Clone)]
+struct Calm<P: Protocol> {
+    run: Orderly<P>,
+    /// The replicas that have to serve.
+    side: ReplicaSet,
+    /// The replica whose turn it is to time out.
+    next: ReplicaId,
+    has_timed_out: bool,
+    /// The number of turns so far.
+    turns: usize,
+    /// The client of the last request. Each request has a new one.
+    client: ClientId,
+}
+
+impl<P: Recovering> Calm<P> {
+    /// The calm period after `view`, once the replicas have restarted. All links work.
+    fn after(view: &View<'_, P>) -> Self {
+        let mut run = Orderly::new(view.cluster, view.with_all_places());
+        run.restart(view.cluster.environment.down);
+        let client = ClientId(view.cluster.clients.len() as u64);
+        Self {
+            side: run.running(),
+            run,
+            next: ReplicaId(0),
+            has_timed_out: false,
+            turns: 0,
+            client,
+        }
+    }
+
+    /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns whether enough replicas run.
+    fn find_side(&mut self, view: &View<'_, P>) -> bool {
+        let cut = view.cluster.environment.cut;
+        self.run.cut(|from, to| cut.contain(from, to));
+        let is_closed = |side: &ReplicaSet| side.iter().all(|id| self.run.side_of(id) == *side);
+        let mut sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
+        if let Some(side) = sides.find(|side| P::suffice(&self.run.view(), *side)) {
+            self.side = side;
+            return true;
+        }
+        self.run.cut(|_, _| false);
+        P::suffice(&self.run.view(), self.side)
+    }
+
+    /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve may be deposed by what
+    /// the faults have left: a member in a later epoch, or a removal that commits.
+    fn serve(&mut self, changes: &[Operation]) -> Result<(), String> {
+        let write = Ask::Write(P::KEY, "calm").operation();
+        let mut stays = Ok(());
+        for _ in self.side.iter() {
+            let server = self.succeed_anywhere(&write)?;
+            stays = self.go_on_serving(server, &write);
+            if stays.is_ok() {
+                break;
+            }
+        }
+        stays?;
+        changes.iter().try_for_each(|change| self.succeed_anywhere(change).map(drop))
+    }
+
+    /// Lets each right timeout fire, and demands that `server` then serves another write and a read.
+    fn go_on_serving(&mut self, server: ReplicaId, write: &Operation) -> Result<(), String> {
+        let has_timed_out = self.has_timed_out;
+        let waiting: ReplicaSet = self.right_timeouts().into_iter().map(|(id, _)| id).collect();
+        for _ in waiting.iter() {
+            self.pass_time();
+            self.time_out();
+        }
+        // Their order is no reason for another run.
+        self.has_timed_out = has_timed_out;
+        [write, &Ask::Read(P::KEY).operation()].into_iter().try_for_each(|operation| {
+            self.succeed_at(operation, server).map_err(|answer| {
+                format!("again and again, a replica serves one write and then fails to {operation} ({server}: {answer})")
+            })
+        })
+    }
+
+    /// Asks the replicas in turn, round after round. Returns the one at which `operation` succeeds.
+    fn succeed_anywhere(&mut self, operation: &Operation) -> Result<ReplicaId, String> {
+        let mut answers = Vec::new();
+        for _ in 0..self.rounds() {
+            answers.clear();
+            for replica in self.side.iter() {
+                match self.attempt(operation, replica) {
+                    Ok(()) => return Ok(replica),
+                    Err(answer) => answers.push((replica, answer)),
+                }
+            }
+            self.time_out();
+            self.pass_time();
+        }
+        let answers: Vec<_> =
+            answers.iter().map(|(id, answer)| format!("{id}: {answer}")).collect();
+        Err(format!(
+            "the faults have ended, and in {} rounds of timeouts every attempt to {operation} fails ({})",
+            self.rounds(),
+            answers.join("; ")
+        ))
+    }
+
+    fn succeed_at(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
+        let mut result = self.attempt(operation, replica);
+        for _ in 1..ATTEMPTS {
+            if result.is_err() {
+                self.pass_time();
+                result = self.attempt(operation, replica);
+            }
+        }
+        result
+    }
+
+    /// Sends one request, and waits for its answer while timers repeat messages.
+    fn attempt(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
+        self.client.0 += 1;
+        let mut outcome = self.run.ask((self.client, RequestId(1)), operation.clone(), replica);
+        for _ in 0..ATTEMPTS {
+            if outcome.is_none() {
+                self.pass_time();
+                outcome = self.run.answer();
+            }
+        }
+        // The settings may rule a change out, such as the removal of the last member with data.
+        let is_done =
+            |it: &Outcome| is_success(it) || *it == Outcome::Refused(Refusal::ChangeImpossible);
+        if outcome.as_ref().is_some_and(is_done) { Ok(()) } else { Err(Answer(outcome)) }
+    }
+
+    fn pass_time(&mut self) {
+        self.run.tick();
+        self.run.repeat();
+    }
+
+    /// Fires the right timeouts of the next replica that has any. Half of the rounds go backwards: in one order, two
+    /// candidates can keep step for ever, which random timeouts do not.
+    fn time_out(&mut self) {
+        let mut timers = self.right_timeouts();
+        let goes_back = self.turns >= self.rounds() / 2;
+        if goes_back {
+            timers.sort_by_key(|(replica, _)| Reverse(*replica));
+        }
+        let is_next =
+            |id: ReplicaId| if goes_back { id.0 + 1 < self.next.0 } else { id >= self.next };
+        let later = timers.iter().find(|(replica, _)| is_next(*replica));
+        let Some(&(replica, _)) = later.or(timers.first()) else { return };
+        self.turns += 1;
+        for (_, timer) in timers.into_iter().filter(|(other, _)| *other == replica) {
+            // An earlier one may have removed its cause.
+            if P::suspects_rightly(&self.run.view(), replica, timer, self.side) {
+                self.run.fire(replica, timer);
+            }
+        }
+        (self.next, self.has_timed_out) = (ReplicaId(replica.0 + 1), true);
+    }
+
+    fn right_timeouts(&self) -> Vec<(ReplicaId, P::Timer)> {
+        let mut timers = self.run.armed(Purpose::Suspicion);
+        timers.retain(|(replica, timer)| {
+            self.side.contains(*replica)
+                && P::suspects_rightly(&self.run.view(), *replica, *timer, self.side)
+        });
+        timers
+    }
+
+    fn rounds(&self) -> usize {
+        ROUNDS * self.side.len().max(1)
+    }
+
+    fn without_panic(&self) -> Result<(), String> {
+        let panicked = self.run.state.panicked.as_ref();
+        panicked
+            .map_or(Ok(()), |message| Err(format!("after the faults, a handler panics: {message}")))
+    }
+}
+
+/// The answer to a request that has not succeeded, if there is one.
+struct Answer(Option<Outcome>);
+
+impl std::fmt::Display for Answer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.0 {
+            Some(Outcome::Refused(Refusal::NotLeader { .. })) => f.write_str("not the leader"),
+            Some(outcome) => outcome.fmt(f),
+            None => f.write_str("no answer"),
+        }
+    }
+}

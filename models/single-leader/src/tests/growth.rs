@@ -1,0 +1,163 @@
+//! Clusters whose members have changed: restarts of replicas that have joined, changes that would leave too few, and doubt.
+
+use super::bench::{Bench, Roles, remembered};
+use super::messages::{appended, asked, at, mark, refused, vote};
+use crate::{
+    Election, Joining, Message, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility,
+};
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{Epoch, Operation, Refusal, ReplicaId, ReplicaSet};
+
+const CHECKED: SingleLeader = SingleLeader {
+    joining: Joining::AsLearner,
+    rejoin: Rejoin::InDoubt,
+    ..SingleLeader::majority(3)
+};
+
+const GROWING: SingleLeader = SingleLeader { members: ReplicaSet::first(1), ..CHECKED };
+
+const fn add(replica: u8) -> Operation {
+    Operation::AddReplica(ReplicaId(replica))
+}
+
+const fn remove(replica: u8) -> Operation {
+    Operation::RemoveReplica(ReplicaId(replica))
+}
+
+/// A disk whose log has these changes.
+fn disk(policy: &SingleLeader, changes: &[Operation]) -> Remembered {
+    let mut durable = remembered(policy, &[]);
+    for (request, change) in (1..).zip(changes) {
+        durable.log.append(asked(1, 1, request, change.clone()));
+    }
+    Remembered::Replica(durable)
+}
+
+/// A leader whose first write is committed, and which only replica 1 has answered.
+fn half_heard(policy: SingleLeader) -> Bench {
+    let mut bench = Bench::leader(policy, 1);
+    bench.receive(1, appended(1, 1));
+    bench
+}
+
+fn refuses(bench: &mut Bench, change: Operation) -> bool {
+    bench.ask(1, 2, change).reply == [refused(2, Refusal::Unavailable)]
+}
+
+#[test]
+fn a_replica_that_has_joined_stays_leader_although_its_snapshot_is_older() {
+    let mut bench = Bench::boot(GROWING, 1, Some(disk(&GROWING, &[add(1), add(2)])), 0).0;
+    bench.fire(Timer::Suspect);
+    bench.receive(2, vote(2, true));
+    assert!(matches!(bench.replica().role, Role::Leader(_)));
+}
+
+#[test]
+fn a_replica_that_has_joined_and_is_leaving_may_lead_until_that_is_committed() {
+    let changes = [add(1), add(2), remove(1)];
+    let mut bench = Bench::boot(GROWING, 1, Some(disk(&GROWING, &changes)), 0).0;
+    bench.fire(Timer::Suspect);
+    bench.receive(0, vote(2, true));
+    bench.receive(2, vote(2, true));
+    assert!(matches!(bench.replica().role, Role::Leader(_)));
+    bench.receive(0, appended(2, 4));
+    bench.receive(2, appended(2, 4));
+    assert_eq!(bench.replica().role, Role::Follower);
+    assert_eq!(bench.fire(Timer::Suspect).send, []);
+}
+
+#[test]
+fn a_candidate_tells_its_epoch_to_a_replica_whose_removal_is_not_committed() {
+    for (election, asked) in
+        [(Election::Majority, &[1, 2][..]), (Election::PreVote, &[1, 2]), (Election::Fenced, &[1])]
+    {
+        let policy = SingleLeader { election, ..SingleLeader::majority(3) };
+        let mut bench = Bench::boot(policy, 0, Some(disk(&policy, &[remove(2)])), 0).0;
+        let sent = bench.fire(Timer::Suspect).send;
+        assert_eq!(sent.iter().map(|(to, _)| to.0).collect::<Vec<_>>(), asked, "{election:?}");
+        bench.receive(2, vote(2, true));
+        assert!(!matches!(bench.replica().role, Role::Leader(_)), "its vote does not count");
+    }
+}
+
+#[test]
+fn a_change_is_refused_unless_a_majority_of_the_new_members_answers() {
+    assert!(refuses(&mut half_heard(CHECKED), remove(1)));
+    assert!(refuses(&mut half_heard(CHECKED), remove(0)));
+    assert!(!refuses(&mut half_heard(CHECKED), remove(2)));
+    let unchecked = SingleLeader { joining: Joining::AtOnce, ..CHECKED };
+    assert!(!refuses(&mut half_heard(unchecked), remove(1)));
+}
+
+#[test]
+fn an_answer_from_before_the_last_heartbeat_allows_no_change() {
+    let mut bench = half_heard(CHECKED);
+    bench.fire(Timer::Heartbeat);
+    assert!(refuses(&mut bench, remove(2)));
+}
+
+#[test]
+fn the_answer_of_a_follower_in_doubt_allows_no_change() {
+    let mut bench = half_heard(CHECKED);
+    let (epoch, position) = (Epoch(1), at(1));
+    bench.receive(2, Message::AppendedInDoubt { epoch, position, incarnation: 7, nonce: 7 });
+    assert!(refuses(&mut bench, remove(1)));
+}
+
+#[test]
+fn a_leader_without_a_successor_does_not_remove_itself() {
+    let mut bench =
+        half_heard(SingleLeader { election: Election::Never, ..SingleLeader::majority(3) });
+    assert_eq!(bench.ask(1, 2, remove(0)).reply, [refused(2, Refusal::ChangeImpossible)]);
+    bench.ask(1, 3, remove(2));
+    assert_eq!(bench.replica().members, ReplicaSet::first(2));
+}
+
+#[test]
+fn a_disk_is_doubted_unless_its_replica_is_one_of_the_first_two_members() {
+    let doubts = |policy: SingleLeader, me, changes: &[Operation]| {
+        let doubting = policy.doubting(&disk(&policy, changes), true, 7);
+        Bench::boot(policy, me, doubting, 0).0.replica().doubt.is_some()
+    };
+    assert!(doubts(GROWING, 0, &[add(1), add(2)]));
+    assert!(doubts(GROWING, 2, &[add(1)]), "the copy is from before it joined");
+    assert!(!doubts(GROWING, 0, &[]) && !doubts(GROWING, 1, &[add(1)]));
+    assert!(doubts(CHECKED, 0, &[remove(2)]), "the copy may be from the middle of a replacement");
+}
+
+#[test]
+fn an_addition_is_refused_if_the_learner_does_not_make_up_for_the_larger_majority() {
+    let mut bench = half_heard(SingleLeader { replicas: 4, ..CHECKED });
+    bench.ask(2, 1, add(3));
+    bench.receive(3, appended(1, 1));
+    bench.fire(Timer::Heartbeat);
+    bench.receive(1, appended(1, 1));
+    assert!(refuses(&mut bench, add(3)), "two of four answer");
+}
+
+#[test]
+fn followers_of_an_empty_log_count_once_they_answer() {
+    let mut bench = Bench::leader(CHECKED, 0);
+    bench.receive(1, appended(1, 0));
+    assert!(!refuses(&mut bench, remove(2)));
+}
+
+#[test]
+fn a_leader_that_shows_its_removal_stays_until_that_is_committed() {
+    let mut bench =
+        half_heard(SingleLeader { visibility: Visibility::Appended, ..SingleLeader::majority(3) });
+    bench.ask(1, 2, remove(0));
+    bench.write(3);
+    bench.receive(1, appended(1, 2));
+    bench.receive(2, appended(1, 2));
+    assert!(matches!(bench.replica().role, Role::Leader(_)), "it shows the write after it");
+    bench.receive(1, appended(1, 3));
+    bench.receive(2, appended(1, 3));
+    assert_eq!(bench.replica().role, Role::Follower);
+}
+
+#[test]
+fn a_replica_that_is_no_member_does_not_take_over() {
+    let mut bench = Bench::follower(GROWING, &[]);
+    assert_eq!(bench.receive(0, Message::TakeOver { epoch: Epoch(1), last: mark(0, 0) }).send, []);
+}
