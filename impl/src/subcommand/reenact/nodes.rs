@@ -217,10 +217,13 @@ struct Synced {
     lengths: BTreeMap<PathBuf, u64>,
 }
 
-/// The length of each file in `folder`.
+/// The length of each file in `folder`, without those that its node renames or removes meanwhile.
 fn lengths(folder: &Path) -> io::Result<BTreeMap<PathBuf, u64>> {
     let files = std::fs::read_dir(folder)?;
-    files.map(|file| file.and_then(|file| Ok((file.path(), file.metadata()?.len())))).collect()
+    files
+        .map(|file| file.and_then(|file| Ok((file.path(), file.metadata()?.len()))))
+        .filter(|length| !matches!(length, Err(error) if error.kind() == io::ErrorKind::NotFound))
+        .collect()
 }
 
 impl Drop for Nodes {
