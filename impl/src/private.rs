@@ -6,8 +6,10 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
-/// Makes a folder, unless it exists. Missing folders above it are made as usual.
+/// Makes a folder, unless it exists. Missing folders above it are made as usual. All survive a crash of the machine.
 pub(crate) fn make_folder(path: &Path) -> io::Result<()> {
+    let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
+    let missing: Vec<_> = path.ancestors().take_while(is_missing).collect();
     if let Some(parent) = path.parent() {
         std::fs::create_dir_all(parent)?;
     }
@@ -16,14 +18,19 @@ pub(crate) fn make_folder(path: &Path) -> io::Result<()> {
     builder.mode(0o700);
     match builder.create(path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists && path.is_dir() => Ok(()),
-        made => made,
+        made => made.and_then(|()| missing.into_iter().try_for_each(sync_name)),
     }
 }
 
 /// Renames a folder. The new name survives a crash of the machine.
 pub(crate) fn rename_folder(from: &Path, to: &Path) -> io::Result<()> {
     std::fs::rename(from, to)?;
-    let parent = to.parent().filter(|parent| !parent.as_os_str().is_empty());
+    sync_name(to)
+}
+
+/// Syncs the folder that has `path`.
+fn sync_name(path: &Path) -> io::Result<()> {
+    let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     File::open(parent.unwrap_or(Path::new(".")))?.sync_all()
 }
 

@@ -24,7 +24,8 @@ const MOST_FORWARDED: usize = 10_000;
 /// A callback for the answer to one request.
 pub type Answer = Box<dyn FnOnce(Reply) + Send>;
 
-/// A callback for a copy of the local store. Copying takes constant time.
+/// A callback for a copy of the local store. Copying takes constant time. It is dropped while a restarted replica
+/// catches up.
 pub type Inspection = Box<dyn FnOnce(Contents) + Send>;
 
 /// Wakes the thread that waits for answers.

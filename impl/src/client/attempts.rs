@@ -144,7 +144,10 @@ impl Attempts {
     const fn is_final(&self, refusal: Refusal) -> bool {
         match self.coordination {
             Coordination::Leader => refusal.is_final(),
-            Coordination::Anyone | Coordination::Keeper => true,
+            // A full or doubting node refuses a copy without looking for earlier ones.
+            Coordination::Anyone | Coordination::Keeper => {
+                !matches!(refusal, Refusal::Full | Refusal::Behind)
+            }
         }
     }
 
@@ -174,6 +177,9 @@ impl Attempts {
                 self.whom = leader;
                 self.due = now;
                 Next::Ask
+            }
+            Refusal::Behind if self.coordination != Coordination::Leader => {
+                Next::Finish(Err(self.failure()))
             }
             Refusal::NotLeader { .. } | Refusal::Behind | Refusal::Locked => {
                 self.pause(now);

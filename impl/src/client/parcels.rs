@@ -3,10 +3,14 @@
 //!
 //! A peer that may not understand pieces first gets a long message as one datagram, if it fits. A peer that sends or
 //! acknowledges a piece understands them.
+//!
+//! Pieces of different messages must never be joined, also if their sender has restarted at the same address. So a
+//! sender's numbers begin at its clock, in nanoseconds, and each message ends with its CRC-32C. Earlier releases number
+//! from 1, send no checksum, and ignore one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use holdfast_models::vocabulary::ReplicaId;
 
@@ -29,6 +33,9 @@ const MOST_CLIENTS: usize = 256;
 /// How long the state of a silent peer is kept in any case: transfers repeat their pieces more often.
 const REMEMBERED: Duration = Duration::from_secs(2);
 
+/// The least distance between the numbers of two starts of a sender: a tenth of a millisecond on its clock.
+const ANOTHER_START: u64 = 100_000;
+
 /// A peer: its address, and its replica id if it has proved one.
 pub(crate) type Whom = (SocketAddr, Option<ReplicaId>);
 
@@ -43,6 +50,8 @@ pub(crate) struct Parcels {
 struct Peer {
     leaving: Leaving,
     arriving: Arriving,
+    /// The number of the message of which the last piece has arrived.
+    arrived: u64,
     /// Whether it understands pieces.
     understands: bool,
     /// The last message that was sent to it whole.
@@ -65,8 +74,9 @@ impl Parcels {
             return None;
         }
         let peer = self.peers.entry(whom).or_insert_with(|| Peer {
-            leaving: Leaving::new(PIECE),
+            leaving: Leaving::new(PIECE).numbered_after(nanoseconds()),
             arriving: Arriving::new(LONGEST),
+            arrived: 0,
             understands: false,
             told_whole: Vec::new(),
             used_at: now,
@@ -113,7 +123,7 @@ impl Parcels {
             return transmit(whom, Sending::Datagram(datagram));
         }
         peer.told_whole = Vec::new();
-        let message = postcard::to_stdvec(body).expect("bodies have no maps of unknown length");
+        let message = encode(body);
         // A message in transit is not sent twice, however often it is requested.
         if !peer.leaving.has(&message) {
             peer.leaving.add(message, false, moment);
@@ -129,12 +139,17 @@ impl Parcels {
             Body::Piece { transfer, index, count, bytes } => {
                 let Some(peer) = self.peer(whom, now) else { return Vec::new() };
                 peer.understands = true;
+                if std::mem::replace(&mut peer.arrived, transfer).abs_diff(transfer) > ANOTHER_START
+                {
+                    // Its clock may have been set back, and lower numbers would count as late.
+                    peer.arriving = Arriving::new(LONGEST);
+                }
                 // Ignored if there are too many transfers: the piece is sent again.
                 let _ = peer.arriving.take(transfer, index, count, &bytes, moment);
                 let messages = peer.arriving.take_complete(moment);
                 self.active.insert(whom);
-                // Ignored if it cannot be decoded.
-                messages.iter().filter_map(|message| postcard::from_bytes(message).ok()).collect()
+                // Ignored if it is damaged: the request is repeated.
+                messages.iter().filter_map(|message| decode(message)).collect()
             }
             Body::Received { transfer, pieces } => {
                 let Some(peer) = self.peer(whom, now) else { return Vec::new() };
@@ -184,6 +199,23 @@ impl Parcels {
     }
 }
 
+fn nanoseconds() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
+}
+
+/// A message with its checksum.
+fn encode(body: &Body) -> Vec<u8> {
+    let mut message = postcard::to_stdvec(body).expect("bodies have no maps of unknown length");
+    message.extend_from_slice(&crc32c::crc32c(&message).to_le_bytes());
+    message
+}
+
+fn decode(message: &[u8]) -> Option<Body> {
+    let (body, checksum) = postcard::take_from_bytes(message).ok()?;
+    let content = &message[..message.len() - checksum.len()];
+    (checksum.is_empty() || checksum == crc32c::crc32c(content).to_le_bytes()).then_some(body)
+}
+
 /// A datagram to send.
 pub(crate) enum Sending<'a> {
     /// Sealed already.
@@ -193,73 +225,4 @@ pub(crate) enum Sending<'a> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn whom(port: u16) -> Whom {
-        (SocketAddr::from(([127, 0, 0, 1], port)), None)
-    }
-
-    fn body(length: usize) -> Body {
-        Body::Piece { transfer: 1, index: 0, count: 1, bytes: vec![7; length] }
-    }
-
-    /// The datagrams for a message of `length` bytes.
-    fn sent(parcels: &mut Parcels, length: usize, now: Instant) -> Vec<Option<Body>> {
-        let mut sent = Vec::new();
-        parcels.send(whom(1), &body(length), &vec![7; length], now, |_, sending| {
-            sent.push(match sending {
-                Sending::Datagram(_) => None,
-                Sending::Body(body) => Some(body.clone()),
-            });
-        });
-        sent
-    }
-
-    #[test]
-    fn a_long_message_is_sent_whole_first_and_then_in_pieces() {
-        let (mut parcels, now) = (Parcels::new(), Instant::now());
-        assert_eq!(sent(&mut parcels, 100, now), [None]);
-        assert_eq!(sent(&mut parcels, 5_000, now), [Some(Body::UNDERSTOOD), None]);
-        let pieces = sent(&mut parcels, 5_000, now);
-        assert!(pieces.len() > 3 && pieces.iter().all(Option::is_some), "{}", pieces.len());
-        assert_eq!(sent(&mut parcels, 5_000, now).len(), 2, "it may not understand pieces");
-        assert_eq!(sent(&mut parcels, 5_000, now), [], "it is in transit");
-    }
-
-    #[test]
-    fn a_peer_that_understands_pieces_gets_no_long_datagram() {
-        let (mut one, mut other, now) = (Parcels::new(), Parcels::new(), Instant::now());
-        assert_eq!(one.take_in(whom(1), Body::UNDERSTOOD, now), []);
-        let long = Body::Open { nonce: 1 };
-        let mut pieces = Vec::new();
-        one.send(whom(1), &long, &[0; 5_000], now, |_, sending| match sending {
-            Sending::Datagram(_) => panic!("it is too long"),
-            Sending::Body(body) => pieces.push(body.clone()),
-        });
-        let told: Vec<_> =
-            pieces.into_iter().flat_map(|piece| other.take_in(whom(2), piece, now)).collect();
-        assert_eq!(told, [long]);
-    }
-
-    /// The answer to a long message of a new peer. It may be nothing.
-    fn answered(parcels: &mut Parcels, whom: Whom, now: Instant) -> bool {
-        parcels.take_in(whom, Body::UNDERSTOOD, now);
-        parcels.peers.contains_key(&whom)
-    }
-
-    #[test]
-    fn replicas_have_room_however_many_clients_send_long_messages() {
-        let (mut parcels, now) = (Parcels::new(), Instant::now());
-        for port in 1..=400 {
-            let has_room = usize::from(port) <= MOST_CLIENTS;
-            assert_eq!(answered(&mut parcels, whom(port), now), has_room, "{port}");
-        }
-        let replica = (whom(1_000).0, Some(ReplicaId(1)));
-        assert!(answered(&mut parcels, replica, now));
-        let later = now + REMEMBERED;
-        assert!(answered(&mut parcels, whom(400), later), "a silent client makes room");
-        assert_eq!(parcels.peers.len(), MOST_CLIENTS + 1);
-        assert!(parcels.peers.contains_key(&replica));
-    }
-}
+mod tests;

@@ -9,6 +9,36 @@ use super::step::Answered;
 use crate::client::{Failure, context_token};
 use crate::resp::Response;
 
+/// The greatest length of the values in one response, in bytes. A short request can name a long value many times.
+pub(super) const MAX_RESPONSE: usize = 128 << 20;
+
+/// The error for a longer one.
+pub(super) fn too_long() -> Response {
+    Response::error(format!(
+        "an answer has at most {MAX_RESPONSE} bytes, nothing was changed: ask for fewer keys"
+    ))
+}
+
+/// The length of the values in a response, in bytes.
+pub(super) fn weight(response: &Response) -> usize {
+    match response {
+        Response::Bulk(bytes) => bytes.len(),
+        Response::Array(parts) => parts.iter().map(weight).sum(),
+        Response::Simple(_)
+        | Response::Error(_)
+        | Response::Integer(_)
+        | Response::Text(_)
+        | Response::Nil
+        | Response::NoArray
+        | Response::Map(_) => 0,
+    }
+}
+
+/// The length of the value in an outcome, in bytes.
+pub(super) fn found_length(outcome: &Outcome) -> usize {
+    if let Outcome::Found(Some(value)) = outcome { value.as_bytes().len() } else { 0 }
+}
+
 /// How the outcomes of a command's operations become its response.
 #[derive(Clone, Debug)]
 pub(super) enum Gather {
@@ -55,6 +85,9 @@ impl Gather {
         match self {
             Self::Present => {
                 Response::Integer(length(outcomes.iter().filter(|o| is_there(o)).count()))
+            }
+            Self::Values if outcomes.iter().map(found_length).sum::<usize>() > MAX_RESPONSE => {
+                too_long()
             }
             Self::Values => Response::Array(outcomes.into_iter().map(value).collect()),
             Self::Done => Response::OK,

@@ -22,6 +22,7 @@ mod shown;
 mod step;
 mod table;
 mod task;
+mod together;
 mod transaction;
 mod unsupported;
 mod view;

@@ -111,6 +111,7 @@ impl Planner {
             (Planned::Unwatch, None) => Plan::Task(Task::unwatch(Response::OK)),
             // `EXEC` drops all watched keys anyway.
             (Planned::Unwatch, Some(queue)) => queue.keep(Queued::Answer(Response::OK), bytes),
+            (Planned::Plan(Plan::Task(task)), None) => Plan::Task(task.together()),
             (Planned::Plan(plan), None) => plan,
             (Planned::Plan(plan), Some(_)) if ends(&plan) => {
                 self.queue = None;

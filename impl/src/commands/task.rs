@@ -1,7 +1,8 @@
 //! Commands about keys, as rounds of operations.
 //!
 //! Simple commands are one operation of the store. Others read and then compare-and-set, and retry after a concurrent
-//! change: so each key changes atomically. Commands on several keys are one such operation or loop for each key.
+//! change: so each key changes atomically. Commands on several keys are one transaction where the store has them, and
+//! otherwise one such operation for each key.
 
 mod transactional;
 
@@ -16,6 +17,7 @@ use super::each::Each;
 use super::edit::{Edit, Edited, length};
 use super::gather::{Gather, all, members, unexpected, value};
 use super::step::{Answered, Step};
+use super::together::{Then, Together};
 use super::transaction::Exec;
 use crate::client::{Failure, fits};
 use crate::resp::Response;
@@ -39,6 +41,8 @@ pub struct Task {
 enum Form {
     /// One operation for each key, all concurrent.
     Each(Box<Each>),
+    /// The same as one transaction.
+    Together(Box<Together>),
     /// `SADD`: read the set, then add the missing members and return their number.
     Include { members: BTreeSet<Value>, included: Option<i64> },
     /// A read-modify-write command: read, then compare-and-set.
@@ -87,6 +91,15 @@ impl Task {
         Self { keys: Vec::new(), is_update: false, form, known: None, shown: Context::default() }
     }
 
+    /// The same as one transaction, if it is a command on several keys.
+    pub(super) fn together(self) -> Self {
+        let Form::Each(each) = &self.form else { return self };
+        match Together::of(each) {
+            Some(together) => Self { form: Form::Together(Box::new(together)), ..self },
+            None => self,
+        }
+    }
+
     /// The same with a causal context.
     pub(super) fn knowing(self, known: Context) -> Self {
         Self { known: Some(known), ..self }
@@ -132,6 +145,7 @@ impl Task {
     pub fn begin(&mut self) -> Step {
         match &mut self.form {
             Form::Each(each) => each.missing(),
+            Form::Together(together) => together.ask(),
             Form::Include { .. } | Form::Change { .. } => self.read(),
             Form::Watch { .. } => Step::Ask(vec![self.look()]),
             Form::Unwatch(response) => Step::Answer(response.clone()),
@@ -151,6 +165,17 @@ impl Task {
             Form::Each(each) => match each.take(answers) {
                 Some(answers) => answers,
                 None => return each.missing(),
+            },
+            Form::Together(together) => match together.resume(answers.into_iter().next()) {
+                Then::Step(step) => return step,
+                Then::Outcomes(outcomes) => {
+                    self.form = Form::Each(together.each.clone());
+                    outcomes.into_iter().map(Ok).collect()
+                }
+                Then::Apart => {
+                    self.form = Form::Each(together.each.clone());
+                    return self.begin();
+                }
             },
             Form::Exec(exec) => return exec.resume(answers.into_iter().next()),
             // A concurrent update has changed the value.
@@ -172,7 +197,7 @@ impl Task {
             Form::Include { included: Some(count), .. } => Step::Answer(Response::Integer(*count)),
             Form::Include { .. } => self.include_others(outcomes),
             Form::Watch { .. } => Step::Answer(Response::OK),
-            Form::Unwatch(_) | Form::Exec(_) => Step::Answer(unexpected()),
+            Form::Together(_) | Form::Unwatch(_) | Form::Exec(_) => Step::Answer(unexpected()),
             Form::Change { pending: Some(response), .. }
                 if matches!(outcomes[..], [Outcome::Swapped(true) | Outcome::Transacted(_)]) =>
             {

@@ -5,7 +5,7 @@ use holdfast_models::vocabulary::{
     StateMachine, Timed, Value,
 };
 
-use super::{Answered, COMMANDS, Plan, Step, Task, find, plan};
+use super::{Answered, COMMANDS, Plan, Planner, Step, Task, find, plan};
 use crate::client::Failure;
 use crate::resp::{Arguments, Response};
 
@@ -179,8 +179,10 @@ fn setnx_does_not_overwrite_a_key_that_was_written_concurrently() {
     assert_eq!(store.run("GET x"), Response::bulk("theirs"));
 }
 
+/// The error of a command on a store without transactions.
 fn answered(words: &str, answers: Vec<Answered>) -> String {
-    let mut task = task(words);
+    let plan = Planner::new(false).plan(arguments(words));
+    let Plan::Task(mut task) = plan else { panic!("{words} is {plan:?}") };
     let Step::Ask(_) = task.begin() else { panic!("{words} asks nothing") };
     match task.resume(answers) {
         Step::Answer(Response::Error(text)) => text,

@@ -10,7 +10,7 @@ use holdfast_models::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal}
 
 use super::deadline::Expiry;
 use super::failure::failed;
-use super::gather::unexpected;
+use super::gather::{MAX_RESPONSE, too_long, unexpected, weight};
 use super::step::{Answered, MOST_OVERTAKEN, Step};
 use super::task::Task;
 use super::view::View;
@@ -130,11 +130,18 @@ impl Exec {
 
     /// Executes the commands on their view, and submits their writes.
     fn change(&mut self, mut view: View) -> Step {
-        let responses = self.commands.iter().map(|command| match command {
-            Queued::Answer(response) => response.clone(),
-            Queued::Task(task) => task.on(&mut view),
-        });
-        let responses: Vec<_> = responses.collect();
+        let (mut responses, mut length) = (Vec::new(), 0);
+        for command in &self.commands {
+            let response = match command {
+                Queued::Answer(response) => response.clone(),
+                Queued::Task(task) => task.on(&mut view),
+            };
+            length += weight(&response);
+            if length > MAX_RESPONSE {
+                return Step::Answer(too_long());
+            }
+            responses.push(response);
+        }
         let writes = view.into_written();
         if writes.is_empty() {
             return Step::Answer(Response::Array(responses));

@@ -64,6 +64,14 @@ pub(super) fn find<D: Disk>(
     Ok((!is_itself).then_some(Evidence::Copied))
 }
 
+/// Marks a folder as a copy. Its stamp alone would not, once its files are written over those of the original.
+pub(crate) fn mark_as_copy<D: Disk>(disk: &D) -> Result<(), DiskError> {
+    replace(disk, SYNCED, &content(0, &OF_NO_FILE))
+}
+
+/// The stamp in a marked copy.
+const OF_NO_FILE: [u8; 16] = [0xFF; 16];
+
 /// The writer of the file `synced`.
 pub(super) struct Witness {
     /// Whether the file has to be created, or replaced.

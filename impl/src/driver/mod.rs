@@ -8,6 +8,7 @@
 //! The driver opens no socket and reads no clock: [`run`] does that on a node, a simulation in tests, both with this
 //! driver.
 
+mod admission;
 mod bulk;
 mod caught_up;
 mod clock;
@@ -32,7 +33,7 @@ mod tests;
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_models::protocol::{Effects, Input};
-use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Reply, Request};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
 
 pub use clock::Clock;
 pub use held::ALL;
@@ -46,7 +47,6 @@ use crate::hosted::{Hosted, Pace};
 use crate::moment::Moment;
 use crate::random::Random;
 use crate::steps::Tracer;
-use crate::submission::{Inspection, Submission};
 use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, Wire};
 use bulk::Bulk;
 use caught_up::CaughtUp;
@@ -108,6 +108,8 @@ pub struct Driver<P: Hosted, D> {
     /// When the next sync is due, and since when the disk has synced nothing although it should.
     sync_at: Option<Moment>,
     syncing_since: Option<Moment>,
+    /// Whether that has taken so long that nothing is released.
+    hangs: bool,
     /// What the replica is told once the record of this number is synced.
     unsynced: VecDeque<(u64, P::Message)>,
     observer: P::Observer,
@@ -161,6 +163,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             tracer,
             sync_at: None,
             syncing_since: None,
+            hangs: false,
             unsynced: VecDeque::new(),
             observer: P::Observer::default(),
             announce: Box::new(|| ()),
@@ -212,34 +215,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.step(Input::Message { from, message }, now);
     }
 
-    /// Handles a client's request.
-    pub fn submit(&mut self, submission: Submission, now: Moment) {
-        let Submission { client, mut request, answer } = submission;
-        if let Err(refusal) = self.admits(&request) {
-            self.work.answers += 1;
-            let outcome = Outcome::Refused(refusal);
-            let Request { id, token, terms, .. } = request;
-            return answer(Reply { request: id, outcome, token, context: terms.context });
-        }
-        request.operation = self.protocol.simplified(&self.replica, request.operation);
-        self.waiting.add(client, request.id, answer, now);
-        self.step(Input::Request { from: client, request }, now);
-    }
-
-    /// Whether the replica gets a request: its protocol supports it, and there is room.
-    fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let is_full = self.store.size() >= self.settings.limits.store;
-        if is_full && request.operation.may_grow() {
-            return Err(Refusal::Full);
-        }
-        self.protocol.admits(request)
-    }
-
-    /// Shows the replica's store to a reader on this node.
-    pub fn inspect(&self, inspection: Inspection) {
-        inspection(P::contents(&self.replica));
-    }
-
     /// Fires the timers that are due.
     pub fn fire(&mut self, now: Moment) {
         self.fired_at = now;
@@ -272,7 +247,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// than a snapshot.
     fn pace(&mut self, now: Moment) -> Pace {
         let written = self.store.written();
-        let pace = self.pacing.pace(written, P::has_mark(&self.replica));
+        let has_mark = P::has_mark(&self.replica);
+        let pace = match (self.pacing.pace(written, has_mark), self.is_full()) {
+            (pace, false) => pace,
+            // Deletions are short, and free nothing until the log is compacted beyond them.
+            (_, true) if has_mark => Pace::Compact,
+            (_, true) => Pace::Mark,
+        };
         let is_needed = self.bulk.is_taken_in(now)
             || pace == Pace::Compact
                 && P::lagging(&self.replica).into_iter().any(|to| self.bulk.is_there(to, now));
@@ -281,7 +262,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn collect(&mut self, mut effects: Effects<P>, now: Moment) {
-        if !self.caught_up.is_sure() {
+        if !self.caught_up.is_sure() || self.caught_up.is_in_doubt() {
             let observation = self.observe();
             self.caught_up.look_at(&observation);
             effects.reply.iter_mut().for_each(|(_, reply)| self.caught_up.withhold(reply));

@@ -4,13 +4,16 @@ use std::time::Duration;
 
 use holdfast_models::protocol::Protocol;
 use holdfast_models::single_leader::{AckRule, Persistence, SingleLeader};
-use holdfast_models::vocabulary::{Key, Operation, RequestId, Terms, Token, Value};
+use holdfast_models::vocabulary::{
+    Key, Operation, Outcome, Request, RequestId, Terms, Token, Value,
+};
 
 use super::*;
 use crate::config::{Keys, Secret};
 use crate::disk::{DiskIdentity, FaultyDisk, Progress, Writing};
 use crate::steps::tests::Memory;
 use crate::steps::{Disagreement, Joined, join};
+use crate::submission::Submission;
 use crate::wire::{Boot, Identity};
 
 const CONFIGURATION: u64 = 1;

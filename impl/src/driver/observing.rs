@@ -89,11 +89,19 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Why clients cannot be served now, if so.
     fn hindrance(&self, status: &Status) -> Option<&'static str> {
-        let has_leader = status.facts().log().is_none_or(|log| log.leader.is_some());
         let Settings { me, timers, .. } = self.settings;
         let patience = ANSWERS_WITHIN.max(timers.heartbeat * HEARTBEATS);
         let heard = self.bulk.heard_within(patience, self.fired_at).with(me);
-        if status.facts().in_doubt() {
+        let log = status.facts().log();
+        let has_leader = log.is_none_or(|log| log.leader.is_some());
+        // Only members are sent heartbeats. A candidate still names the leader that it has missed.
+        let misses_leader = status.observation.role == "candidate"
+            || log.is_some_and(|log| {
+                log.members.contains(&me) && log.leader.is_some_and(|id| !heard.contains(id))
+            });
+        if self.hangs {
+            Some("the disk hangs")
+        } else if status.facts().in_doubt() {
             Some(match status.facts().log() {
                 Some(_) => {
                     "in doubt: the disk may have lost writes, so this replica waits until the others commit an entry"
@@ -104,6 +112,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             })
         } else if !has_leader {
             Some("no leader is known")
+        } else if misses_leader {
+            Some("no leader is heard")
         } else if !self.caught_up.is_sure() {
             Some("applying the log that this replica had when it was started")
         } else if !self.protocol.can_serve(&self.replica, heard) {

@@ -23,6 +23,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let patience = (now, self.settings.timers.linger);
         let patience_with_disk = heartbeats::patience(&self.settings.timers);
         let hangs = self.syncing_since.is_some_and(|since| now >= since + patience_with_disk);
+        match (std::mem::replace(&mut self.hangs, hangs), hangs) {
+            (false, true) => tracing::warn!(
+                since = ?patience_with_disk,
+                "the disk hangs: this replica is silent until a sync ends, and sends clients to the leader if there is one"
+            ),
+            (true, false) => tracing::info!("the disk has synced again"),
+            (false, false) | (true, true) => {}
+        }
         let mut replies = Vec::new();
         while !hangs && let Some(said) = self.outbox.take_ready(self.store.progress()) {
             self.lingering.add(&self.protocol, said.send, |to| room(&self.wire, to), patience);

@@ -1,5 +1,6 @@
 //! Tests of the driver alone, and of the main loop.
 
+mod admission;
 mod awaited_disk;
 mod slow_disk;
 
@@ -15,14 +16,15 @@ use holdfast_models::single_leader::{
     AckRule, Leaving, Message, Participant, Persistence, Role, SingleLeader,
 };
 use holdfast_models::vocabulary::{
-    ClientId, Epoch, Key, LogPosition, Operation, ReplicaId, Reply, Request, RequestId, Terms,
-    Token, Value,
+    ClientId, Epoch, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Reply, Request,
+    RequestId, Terms, Token, Value,
 };
 
 use super::*;
 use crate::admin::Board;
 use crate::config::{Keys, Secret};
 use crate::disk::{self, DiskIdentity, FaultyDisk, Writing};
+use crate::submission::Submission;
 use crate::submission::{Status, Submitter};
 use crate::wire::{Boot, Identity};
 

@@ -76,6 +76,12 @@ impl Waiting {
         Whereabouts::Here(answer)
     }
 
+    /// Whether `request` is a repetition of one that waits.
+    pub(super) fn has(&self, client: ClientId, request: RequestId) -> bool {
+        let known = self.clients.get(&client);
+        known.is_some_and(|known| known.request == request && known.answer.is_some())
+    }
+
     pub(super) const fn count(&self) -> usize {
         self.count
     }

@@ -33,6 +33,13 @@ pub(super) fn gateway_of(ClientId(id): ClientId) -> Option<ReplicaId> {
     u8::try_from(id >> 32).ok().filter(|_| is_own).map(ReplicaId)
 }
 
+/// The latest start of `replica` in the request numbers of a client table.
+pub(crate) fn latest_start(replica: u8, last: impl Fn(ClientId) -> Option<RequestId>) -> u64 {
+    let clients = (0..OWN + NATIVE).map(|place| u64::from(replica) << 32 | u64::from(place));
+    let latest = clients.filter_map(|client| last(ClientId(client))).max();
+    latest.map_or(0, |request| request.0 >> (TURN_BITS + COUNT_BITS))
+}
+
 /// The client ids of one replica.
 pub(super) struct ClientIds {
     replica: ReplicaId,

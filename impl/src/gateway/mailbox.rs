@@ -19,8 +19,28 @@ pub(super) enum Letter {
     Native(SocketAddr, ClientId, Reply, bool),
     /// The reply of this node's replica to a client that did not ask it.
     Stray(ClientId, Reply),
-    /// The local store, for a command that reads it.
-    Store(u64, Place, Look, Contents),
+    /// The local store, for a command that reads it; nothing while a restarted replica catches up.
+    Store(u64, Place, Look, Option<Contents>),
+}
+
+/// A command that waits for the local store. It gets a letter in any case.
+pub(super) struct Looking {
+    pub(super) mailbox: Arc<Mailbox>,
+    pub(super) command: Option<(u64, Place, Look)>,
+}
+
+impl Looking {
+    pub(super) fn answer(&mut self, store: Option<Contents>) {
+        if let Some((connection, place, look)) = self.command.take() {
+            self.mailbox.put(Letter::Store(connection, place, look, store));
+        }
+    }
+}
+
+impl Drop for Looking {
+    fn drop(&mut self) {
+        self.answer(None);
+    }
 }
 
 /// A queue that wakes the gateway. The driver's limits bound its length.

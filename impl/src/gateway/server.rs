@@ -266,7 +266,7 @@ impl Server {
                 Letter::Stray(client, reply) => self.work.on_stray(client, reply, now),
                 Letter::Store(id, place, look, store) => {
                     if let Some(connection) = self.connections.get_mut(&id) {
-                        self.work.on_store(connection, place, &look, &store);
+                        self.work.on_store(connection, place, &look, store.as_ref());
                         self.activate(id);
                     }
                 }

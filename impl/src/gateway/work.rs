@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-use holdfast_models::vocabulary::{ClientId, Operation, Reply, Terms, Token};
+use holdfast_models::vocabulary::{ClientId, Operation, Refusal, Reply, Terms, Token};
 
 use super::clients::ClientIds;
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Mailbox};
+use super::mailbox::{Letter, Looking, Mailbox};
 use super::native::Native;
 use super::overdue::Overdue;
 use super::pipeline::{Place, Start};
@@ -154,7 +154,8 @@ impl Work {
                 }
                 Start::Look(place, look) => {
                     let (id, mailbox) = (connection.session.id, Arc::clone(&self.mailbox));
-                    let take = move |store| mailbox.put(Letter::Store(id, place, look, store));
+                    let mut looking = Looking { mailbox, command: Some((id, place, look)) };
+                    let take = move |store| looking.answer(Some(store));
                     if self.submitter.inspect(Box::new(take)).is_err() {
                         connection.pipeline.respond(place, failed(Failure::Busy), Ending::Open);
                     }
@@ -214,9 +215,12 @@ impl Work {
         connection: &mut Connection,
         place: Place,
         look: &Look,
-        store: &Contents,
+        store: Option<&Contents>,
     ) {
-        let response = look.answer(store, &mut self.cursors);
+        let response = match store {
+            Some(store) => look.answer(store, &mut self.cursors),
+            None => failed(Failure::Refused(Refusal::Behind)),
+        };
         connection.pipeline.respond(place, response, Ending::Open);
     }
 

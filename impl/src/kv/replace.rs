@@ -11,6 +11,9 @@ use crate::kv::Problem;
 /// The time limit for one replica's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
 
+/// The first time limit for a replica that may have left long ago. It doubles once none has answered.
+const FIRST_PROBE: Duration = Duration::from_millis(100);
+
 /// The pause after a temporary refusal.
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -84,10 +87,14 @@ fn join(client: &mut Client, new: u8, deadline: Instant) -> Result<(), Problem> 
 fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<(), Problem> {
     let mut whom = ReplicaId(0);
     let mut heard = "no replica answered".to_owned();
+    let (mut silent, mut is_named) = (0, false);
     while Instant::now() < deadline {
+        let rounds = silent / u32::from(client.replicas());
+        let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
+        let patience = if is_named { PATIENCE } else { probe };
         let next = ReplicaId((whom.0 + 1) % client.replicas());
-        let Ok(reply) = client.ask_once(whom, change.clone(), PATIENCE) else {
-            whom = next;
+        let Ok(reply) = client.ask_once(whom, change.clone(), patience) else {
+            (whom, silent, is_named) = (next, silent + 1, false);
             continue;
         };
         heard = reply.outcome.to_string();
@@ -99,6 +106,7 @@ fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<
                 member.0
             );
         }
+        is_named = reply.outcome != Outcome::Refused(Refusal::NotLeader { leader: None });
         whom = match reply.outcome {
             Outcome::Done => return Ok(()),
             Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {

@@ -1,6 +1,8 @@
 //! The first start of a replica: it asks the others for their configuration. If theirs differs, they drop its messages, and
 //! new replicas with the same mistake would begin a cluster of their own: without the data, and open to clients. They also
 //! say if it has run before: then it is not new, and has lost its disk.
+//!
+//! A replica whose disk was restored asks in the same way which of its starts they know: they drop messages of earlier ones.
 
 use std::net::UdpSocket;
 use std::time::{Duration, Instant};
@@ -23,7 +25,7 @@ const GREETINGS_TO_BUSY: usize = 100;
 /// The wait after each.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(50);
 
-/// Greets the other replicas, until all have answered or enough time has passed. `wire` is for this alone.
+/// Greets the other replicas as a new one. `wire` is for this alone.
 ///
 /// # Errors
 /// If one has another configuration or has heard of this replica, or the address cannot be bound.
@@ -31,6 +33,24 @@ pub(super) fn greet(
     mut wire: Wire,
     (me, member): (ReplicaId, &Member),
     members: &[Member],
+) -> Result<(), StartError> {
+    exchange(&mut wire, member, members, Wire::is_outlived)?;
+    if wire.is_outlived() { Err(StartError::NotNew { me }) } else { Ok(()) }
+}
+
+/// The latest start of this replica that a running one knows; 0 if none does. `wire` is for this alone.
+pub(super) fn latest_known_start(mut wire: Wire, member: &Member, members: &[Member]) -> u64 {
+    // Ignored: the start reports an address that cannot be bound, and the node another configuration.
+    let _ = exchange(&mut wire, member, members, |_| false);
+    wire.latest_known_start().unwrap_or_default()
+}
+
+/// Greets the other replicas until all have answered, the answers are `enough`, or enough time has passed.
+fn exchange(
+    wire: &mut Wire,
+    member: &Member,
+    members: &[Member],
+    enough: fn(&Wire) -> bool,
 ) -> Result<(), StartError> {
     let own = member.own(member.peers);
     let bound = |error| StartError::Bind { what: "peers", address: own, error };
@@ -56,11 +76,11 @@ pub(super) fn greet(
         {
             socket.set_read_timeout(Some(left)).map_err(bound)?;
             let Ok(length) = socket.recv(&mut datagram) else { break };
-            heard = heard.union(listen(&mut wire, &mut datagram[..length], now)?);
+            heard = heard.union(listen(wire, &mut datagram[..length], now)?);
             // Others send messages before they answer: those say nothing of an earlier start.
             answered = wire.answered();
-            if wire.is_outlived() {
-                return Err(StartError::NotNew { me });
+            if enough(wire) {
+                return Ok(());
             }
         }
     }

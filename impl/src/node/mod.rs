@@ -16,7 +16,7 @@ use std::sync::mpsc::Receiver;
 use holdfast_models::vocabulary::ReplicaId;
 
 pub use error::StartError;
-pub(crate) use rejoin::starts_before;
+pub(crate) use rejoin::{RESTORED, blank_in_doubt, starts_before};
 
 use crate::admin::{Board, serve_encrypted};
 use crate::config::{Chosen, Cluster, Keys, Member, Secret, with_protocol};
@@ -149,12 +149,7 @@ impl Node {
         if store.cut() > 0 && store.evidence().is_none() {
             tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
         }
-        rejoin::rejoin(&protocol, me, &mut store, random_word()?).map_err(disk(options))?;
-        let boot = Boot { count: store.boot(), salt: random_word()? };
-        if options.is_new {
-            let boot = Boot { count: GREETED_AT, ..boot };
-            greeting::greet(wire(cluster, keys, me, boot), (me, member), &cluster.members)?;
-        }
+        let boot = Self::announce(&protocol, cluster, options, (member, keys), &mut store)?;
         let mut wire = wire(cluster, keys, me, boot);
         wire.remember(members::met(options));
         let addresses = cluster.members.iter().map(|member| member.peers).collect();
@@ -192,6 +187,30 @@ impl Node {
             board.watch(gateway.counters());
         }
         Ok(Self { submitter, board, gateway, drive })
+    }
+
+    /// Settles with the other replicas which start this is, where the disk alone cannot tell.
+    fn announce<P: Hosted>(
+        protocol: &P,
+        cluster: &Cluster<impl Chosen>,
+        options: &Options,
+        (member, keys): (&Member, &Keys),
+        store: &mut Store<Directory, P::Durable>,
+    ) -> Result<Boot, StartError> {
+        let (me, salt) = (options.me, random_word()?);
+        let restored = options.data.join(RESTORED);
+        let mut greeting = wire(cluster, keys, me, Boot { count: GREETED_AT, salt });
+        greeting.remember(members::met(options));
+        if options.is_new {
+            greeting::greet(greeting, (me, member), &cluster.members)?;
+        } else if store.evidence().is_some() || restored.exists() {
+            let known = greeting::latest_known_start(greeting, member, &cluster.members);
+            store.count_from(known + 1).map_err(disk(options))?;
+            // Ignored: the next start asks again.
+            let _ = std::fs::remove_file(restored);
+        }
+        rejoin::rejoin(protocol, me, store, random_word()?).map_err(disk(options))?;
+        Ok(Boot { count: store.boot(), salt })
     }
 
     /// The queue for requests.

@@ -2,10 +2,14 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use holdfast_models::vocabulary::ReplicaId;
+use holdfast_models::protocol::Effects;
+use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use crate::disk::{Disk, DiskError, Store};
 use crate::hosted::Hosted;
+
+/// An empty file in a folder that `node restore` has made, until its first start.
+pub(crate) const RESTORED: &str = "restored";
 
 /// Lets the protocol mark the durable state as in doubt, and syncs it, before the replica starts.
 pub(super) fn rejoin<P: Hosted, D: Disk>(
@@ -15,7 +19,9 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     random: u64,
 ) -> Result<(), DiskError> {
     let evidence = store.evidence();
-    let Some(durable) = store.durable() else { return Ok(()) };
+    // A log that has lost all its records is the oldest copy, not a new replica.
+    let first = first(protocol, me).filter(|_| evidence.is_some() && store.durable().is_none());
+    let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
     let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));
     if evidence.is_some() || doubting.is_some() {
@@ -37,9 +43,23 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         ),
         (None, None) => {}
     }
-    let Some(doubting) = doubting else { return Ok(()) };
-    store.write(&doubting)?;
+    let Some(durable) = doubting.or(first) else { return Ok(()) };
+    store.write(&durable)?;
     store.sync()
+}
+
+/// The durable state with which a replica returns that has lost its disk, if the protocol can doubt one. It is the oldest
+/// copy of that disk, which the models put back like any other.
+pub(crate) fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
+    let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
+    doubting.filter(|doubting| !protocol.is_needed(me, doubting))
+}
+
+/// What a new replica persists at its first start.
+fn first<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
+    let mut effects = Effects::none();
+    protocol.start(me, None, Timestamp::default(), &mut effects);
+    effects.persist.map(|persist| persist.durable)
 }
 
 /// More starts than a disk that is gone can have counted: one for each hour since 1970. Other replicas accept messages

@@ -15,20 +15,23 @@ use holdfast_models::single_leader::Remembered;
 
 use super::Failure;
 use super::files::say;
-use crate::disk::{Directory, DiskError, Journal, Store, Writing, inspect};
+use crate::disk::{Directory, DiskError, Journal, Store, Writing, inspect, mark_as_copy};
 use crate::private::{self, rename_folder};
 
 /// The number of attempts. A snapshot, which removes files, usually takes longer than copying them.
 const ATTEMPTS: usize = 10;
 
-/// Copies the folder `from` to `to`, reads the copy, and prints what it has.
+/// Copies the folder `from` to `to`, reads and marks the copy, and prints what it has.
 pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     let unfinished = to.with_added_extension("unfinished");
     if let Some(there) = [to, &unfinished].into_iter().find(|path| path.exists()) {
         return Err(Failure(format!("{}: it exists already", there.display())));
     }
     let attempt = || match copy(from, &unfinished) {
-        Ok(()) => read(&unfinished),
+        Ok(()) => {
+            let told = read(&unfinished)?;
+            mark_as_copy(&Directory::open(&unfinished)?).map(|()| told)
+        }
         Err(error) => {
             Err(DiskError::Failed { doing: "copying", file: "its files".to_owned(), error })
         }
@@ -49,8 +52,7 @@ pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     say(&told)
 }
 
-/// Copies the files that a start reads. The file `synced` comes before the log, and so states no later record; its copy
-/// shows that the folder is one.
+/// Copies the files that a start reads. The file `synced` comes before the log, and so states no later record.
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
     let mut names = Vec::new();
     for entry in fs::read_dir(from)? {

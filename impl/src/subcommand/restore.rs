@@ -14,8 +14,10 @@ use crate::config::{Cluster, Family};
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Journal, Store, Writing, inspect, is_unused, label, succeed,
 };
-use crate::node::starts_before;
-use crate::private::rename_folder;
+use crate::gateway::latest_start;
+use crate::hosted::Hosted;
+use crate::node::{RESTORED, blank_in_doubt, starts_before};
+use crate::private::{self, rename_folder};
 
 pub(super) fn restore(
     cluster: &Path,
@@ -32,13 +34,15 @@ pub(super) fn restore(
     match (&cluster.family, from) {
         (Family::Leaderless(policy), None) => {
             check_others_suffice(policy)?;
-            make((lost, protocol), None::<&leaderless::Durable>, to)
+            make((lost, protocol), None::<&leaderless::Durable>, 0, to)
         }
         (Family::Leaderless(_), Some(_)) => {
             Err(Failure("anti-entropy copies the data from other replicas: --from is not needed".to_owned()))
         }
         (Family::Convergent(_), Some(from)) => {
-            make((lost, protocol), Some(&successor(lost, from)?), to)
+            let durable = successor(lost, from)?;
+            let last = |client| durable.answered.get(&client).map(|last| last.request);
+            make((lost, protocol), Some(&durable), latest_start(replica, last), to)
         }
         (Family::Convergent(_), None) => Err(Failure(
             "it would number updates a second time: --from the folder of another replica, which knows the \
@@ -53,13 +57,34 @@ pub(super) fn restore(
                 return Err(Failure("no log has what the controller registers".to_owned()));
             }
             let beginning = beginning((lost, protocol), cluster.members.len(), from)?;
-            make((lost, protocol), Some(&beginning), to)
+            let mut store = beginning.snapshot.clone();
+            beginning.log.iter().for_each(|(_, entry)| store.apply(entry));
+            let last = |client| store.answered(client).map(|last| last.request);
+            let beginning = Remembered::Replica(beginning);
+            make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
         (Family::SingleLeader(_), None) => Err(Failure(FORGOTTEN.to_owned())),
-        (Family::Certification(_) | Family::HomeRegion(_) | Family::Locking(_), _) => Err(Failure(
-            "no replica of this protocol can come back without its disk".to_owned(),
+        (Family::Certification(policy), None) => return_in_doubt(policy, (lost, protocol), to),
+        (Family::HomeRegion(policy), None) => return_in_doubt(policy, (lost, protocol), to),
+        (Family::Locking(policy), None) => return_in_doubt(policy, (lost, protocol), to),
+        (Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
+            "the other replicas send their data when it starts: --from is not needed".to_owned(),
         )),
     }
+}
+
+/// Makes an empty disk whose replica is in doubt until the others have made up for all that it held.
+fn return_in_doubt<P: Hosted>(
+    policy: &P,
+    (lost, protocol): (DiskIdentity, &str),
+    to: &Path,
+) -> Result<(), Failure> {
+    let Some(durable) = blank_in_doubt(policy, ReplicaId(lost.replica)) else {
+        let problem = "it cannot come back without its disk: that takes other replicas, and with certification three that \
+                       decide by majorities, without `rejoin = \"trusted\"`";
+        return Err(Failure(problem.to_owned()));
+    };
+    make((lost, protocol), Some(&durable), 0, to)
 }
 
 const FORGOTTEN: &str = "it has forgotten its vote and could vote twice: replace it by a new replica with a new id; \
@@ -71,7 +96,7 @@ fn beginning(
     (new, protocol): (DiskIdentity, &str),
     replicas: usize,
     from: &Path,
-) -> Result<Remembered, Failure> {
+) -> Result<Durable, Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", from.display()));
     let wrong = |problem: &str| Failure(format!("{}: {problem}", from.display()));
     let directory = Directory::open(from).map_err(failed)?;
@@ -95,7 +120,7 @@ fn beginning(
                 None if is_blank(durable) => {
                     Err(wrong("it holds no data, as a witness does not: take another replica"))
                 }
-                None => Ok(Remembered::Replica(durable.clone())),
+                None => Ok(durable.clone()),
             }
         }
         Some(Remembered::InDoubt { .. }) => {
@@ -155,10 +180,12 @@ fn successor(lost: DiskIdentity, from: &Path) -> Result<convergent::Durable, Fai
     Ok(durable)
 }
 
-/// Makes the folder completely or not at all.
+/// Makes the folder completely or not at all. `durable` has request numbers of the replica's starts up to `started`: it
+/// ignores lower ones.
 fn make<J: Journal>(
     (lost, protocol): (DiskIdentity, &str),
     durable: Option<&J>,
+    started: u64,
     to: &Path,
 ) -> Result<(), Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", to.display()));
@@ -175,7 +202,8 @@ fn make<J: Journal>(
     }
     // As in the folder of a new replica, so that clients of other machines need a password here, too.
     label(&directory, protocol, true).map_err(failed)?;
-    succeed(&directory, lost, starts_before()).map_err(failed)?;
+    succeed(&directory, lost, starts_before().max(started)).map_err(failed)?;
+    private::new_file().open(unfinished.join(RESTORED)).map_err(Failure::of)?;
     if let Some(durable) = durable {
         let mut store = Store::open(directory, lost, u64::MAX, Writing::AtOnce).map_err(failed)?;
         store.write(durable).and_then(|()| store.close()).map_err(failed)?;
@@ -202,7 +230,8 @@ mod tests {
         };
         let before = (0..5).fold(0, |_, _| start());
         std::fs::remove_dir_all(&data).expect("it is ours");
-        make((lost, "leaderless"), None::<&leaderless::Durable>, &data).expect("it is not there");
+        make((lost, "leaderless"), None::<&leaderless::Durable>, 0, &data)
+            .expect("it is not there");
         let after = start();
         assert!(after > before, "{after} starts after {before}");
     }

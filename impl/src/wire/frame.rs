@@ -36,7 +36,8 @@ pub(super) const UNDERSTOOD: u64 = 0;
 /// configuration.
 pub(super) const GREETING: u64 = u64::MAX;
 
-/// A third one: the answer to a greeting under the id of a replica that has run before.
+/// A third one: the answer to a greeting under the id of a replica that has run before. The number of its latest known
+/// start follows the version; earlier releases neither send nor mind it.
 pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 
 /// Stands beside the version in the answer to a greeting under an id that is new: other datagrams state versions, too.

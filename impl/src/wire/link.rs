@@ -35,8 +35,9 @@ pub(super) struct Link {
     offers: Option<u8>,
     /// The number of an acknowledgement of no message that the next flush sends.
     notes: Option<u64>,
-    /// Whether the peer has heard of earlier starts of this replica, which says that it is new.
-    is_outlived: bool,
+    /// The latest start of this replica that the peer knows, if it answers a greeting that there were some; 0 if it does
+    /// not know which.
+    outlived: Option<u64>,
     /// Whether the peer has answered a greeting, or is new itself.
     has_answered: bool,
     /// Whether the peer has ever been heard, apart from greetings.
@@ -83,7 +84,7 @@ impl Link {
             message_limit,
             offers: None,
             notes: None,
-            is_outlived: false,
+            outlived: None,
             has_answered: false,
             is_known: false,
         }
@@ -148,7 +149,7 @@ impl Link {
         true
     }
 
-    /// The answer to a greeting, which only a new replica sends.
+    /// The answer to a greeting, which only a new or restored replica sends.
     const fn greeted(&self) -> u64 {
         if self.is_known { OUTLIVED } else { UNDERSTOOD }
     }
@@ -157,8 +158,8 @@ impl Link {
         self.is_known = true;
     }
 
-    pub(super) const fn is_outlived(&self) -> bool {
-        self.is_outlived
+    pub(super) const fn outlived(&self) -> Option<u64> {
+        self.outlived
     }
 
     pub(super) const fn has_answered(&self) -> bool {
@@ -219,8 +220,8 @@ impl Link {
                     self.notes = Some(greeted);
                     self.has_answered = true;
                 }
-                Frame::Received { transfer: OUTLIVED, .. } => {
-                    self.is_outlived = true;
+                Frame::Received { transfer: OUTLIVED, pieces } => {
+                    self.outlived = Some(pieces.get(1).map_or(0, |start| u64::from(*start)));
                     self.has_answered = true;
                 }
                 Frame::Received { transfer: UNDERSTOOD, pieces } => {
@@ -259,10 +260,14 @@ impl Link {
             }
         }
         if let Some(transfer) = self.notes.take() {
-            let mark = (transfer == UNDERSTOOD).then_some(NEVER_HEARD);
+            let mark = match transfer {
+                UNDERSTOOD => Some(NEVER_HEARD),
+                OUTLIVED => self.incoming.as_ref().and_then(|of| of.boot.count.try_into().ok()),
+                _ => None,
+            };
             let pieces = [newest.into()].into_iter().chain(mark).collect();
             let frame = Frame::Received { transfer, pieces };
-            self.pack(&frame, 5, template, &mut datagram, &mut transmit);
+            self.pack(&frame, 10, template, &mut datagram, &mut transmit);
         }
         while let Some(message) = self.waiting.pop_front() {
             let frame = Frame::Message(&message);

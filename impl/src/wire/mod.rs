@@ -186,7 +186,12 @@ impl Wire {
 
     /// Whether another replica has answered a greeting that this one has run before.
     pub(crate) fn is_outlived(&self) -> bool {
-        self.links.iter().flatten().any(Link::is_outlived)
+        self.latest_known_start().is_some()
+    }
+
+    /// The latest start of this replica that those answers name.
+    pub(crate) fn latest_known_start(&self) -> Option<u64> {
+        self.links.iter().flatten().filter_map(Link::outlived).max()
     }
 
     /// The replicas that have answered a greeting, or are new themselves.

@@ -89,6 +89,11 @@ impl Leaving {
         }
     }
 
+    /// The same with numbers after `last`, for a peer that cannot tell the starts of this process apart otherwise.
+    pub(crate) fn numbered_after(self, last: u64) -> Self {
+        Self { last, ..self }
+    }
+
     /// Queues a message. Returns whether there was room for it.
     pub(crate) fn add(&mut self, message: Vec<u8>, is_bulk: bool, now: Moment) -> bool {
         let length = self.waiting_length + message.len();

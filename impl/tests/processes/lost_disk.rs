@@ -56,6 +56,21 @@ fn a_new_replica_counts_once_it_has_caught_up_and_a_member_can_leave() {
     write(&processes, 0, 10);
 }
 
+/// Three replicas that have left come first in the file, and never answer.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_member_is_replaced_after_all_first_members_have_been() {
+    let mut processes = Processes::new("retired", 7, "members = [0, 1, 2]");
+    processes.is_traced = false;
+    processes.start_all();
+    for old in 0..4 {
+        processes.kill(old);
+        let (old, new) = (old.to_string(), (old + 3).to_string());
+        processes.wait("it is replaced", |of| of.kv(&["replace", &old, &new]).0 == Some(0));
+    }
+    write(&processes, 6, 0);
+}
+
 /// It would vote as if it had never voted, and the others would count on acknowledgements that it has forgotten.
 #[test]
 fn a_replica_with_a_lost_disk_is_not_new() {

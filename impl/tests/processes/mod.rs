@@ -1,5 +1,6 @@
 //! Tests with real processes on loopback.
 
+mod answers;
 mod backup;
 mod certification;
 mod chaos;
@@ -22,5 +23,6 @@ mod operations;
 mod other_hosts;
 mod reenact;
 mod relay;
+mod restored;
 mod serving;
 mod strangers;

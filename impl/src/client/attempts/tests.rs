@@ -28,6 +28,18 @@ fn a_refusal_of_the_coordinator_is_final_after_any_number_of_retries() {
 }
 
 #[test]
+fn a_full_or_doubting_coordinator_refuses_only_the_copy_that_it_got() {
+    for refusal in [Refusal::Full, Refusal::Behind] {
+        for (copies, expected) in [(1, Failure::Refused(refusal)), (2, Failure::Indeterminate)] {
+            let (mut asked, now) = coordinated(true);
+            (0..copies).for_each(|_| asked.on_asked(Way::Within, now));
+            let next = asked.on_answer(ZERO, Outcome::Refused(refusal), now);
+            assert_eq!(next, Next::Finish(Err(expected)), "{copies} copies");
+        }
+    }
+}
+
+#[test]
 fn an_update_without_an_answer_of_its_coordinator_is_indeterminate() {
     let (mut asked, now) = coordinated(true);
     asked.on_asked(Way::Network, now);

@@ -36,7 +36,11 @@ impl Task {
         match &mut self.form {
             Form::Exec(exec) => exec.watch(std::mem::take(watched)),
             Form::Unwatch(_) => watched.clear(),
-            Form::Each(_) | Form::Include { .. } | Form::Change { .. } | Form::Watch { .. } => {}
+            Form::Each(_)
+            | Form::Together(_)
+            | Form::Include { .. }
+            | Form::Change { .. }
+            | Form::Watch { .. } => {}
         }
     }
 
@@ -58,7 +62,11 @@ impl Task {
             Form::Watch { at } => *at = position,
             Form::Exec(exec) => exec.see(position),
             Form::Change { read_at: Some(at), .. } => *at = position,
-            Form::Each(_) | Form::Include { .. } | Form::Change { .. } | Form::Unwatch(_) => {}
+            Form::Each(_)
+            | Form::Together(_)
+            | Form::Include { .. }
+            | Form::Change { .. }
+            | Form::Unwatch(_) => {}
         }
     }
 
@@ -85,7 +93,11 @@ impl Task {
             Form::Each(each) if matches!(each.gather, Gather::Siblings) => false,
             Form::Each(each) => self.known.is_none() && each.operations.iter().all(is_possible),
             Form::Change { .. } => true,
-            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Exec(_) => false,
+            Form::Together(_)
+            | Form::Include { .. }
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Exec(_) => false,
         }
     }
 
@@ -99,7 +111,9 @@ impl Task {
         };
         match &self.form {
             Form::Each(each) if each.operations.iter().all(is_blind) => &[],
-            Form::Each(_) | Form::Include { .. } | Form::Change { .. } => &self.keys,
+            Form::Each(_) | Form::Together(_) | Form::Include { .. } | Form::Change { .. } => {
+                &self.keys
+            }
             Form::Watch { .. } | Form::Unwatch(_) | Form::Exec(_) => &[],
         }
     }
@@ -128,9 +142,14 @@ impl Task {
                 }
             },
             (Form::Change { .. }, None)
-            | (Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Exec(_), _) => {
-                unexpected()
-            }
+            | (
+                Form::Together(_)
+                | Form::Include { .. }
+                | Form::Watch { .. }
+                | Form::Unwatch(_)
+                | Form::Exec(_),
+                _,
+            ) => unexpected(),
         }
     }
 

@@ -1,0 +1,119 @@
+//! Tests of long client messages.
+
+use super::*;
+
+fn whom(port: u16) -> Whom {
+    (SocketAddr::from(([127, 0, 0, 1], port)), None)
+}
+
+fn body(length: usize) -> Body {
+    Body::Piece { transfer: 1, index: 0, count: 1, bytes: vec![7; length] }
+}
+
+/// The datagrams for a message of `length` bytes.
+fn sent(parcels: &mut Parcels, length: usize, now: Instant) -> Vec<Option<Body>> {
+    let mut sent = Vec::new();
+    parcels.send(whom(1), &body(length), &vec![7; length], now, |_, sending| {
+        sent.push(match sending {
+            Sending::Datagram(_) => None,
+            Sending::Body(body) => Some(body.clone()),
+        });
+    });
+    sent
+}
+
+#[test]
+fn a_long_message_is_sent_whole_first_and_then_in_pieces() {
+    let (mut parcels, now) = (Parcels::new(), Instant::now());
+    assert_eq!(sent(&mut parcels, 100, now), [None]);
+    assert_eq!(sent(&mut parcels, 5_000, now), [Some(Body::UNDERSTOOD), None]);
+    let pieces = sent(&mut parcels, 5_000, now);
+    assert!(pieces.len() > 3 && pieces.iter().all(Option::is_some), "{}", pieces.len());
+    assert_eq!(sent(&mut parcels, 5_000, now).len(), 2, "it may not understand pieces");
+    assert_eq!(sent(&mut parcels, 5_000, now), [], "it is in transit");
+}
+
+#[test]
+fn a_peer_that_understands_pieces_gets_no_long_datagram() {
+    let (mut one, mut other, now) = (Parcels::new(), Parcels::new(), Instant::now());
+    assert_eq!(one.take_in(whom(1), Body::UNDERSTOOD, now), []);
+    let long = Body::Open { nonce: 1 };
+    let mut pieces = Vec::new();
+    one.send(whom(1), &long, &[0; 5_000], now, |_, sending| match sending {
+        Sending::Datagram(_) => panic!("it is too long"),
+        Sending::Body(body) => pieces.push(body.clone()),
+    });
+    let told: Vec<_> =
+        pieces.into_iter().flat_map(|piece| other.take_in(whom(2), piece, now)).collect();
+    assert_eq!(told, [long]);
+}
+
+/// The answer to a long message of a new peer. It may be nothing.
+fn answered(parcels: &mut Parcels, whom: Whom, now: Instant) -> bool {
+    parcels.take_in(whom, Body::UNDERSTOOD, now);
+    parcels.peers.contains_key(&whom)
+}
+
+#[test]
+fn replicas_have_room_however_many_clients_send_long_messages() {
+    let (mut parcels, now) = (Parcels::new(), Instant::now());
+    for port in 1..=400 {
+        let has_room = usize::from(port) <= MOST_CLIENTS;
+        assert_eq!(answered(&mut parcels, whom(port), now), has_room, "{port}");
+    }
+    let replica = (whom(1_000).0, Some(ReplicaId(1)));
+    assert!(answered(&mut parcels, replica, now));
+    let later = now + REMEMBERED;
+    assert!(answered(&mut parcels, whom(400), later), "a silent client makes room");
+    assert_eq!(parcels.peers.len(), MOST_CLIENTS + 1);
+    assert!(parcels.peers.contains_key(&replica));
+}
+
+fn filled(byte: u8) -> Body {
+    Body::Piece { transfer: 1, index: 0, count: 1, bytes: vec![byte; 5_000] }
+}
+
+/// The pieces that a process sends as its first long message.
+fn first_pieces(body: &Body, now: Instant) -> Vec<Body> {
+    let (mut started, mut pieces) = (Parcels::new(), Vec::new());
+    started.take_in(whom(1), Body::UNDERSTOOD, now);
+    started.send(whom(1), body, &[0; 5_000], now, |_, sending| {
+        if let Sending::Body(piece @ Body::Piece { .. }) = sending {
+            pieces.push(piece.clone());
+        }
+    });
+    pieces
+}
+
+fn received(parcels: &mut Parcels, pieces: &[Body], now: Instant) -> Vec<Body> {
+    pieces.iter().flat_map(|piece| parcels.take_in(whom(2), piece.clone(), now)).collect()
+}
+
+#[test]
+fn messages_of_two_starts_stay_apart_in_whichever_order_their_clocks_are() {
+    let now = Instant::now();
+    let earlier = first_pieces(&filled(b'A'), now);
+    std::thread::sleep(Duration::from_millis(1));
+    let later = first_pieces(&filled(b'B'), now);
+    for (before, after, byte) in [(&earlier, &later, b'B'), (&later, &earlier, b'A')] {
+        for arrived in [2, before.len()] {
+            let mut leader = Parcels::new();
+            received(&mut leader, &before[..arrived], now);
+            assert_eq!(received(&mut leader, after, now), [filled(byte)], "{arrived} pieces");
+        }
+    }
+}
+
+#[test]
+fn a_message_that_is_joined_from_two_is_dropped() {
+    let (one, other) = (encode(&filled(b'A')), encode(&filled(b'B')));
+    assert_eq!(decode(&one), Some(filled(b'A')));
+    assert_eq!(decode(&[&one[..PIECE], &other[PIECE..]].concat()), None);
+}
+
+#[test]
+fn earlier_releases_read_these_messages_and_their_own_are_read() {
+    let body = filled(b'A');
+    assert_eq!(postcard::from_bytes(&encode(&body)), Ok(body.clone()));
+    assert_eq!(decode(&postcard::to_stdvec(&body).expect("plain data")), Some(body));
+}
