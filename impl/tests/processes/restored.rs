@@ -121,3 +121,22 @@ fn a_cluster_that_is_restored_twice_within_an_hour_takes_writes() {
         std::fs::remove_dir_all(&backup).expect("it is ours");
     }
 }
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_new_cluster_begins_with_the_last_folder_once_a_majority_is_lost() {
+    let mut processes = started("single-leader", "majority-lost", "");
+    write(&processes, 0, "before");
+    processes.wait("it has the key", |of| of.ask(2, &["DBSIZE"]).is_ok_and(|size| size == ":1"));
+    (0..3).for_each(|replica| processes.kill(replica));
+    let backup = processes.folder.join("backup");
+    succeeds(node().arg("backup").arg(processes.data(2)).arg(&backup));
+    processes.edit("name = \"test\"", "name = \"again\"");
+    for replica in 0..3 {
+        std::fs::remove_dir_all(processes.data(replica)).expect("it is ours");
+        restore(&processes, replica, &[Path::new("--from"), &backup]);
+    }
+    processes.start_all();
+    (0..3).for_each(|replica| write(&processes, replica, "after"));
+    await_value(&processes, 1, "before");
+}
