@@ -68,7 +68,7 @@ impl Seeded {
         format!(
             "- Of {} [mistakes](spec-docs/testing.md#mistakes-in-the-protocols) put into the handlers one at a time, the \
              scenarios notice {}\n  and unit tests {} more. {} were *never put to the test*: no explored state makes them matter. {} are argued to do no harm, \
-             and {} survive without a reason.\n",
+             and {} survived without a reason.\n",
             thousands(tried),
             thousands(noticed),
             thousands(sum(|tally| tally.unit_tested)),

@@ -2,7 +2,7 @@
 //!
 //! Each observation is judged alone. What it may have found are the results of updates: what a
 //! write or a compare-and-set put, nothing for a deletion, the sum an addition was told. An
-//! unanswered addition adds to any of these, or not.
+//! unanswered addition adds to any of these, or to what it may have found itself, or not.
 
 use std::collections::BTreeSet;
 
@@ -56,27 +56,48 @@ fn each_observation(facts: &[Fact<'_>], holds: impl Fn(&[Fact<'_>], usize) -> bo
 
 fn is_fresh(register: &[Fact<'_>], index: usize, versions: u8) -> bool {
     let observation = &register[index];
-    let others = || register.iter().enumerate().filter(move |(other, _)| *other != index);
-    let updates = || others().map(|(_, fact)| fact).filter(|fact| fact.is_update());
-    let mut known: Vec<_> =
-        updates().filter(|fact| fact.precedes(observation)).map(|fact| fact.invoked).collect();
+    let others = register.iter().enumerate().filter(|(other, _)| *other != index);
+    let updates = others.filter(|(_, fact)| fact.is_update() && !observation.precedes(fact));
+    let facts = || updates.clone().map(|(_, fact)| fact);
+    let is_found_after = |content: Content<'_>, sum: i128| {
+        content.plus(sum).is_some_and(|content| observation.found.allows(content))
+    };
+    let sums = unanswered_sums(facts());
+    let is_found = |content| {
+        observation.found.allows(content) || sums.iter().any(|sum| is_found_after(content, *sum))
+    };
+    // An unanswered addition is concurrent with the observation, and so is its result.
+    let is_its_result = |(at, addition): (usize, &Fact<'_>)| {
+        let (Effect::Add(amount), false) = (addition.effect, addition.is_settled()) else {
+            return false;
+        };
+        let later = updates.clone().filter(|(other, _)| *other != at).map(|(_, fact)| fact);
+        let mut sums = unanswered_sums(later);
+        sums.insert(0);
+        fresh_contents(addition, facts(), versions)
+            .any(|content| sums.iter().any(|sum| is_found_after(content, sum + i128::from(amount))))
+    };
+    fresh_contents(observation, facts(), versions).any(is_found)
+        || updates.clone().any(is_its_result)
+}
+
+/// The results of `updates` that at most `versions` acknowledged ones had followed when `reader` began; and nothing, if at most
+/// that many were acknowledged by then.
+fn fresh_contents<'f, 'h: 'f>(
+    reader: &Fact<'_>,
+    updates: impl Iterator<Item = &'f Fact<'h>> + Clone,
+    versions: u8,
+) -> impl Iterator<Item = Content<'h>> {
+    let known = updates.clone().filter(|fact| fact.precedes(reader));
+    let mut known: Vec<_> = known.map(|fact| fact.invoked).collect();
     known.sort_unstable_by(|one, other| other.cmp(one));
     // More than `versions` acknowledged updates began at this moment or later.
     let superseded = known.get(usize::from(versions)).copied();
-    let mut candidates = updates().filter(|update| {
-        let is_superseded = superseded
-            .is_some_and(|superseded| update.returned.is_some_and(|end| end < superseded));
-        !observation.precedes(update) && !is_superseded
-    });
-    let sums = unanswered_sums(updates().filter(|update| !observation.precedes(update)));
-    let may_have_left = |content: Content<'_>| {
-        observation.found.allows(content)
-            || sums.iter().any(|sum| {
-                content.plus(*sum).is_some_and(|content| observation.found.allows(content))
-            })
+    let is_fresh = move |update: &&Fact<'_>| {
+        superseded.zip(update.returned).is_none_or(|(superseded, end)| end >= superseded)
     };
-    (superseded.is_none() && may_have_left(Content::Nothing))
-        || candidates.any(|update| update.result().is_some_and(may_have_left))
+    let results = updates.filter(is_fresh).filter_map(Fact::result);
+    superseded.is_none().then_some(Content::Nothing).into_iter().chain(results)
 }
 
 /// The possible sums of the unanswered additions.

@@ -67,6 +67,14 @@ fn an_unanswered_addition_may_have_added_to_any_candidate() {
 }
 
 #[test]
+fn an_unanswered_addition_may_have_added_to_what_was_overwritten_meanwhile() {
+    let overlapped = "A: n = 5 -> done\n B: n + 1\n A: n = 9 -> done\n A: n? -> ";
+    permits(Regular, &format!("{overlapped}6"));
+    forbids(Regular, &format!("{overlapped}5"));
+    forbids(Regular, "A: n = 5 -> done\n A: n = 9 -> done\n B: n + 1\n A: n? -> 6");
+}
+
+#[test]
 fn a_safe_read_that_overlaps_with_an_update_may_find_anything() {
     permits(Safe, "A: x = 1\n B: x? -> 7\n A: -> done");
     permits(Safe, "A: x = 1\n B: x? -> 7");
