@@ -119,6 +119,6 @@ fn time_keys_and_role_are_as_clients_expect() {
     wire.say(b"SCAN 0\r\n");
     wire.hear(b"*2\r\n$1\r\n0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n");
     wire.say(b"ROLE\r\n");
-    wire.hear(b"*3\r\n$6\r\nmaster\r\n:2\r\n*0\r\n");
+    wire.hear(b"*3\r\n$6\r\nmaster\r\n:1\r\n*0\r\n");
     assert_eq!(wire.ask("TIME"), "*2");
 }

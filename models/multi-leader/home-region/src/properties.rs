@@ -117,7 +117,9 @@ properties! { for HomeRegion;
         |before, after| {
             after.running().all(|(id, replica)| {
                 let Some(earlier) = durable_of(before, id) else { return true };
-                let decides = earlier.applied(id) < replica.durable.applied(id);
+                // A region in doubt only learns again what it had decided.
+                let decides =
+                    earlier.doubt.is_none() && earlier.applied(id) < replica.durable.applied(id);
                 keys(after).all(|key| {
                     let old = earlier.record(after.protocol(), key).home;
                     let is_new = old != id && record(after, replica, key).home == id;
