@@ -44,6 +44,8 @@ impl Turn<'_> {
     pub(super) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         // It may have forgotten what it said it had.
         self.replica.known.remove(&from);
+        // Its updates that wait here are in no state that it gets, so it may give their names to others.
+        self.replica.waiting.retain(|dot, _| dot.replica != from);
         if told.is_some_and(|told| self.merge(told)) {
             self.persist();
         }

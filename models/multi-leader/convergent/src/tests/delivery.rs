@@ -97,3 +97,14 @@ fn messages_of_unknown_replicas_are_ignored() {
     assert!(effects.is_empty());
     assert_eq!(zero.replica, before);
 }
+
+#[test]
+fn delayed_updates_of_a_replica_in_doubt_are_dropped() {
+    let [_, second, answer] = updates(Delivery::Causal);
+    let mut two = Bench::start(delivering(Delivery::Causal), 2);
+    two.hear(0, &[&second]);
+    two.hear(1, &[&answer]);
+    two.receive(0, Message::Recover { nonce: 1, told: None });
+    let waiting: Vec<_> = two.replica.waiting.values().collect();
+    assert_eq!(waiting, [&answer]);
+}
