@@ -1,6 +1,6 @@
 //! What single-leader nodes run: their defaults, and the settings that they refuse.
 
-use super::{Joining, Persistence, ReadRule, Rejoin, SingleLeader};
+use super::{AckRule, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader};
 use holdfast_contract::settings::{Deployed, Unfit};
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -39,6 +39,11 @@ impl Deployed for SingleLeader {
         }
         if self.compact_after.is_none() {
             return unfit("compact-after", "a log on disk must not grow for ever");
+        }
+        // A leader that needs a majority and hears none can do nothing but keep the others from electing.
+        let needs_majority = self.election == Election::Majority && self.ack == AckRule::Majority;
+        if needs_majority && !chosen.contains(&"election") {
+            self.election = Election::PreVote;
         }
         // A leader sends entries while its disk syncs them, if that is safe.
         if self.can_send_first() && !chosen.contains(&"persistence") {

@@ -4,14 +4,21 @@
 //! forgotten some is in doubt. It copies the log as any follower, and promises nothing, until an entry that a leader
 //! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
 //! that they helped has lost, or this replica holds its log.
+//!
+//! A disk that looks whole gives no reason for doubt. But the leader knows what each follower has acknowledged: one that
+//! claims less is reminded, and compares. Nothing reminds a replica once that leader has stopped leading.
 
 use super::leading::Leading;
 use super::turn::Turn;
-use super::{AckRule, Rejoin, Remembered, Safeguard, SingleLeader};
+use super::{AckRule, Message, Rejoin, Remembered, Replica, Safeguard, SingleLeader};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
+    ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
+
+/// The nonce of no return. With it, [`Message::AppendedInDoubt`] goes the other way: a leader reminds a follower of its
+/// acknowledgement. Earlier releases ignore that, as any answer to a replica that does not lead.
+pub(super) const REMINDER: u64 = 0;
 
 impl SingleLeader {
     /// Whether replicas can be in doubt: the others have to be a majority, and to go on as one. The members may grow to
@@ -51,7 +58,33 @@ impl SingleLeader {
     }
 }
 
+impl Replica {
+    /// Whether it lacks something that it has acknowledged in `incarnation` and in its present epoch.
+    pub(super) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
+        (self.durable.incarnation, self.durable.log.last_position()) < (incarnation, position)
+    }
+}
+
 impl Turn<'_> {
+    /// The leader says that this replica has acknowledged its log up to `position`.
+    pub(super) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
+        if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
+        {
+            // ignored: the leader has changed, or the message that claimed less was late.
+            return;
+        }
+        // No earlier return has had this nonce: an incarnation is at least the nonce of its return.
+        let nonce = incarnation.saturating_add(1);
+        let remembered = Remembered::Replica(self.replica.durable.clone());
+        if let Some(Remembered::InDoubt { durable, nonce }) =
+            self.policy.doubts(&remembered, true, nonce)
+            && !self.policy.is_indispensable(self.me, self.replica.members)
+        {
+            (self.replica.durable, self.replica.doubt) = (durable, Some(nonce));
+            self.keep(SyncPolicy::BeforeRelease);
+        }
+    }
+
     /// Whether this replica is in doubt, so that `safeguard` withholds its votes, acknowledgements or
     /// confirmations.
     pub(super) fn keeps_back(&self, safeguard: Safeguard) -> bool {
@@ -74,6 +107,21 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
+    /// Reminds a follower whose log ends at `position` in `incarnation`, if it has acknowledged more.
+    pub(super) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
+        let Some(known) = self.leader.followers.get(&follower) else { return };
+        if self.policy.rejoin != Rejoin::Trusted
+            && (incarnation, position) < (known.incarnation, known.matched)
+        {
+            let (epoch, position, incarnation) =
+                (self.replica.durable.epoch, known.matched, known.incarnation);
+            self.send(
+                follower,
+                Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER },
+            );
+        }
+    }
+
     /// A follower in doubt holds our log up to `position`. This is no acknowledgement, and the log has to
     /// record the follower's return.
     pub(super) fn on_appended_in_doubt(

@@ -8,9 +8,13 @@ use holdfast_contract::vocabulary::{Command, Epoch, LogMark, ReplicaId, ReplicaS
 impl Turn<'_> {
     /// Election timeout: a follower has not heard from its leader, or a candidate from enough voters.
     pub(super) fn on_suspect(&mut self) {
-        let leads = matches!(self.replica.role, Role::Leader(_));
-        if leads || self.is_outsider() {
-            // ignored: a leader does not suspect itself, and an outsider may not lead.
+        if matches!(self.replica.role, Role::Leader(_)) {
+            // ignored: a leader does not suspect itself.
+            return;
+        }
+        if self.is_outsider() {
+            // It may not lead. But it may be a member without knowing it, whose pre-vote the others need.
+            self.replica.contact = Contact::None;
             return;
         }
         if self.keeps_no_data() {

@@ -8,6 +8,7 @@ impl Leading<'_> {
     /// Handles a client's request. A read that finds an expired key becomes an update: it is answered once the deletion
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
     pub(super) fn on_request(&mut self, client: ClientId, mut request: Request) {
+        self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
             let is_read = !request.operation.is_update();
             if is_read && !self.policy.has(Safeguard::ExpiryLogged) {
@@ -16,7 +17,7 @@ impl Leading<'_> {
             }
             let deletion = Operation::Certify(Box::new(executed));
             // A key that cannot be deleted now is still there.
-            if !is_read || self.refusal(&deletion).is_none() {
+            if !is_read || self.refusal(&deletion, &request.terms).is_none() {
                 request.operation = deletion;
             }
         }

@@ -3,7 +3,7 @@
 use super::leading::Leading;
 use super::{Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
-    LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, is_majority,
+    LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
 };
 
 impl SingleLeader {
@@ -23,7 +23,7 @@ impl Leading<'_> {
     /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
     /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
-    pub(super) fn change_refusal(&self, operation: &Operation) -> Option<Refusal> {
+    pub(super) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
         }
@@ -36,7 +36,7 @@ impl Leading<'_> {
         if waits {
             return Some(Refusal::ChangeUnderWay);
         }
-        (!self.could_go_on(operation)).then_some(Refusal::Unavailable)
+        (!terms.is_forced() && !self.could_go_on(operation)).then_some(Refusal::Unavailable)
     }
 
     /// Whether a majority of the members after `change` answers. Otherwise the change would never commit, and no other one

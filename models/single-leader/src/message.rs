@@ -5,6 +5,7 @@
 //!               follower  --Appended-->      leader     the log agrees up to here
 //!               follower  --AppendedInDoubt--> leader  it does, and I may have forgotten what I said before
 //!               follower  --NotAppended-->   leader     it does not: go back to here, or send it all
+//!               leader    --AppendedInDoubt--> follower  a reminder: you have acknowledged more
 //!               leader    --Snapshot-->      follower   it all; answered by Appended
 //! election      candidate --RequestVote-->   member     on suspicion
 //!               member    --Vote-->          candidate
@@ -128,6 +129,8 @@ pub enum Message {
     Announce(Registry),
     /// Follower to leader: my log agrees with yours up to `position`. It counts for nothing, since my disk may have
     /// forgotten part of what was synced.
+    ///
+    /// With the nonce 0, leader to follower, a reminder: you have acknowledged `position` in `incarnation`.
     AppendedInDoubt {
         /// The leader's epoch.
         epoch: Epoch,

@@ -1,5 +1,6 @@
 //! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
 
+use super::doubt::REMINDER;
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_REST, QUIET_MEANS_WAITED_FOR};
 use super::{Message, Participant, Replica, Role, SingleLeader, Timer, violations};
 use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
@@ -26,6 +27,9 @@ impl Narrate for SingleLeader {
                 }
             }
             Message::Appended { position, .. } => format!("appended up to {position}"),
+            Message::AppendedInDoubt { position, nonce: REMINDER, .. } => {
+                format!("reminder: you have acknowledged up to {position}")
+            }
             Message::AppendedInDoubt { position, .. } => {
                 format!("appended up to {position}, in doubt: do not count it")
             }
@@ -143,7 +147,12 @@ fn changes(before: Option<&Replica>, after: &Replica) -> Vec<String> {
         told.push(format!("knows that {} is acknowledged", up_to(after.commit_position)));
     }
     if after.doubt != before.doubt {
-        told.push("is no longer in doubt".to_owned());
+        let is = if after.doubt.is_some() {
+            "is in doubt: its disk has forgotten something"
+        } else {
+            "is no longer in doubt"
+        };
+        told.push(is.to_owned());
     }
     if after.members != before.members {
         told.push(format!("members are {}", after.members));

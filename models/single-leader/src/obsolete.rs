@@ -1,8 +1,9 @@
 //! Obsolete messages: those that their receiver will never act on.
 
+use super::doubt::REMINDER;
 use super::{
     AckTimeout, Election, Eviction, Message, Participant, Persistence, Replica, Role, Safeguard,
-    SingleLeader,
+    SingleLeader, Truncation,
 };
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, RequestId};
 
@@ -62,6 +63,11 @@ fn is_past(
                 .get(&from)
                 .is_some_and(|of| *position <= of.matched && *incarnation <= of.incarnation);
             leads_once && acks_only_count && tells_nothing
+        }
+        (Message::AppendedInDoubt { position, incarnation, nonce: REMINDER, .. }, _) => {
+            // With these rules a log never gets shorter than it was acknowledged in its epoch.
+            let only_grows = policy.truncation != Truncation::HighWatermark && !policy.may_forget();
+            only_grows && !replica.has_forgotten(*position, *incarnation)
         }
         (Message::AppendedInDoubt { position, incarnation, nonce, .. }, Role::Leader(leader)) => {
             let is_told = leader

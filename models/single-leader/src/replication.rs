@@ -82,10 +82,11 @@ impl Leading<'_> {
         incarnation: u64,
     ) {
         let last = self.replica.durable.log.last_position();
+        resume.into_iter().for_each(|position| self.remind(from, position, incarnation));
         let Some(progress) = self.heard_from(from, incarnation) else { return };
         match resume {
             None => self.send_snapshot(from),
-            // ignored: it has continued there since.
+            // ignored: it has continued there since, or is about to doubt its disk.
             Some(position) if position < progress.matched => {}
             Some(position) => {
                 progress.next = position.min(last).next();

@@ -1,5 +1,6 @@
 //! Transitions of a participant: starting, and dispatching each input to its section of the protocol.
 
+use super::doubt::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
 use super::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
@@ -145,6 +146,9 @@ impl Turn<'_> {
             }
             Message::Appended { epoch, position, incarnation } => {
                 self.on_answer(from, epoch, |turn| turn.on_appended(from, position, incarnation));
+            }
+            Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER } => {
+                self.on_reminder(epoch, position, incarnation);
             }
             Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
                 self.on_answer(from, epoch, |turn| {

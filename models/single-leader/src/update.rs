@@ -9,7 +9,7 @@ use super::{
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
     Answered, ClientId, Command, LogEntry, LogPosition, Operation, Outcome, Refusal, Reply,
-    Request, RequestId, Token,
+    Request, RequestId, Terms, Token,
 };
 
 impl Leading<'_> {
@@ -25,7 +25,7 @@ impl Leading<'_> {
         if self.has_to_learn(&request.operation) {
             return self.refuse(client, request.id, Refusal::ChangeUnderWay);
         }
-        if let Some(refusal) = self.refusal(&request.operation) {
+        if let Some(refusal) = self.refusal(&request.operation, &request.terms) {
             return self.refuse(client, request.id, refusal);
         }
         let command = Command::Update { client, request: request.id, operation: request.operation };
@@ -67,7 +67,7 @@ impl Leading<'_> {
     }
 
     /// Why the update cannot be appended now, if it cannot.
-    pub(super) fn refusal(&self, operation: &Operation) -> Option<Refusal> {
+    pub(super) fn refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if let AckRule::InSync { at_least } = self.policy.ack
             && self.leader.surely_in_sync().len() < usize::from(at_least)
         {
@@ -86,7 +86,7 @@ impl Leading<'_> {
         }
         match operation {
             Operation::AddReplica(_) | Operation::RemoveReplica(_) => {
-                self.change_refusal(operation)
+                self.change_refusal(operation, terms)
             }
             Operation::Read { .. }
             | Operation::Write { .. }

@@ -95,7 +95,8 @@ impl Serialize for Bytes {
 
 impl<'de> Deserialize<'de> for Bytes {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_bytes(Reader)
+        // Not borrowed, so that they can be read from a stream.
+        from.deserialize_byte_buf(Reader)
     }
 }
 

@@ -52,6 +52,19 @@ impl Terms {
     pub fn knowing(context: Context) -> Self {
         Self { context: Some(context), ..Self::default() }
     }
+
+    /// The same for a change of members that the leader begins although no other member answers it. It is committed as any
+    /// other.
+    #[must_use]
+    pub fn forced(self) -> Self {
+        Self { read_quorum: Some(1), ..self }
+    }
+
+    /// Whether these are [such options](Self::forced).
+    #[must_use]
+    pub fn is_forced(&self) -> bool {
+        self.read_quorum == Some(1)
+    }
 }
 
 /// The answer to one request.

@@ -1,5 +1,6 @@
 //! The store that a log leads to: registers, client table, members.
 
+mod absence;
 mod expiry;
 
 use serde::{Deserialize, Serialize};
@@ -88,6 +89,11 @@ impl StateMachine {
     #[must_use]
     pub fn without_clients(self) -> Self {
         Self { clients: Map::default(), ..self }
+    }
+
+    /// Exchanges all registers, so that a store can be taken apart, sent in pieces, and put together again.
+    pub const fn replace_registers(&mut self, registers: Map<Key, Content>) -> Map<Key, Content> {
+        std::mem::replace(&mut self.registers, registers)
     }
 
     /// The difference from this store to `later`.

@@ -16,6 +16,8 @@ impl Turn<'_> {
         let Some(copy) = self.replica.copy() else { return };
         let snapshot = copy.exposed.applied.position;
         let before = self.shown(copy);
+        let operation = &mut operation.clone();
+        copy.exposed.discount_other_deletions(&copy.durable.log, operation);
         if let Some(settled) = before.settled(operation, self.now) {
             return self.submit_settled(author, operation, settled, &before);
         }

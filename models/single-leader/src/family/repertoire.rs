@@ -55,7 +55,7 @@ pub fn of_log<P>(failover: fn(&P, Roles) -> Failover) -> Repertoire<P> {
         ("election=appointed", 3),
         ("election=appointed-unclean", 3),
         ("reordering", 2),
-        ("election=pre-vote", 3),
+        ("duplicates", 3),
         ("leaving=hands-over", 2),
         ("election=never", -3),
     ];

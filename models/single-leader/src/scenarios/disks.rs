@@ -12,6 +12,10 @@ const fn apart(cut: &'static [(u8, u8)]) -> Environment {
     ONE_FORGETS.cutting(cut)
 }
 
+/// The disk of replica 2 returns to an older copy that looks whole, and the leader stays.
+const LEADER_REMEMBERS: Environment =
+    CALM.with_older_copies(1).sparing(&[0, 1]).unnoticed().in_order().with_repeats(1);
+
 const fn rejoining(rejoin: Rejoin) -> SingleLeader {
     SingleLeader { rejoin, notice: Notice::AtOnce, ..MAJORITY }
 }
@@ -90,6 +94,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+
+    "leader-notices-an-older-copy"
+        "Does a follower whose older copy looks whole get back what it has acknowledged, if the leader reminds it?"
+        IN_DOUBT_LATER, LEADER_REMEMBERS, ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, REPLICAS_RECOVER;
+
+    "older-copy-is-trusted-and-stays-behind"
+        "Does a follower whose older copy looks whole get back what it has acknowledged, if disks are trusted?"
+        MAJORITY, LEADER_REMEMBERS, ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        unreachable A_REPLICA_IS_IN_DOUBT;
+        holds REPLICAS_ARE_WELL_FORMED;
+        violated REPLICAS_RECOVER 13;
 
     "every-restart-is-in-doubt"
         "Does an acknowledged write survive an older copy that looks whole if every replica that returns is in doubt?"

@@ -79,6 +79,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
         ALONE, CALM, &[client(&[delete("x", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
+    "transaction-comes-after-another-deletion"
+        "Does a transaction commit after the deletion of another key than the absent one that it requires unchanged?"
+        ALONE, CALM, &[client(&[delete("y", 0), UNLESS_WRITTEN, read("y", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
+        unreachable AN_UPDATE_IS_REFUSED;
+        holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
+
     "store-is-cleared"
         "Does a cleared store stay empty under the next leader?"
         MAJORITY, ONE_SUSPECTS, &[client(&[write("x", "1", 0), CLEAR]), client(&[read("x", 1)])];

@@ -2,9 +2,10 @@
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
+use crate::doubt::REMINDER;
 use crate::{Message, Rejoin, Remembered, SingleLeader, Timer, Visibility};
-use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId};
+use holdfast_contract::protocol::{Persist, Protocol};
+use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
 
 const IN_DOUBT: SingleLeader =
     SingleLeader { rejoin: Rejoin::InDoubt, batch: 1, ..SingleLeader::majority(3) };
@@ -82,4 +83,62 @@ fn another_return_is_news_to_a_leader() {
 fn a_replica_in_doubt_grants_no_pre_vote() {
     let asking = Message::PreVote { epoch: Epoch(1), last: mark(0, 0) };
     assert_eq!(forgetful(IN_DOUBT).receive(2, asking).send, []);
+}
+
+fn reminder(position: u64, incarnation: u64) -> Message {
+    Message::AppendedInDoubt {
+        epoch: Epoch(1),
+        position: at(position),
+        incarnation,
+        nonce: REMINDER,
+    }
+}
+
+#[test]
+fn a_leader_reminds_a_follower_that_claims_less_than_it_has_acknowledged() {
+    let reminds = |policy, position, incarnation| {
+        let mut bench = Bench::leader(policy, 3);
+        bench.receive(1, appended_after(1, 2, NONCE));
+        let claim =
+            Message::NotAppended { epoch: Epoch(1), resume: Some(at(position)), incarnation };
+        bench.receive(1, claim).send.contains(&to(1, reminder(2, NONCE)))
+    };
+    assert!(reminds(IN_DOUBT, 1, NONCE) && reminds(IN_DOUBT, 2, NONCE - 1));
+    assert!(!reminds(IN_DOUBT, 2, NONCE) && !reminds(IN_DOUBT, 1, NONCE + 1));
+    assert!(!reminds(SingleLeader::majority(3), 1, NONCE));
+}
+
+#[test]
+fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
+    let doubt = |policy, reminder| {
+        let disk = Remembered::Replica(remembered(&policy, &[1, 1]));
+        let mut bench = Bench::boot(policy, 1, Some(disk), 0).0;
+        let kept = bench.receive(0, reminder).persist;
+        assert_eq!(
+            kept,
+            bench.replica().doubt.and(bench.synced()).map(|synced| Persist {
+                durable: Remembered::InDoubt {
+                    durable: bench.replica().durable.clone(),
+                    nonce: bench.replica().durable.incarnation
+                },
+                ..synced
+            })
+        );
+        bench.replica().doubt
+    };
+    assert_eq!(doubt(IN_DOUBT, reminder(2, 0)), None);
+    assert_eq!(doubt(IN_DOUBT, reminder(3, 0)), Some(1));
+    assert_eq!(doubt(IN_DOUBT, reminder(0, NONCE)), Some(NONCE + 1));
+    let (epoch, position) = (Epoch(0), at(3));
+    assert_eq!(
+        doubt(
+            IN_DOUBT,
+            Message::AppendedInDoubt { epoch, position, incarnation: 0, nonce: REMINDER }
+        ),
+        None
+    );
+    assert_eq!(
+        doubt(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT }, reminder(3, 0)),
+        None
+    );
 }

@@ -6,7 +6,9 @@ use crate::{
     Election, Joining, Message, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Epoch, Operation, Refusal, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{
+    Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
+};
 
 const CHECKED: SingleLeader = SingleLeader {
     joining: Joining::AsLearner,
@@ -87,6 +89,14 @@ fn a_change_is_refused_unless_a_majority_of_the_new_members_answers() {
     assert!(!refuses(&mut half_heard(CHECKED), remove(2)));
     let unchecked = SingleLeader { joining: Joining::AtOnce, ..CHECKED };
     assert!(!refuses(&mut half_heard(unchecked), remove(1)));
+}
+
+#[test]
+fn a_forced_change_begins_although_too_few_answer() {
+    let mut bench = half_heard(CHECKED);
+    let (id, token, terms) = (RequestId(2), Token::default(), Terms::default().forced());
+    assert_eq!(bench.request(1, Request { id, token, operation: remove(1), terms }).reply, []);
+    assert_eq!(bench.replica().members, ReplicaSet::of(&[0, 2]));
 }
 
 #[test]

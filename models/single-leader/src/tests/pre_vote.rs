@@ -3,7 +3,7 @@
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, mark, request_vote, to};
 use crate::{Contact, Election, Message, ReadRule, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Epoch, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 
 const PRE_VOTE: SingleLeader =
     SingleLeader { election: Election::PreVote, ..SingleLeader::majority(3) };
@@ -133,4 +133,15 @@ fn a_replica_that_has_promised_a_lease_grants_no_pre_vote() {
     let read = ReadRule::Lease { duration: 1, promise: 3 };
     let mut bench = Bench::follower(SingleLeader { read, ..PRE_VOTE }, &[1]);
     assert_eq!(bench.receive(2, pre_vote(1, 1)).send, []);
+}
+
+/// Its log may lack the entry that has made it a member.
+#[test]
+fn a_replica_that_takes_itself_for_an_outsider_agrees_once_it_misses_the_leader() {
+    let mut bench =
+        Bench::follower(SingleLeader { members: ReplicaSet::of(&[0, 2]), ..PRE_VOTE }, &[]);
+    bench.receive(0, append(1, mark(0, 0), &[], 0));
+    assert_eq!(bench.receive(2, pre_vote(1, 1)).send, []);
+    assert_eq!(bench.fire(Timer::Suspect).send, []);
+    assert_eq!(bench.receive(2, pre_vote(1, 1)).send, [to(2, pre_voted(1))]);
 }

@@ -1,0 +1,99 @@
+//! Conditions on absent registers. A store keeps no tombstones, so for it any deletion may have been theirs. The log knows
+//! better while it has the entries in question, and a leader that appends to it can say so in the transaction.
+
+use super::StateMachine;
+use crate::vocabulary::{Command, Executed, Key, Log, LogPosition, Operation};
+
+impl StateMachine {
+    /// Relaxes the conditions of a transaction that only deletions of other registers would violate. `log` leads to this
+    /// store, and may go on after it.
+    pub fn discount_other_deletions(&self, log: &Log, operation: &mut Operation) {
+        let is_spared = |key: &Key, since: LogPosition| {
+            self.deleted > since && self.read(key).is_none() && self.is_untouched(log, key, since)
+        };
+        let unchanged = if let Operation::Transact { unchanged, .. } = operation {
+            unchanged
+        } else if let Operation::Certify(executed) = operation {
+            let Executed { snapshot, compared, unchanged, .. } = &mut **executed;
+            compared.retain(|key| !is_spared(key, *snapshot));
+            unchanged
+        } else {
+            return;
+        };
+        for (_, since) in unchanged.iter_mut().filter(|(key, since)| is_spared(key, *since)) {
+            *since = self.applied.position;
+        }
+    }
+
+    /// Whether `log` has all entries of this store after `since`, and none of them may write `key`.
+    fn is_untouched(&self, log: &Log, key: &Key, since: LogPosition) -> bool {
+        (since.0 + 1..=self.applied.position.0).all(|position| {
+            log.get(LogPosition(position)).is_some_and(|entry| match &entry.command {
+                Command::NewEpoch => true,
+                Command::Update { operation, .. } => !may_write(operation, key),
+            })
+        })
+    }
+}
+
+fn may_write(operation: &Operation, key: &Key) -> bool {
+    let is_among = |writes: &[(Key, _)]| writes.iter().any(|(written, _)| written == key);
+    match operation {
+        Operation::Write { key: written, .. }
+        | Operation::Delete { key: written }
+        | Operation::Add { key: written, .. }
+        | Operation::CompareAndSet { key: written, .. }
+        | Operation::Take { key: written } => written == key,
+        Operation::Clear => true,
+        Operation::Transact { writes, .. } => is_among(writes),
+        Operation::Certify(executed) => is_among(&executed.writes),
+        Operation::Read { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_)
+        | Operation::Edit { .. }
+        | Operation::Custom(_) => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::vocabulary::{ClientId, Epoch, LogEntry, Outcome, RequestId};
+
+    fn delete(key: &str) -> Operation {
+        Operation::Delete { key: Key::from(key) }
+    }
+
+    /// Whether each kind of condition on `x` since position 1 is met after `operations`.
+    fn commits(operations: &[Operation], compacted: u64) -> [bool; 2] {
+        let (mut store, mut log) = (StateMachine::default(), Log::default());
+        for operation in operations.iter().cloned() {
+            let command = Command::Update { client: ClientId(1), request: RequestId(1), operation };
+            let entry = LogEntry { epoch: Epoch(1), command };
+            store.apply(&entry);
+            log.append(entry);
+        }
+        log.compact_to(LogPosition(compacted));
+        let (x, since, (reads, writes)) = (Key::from("x"), LogPosition(1), Default::default());
+        let watching = Operation::Transact { reads, writes, unchanged: vec![(x.clone(), since)] };
+        let ((unchanged, writes), outcome) = (Default::default(), Outcome::Done);
+        let executed = Executed { snapshot: since, compared: vec![x], unchanged, writes, outcome };
+        [watching, Operation::Certify(Box::new(executed))].map(|mut operation| {
+            store.discount_other_deletions(&log, &mut operation);
+            !matches!(store.after(&operation).1, Outcome::Refused(_))
+        })
+    }
+
+    #[test]
+    fn only_a_deletion_of_the_register_itself_counts_while_the_log_has_all() {
+        assert_eq!(commits(&[delete("x"), delete("y"), delete("z")], 1), [true; 2]);
+        assert_eq!(commits(&[delete("x"), delete("y"), delete("z")], 2), [false; 2]);
+        let (reads, unchanged) = Default::default();
+        let deleting =
+            Operation::Transact { reads, writes: vec![(Key::from("x"), None)], unchanged };
+        for own in [delete("x"), Operation::Clear, deleting] {
+            assert_eq!(commits(&[delete("y"), own.clone(), delete("y")], 0), [false; 2]);
+            assert_eq!(commits(&[delete("y"), delete("y"), own], 0), [false; 2]);
+        }
+    }
+}
