@@ -15,9 +15,9 @@ use crate::systems::{ASYNCHRONOUS, LAZY, MAJORITY, Running, System};
 
 const SYSTEMS: [System; 5] = [MAJORITY, System::Etcd, ASYNCHRONOUS, System::Redis, LAZY];
 
-/// Pairs of systems, with the wanted ratio of their throughput.
-const RATIOS: [(System, System, f64); 3] =
-    [(MAJORITY, System::Etcd, 5.5), (ASYNCHRONOUS, System::Redis, 0.5), (LAZY, System::Redis, 0.7)];
+/// Pairs of systems whose throughput is compared.
+const RATIOS: [(System, System); 3] =
+    [(MAJORITY, System::Etcd), (ASYNCHRONOUS, System::Redis), (LAZY, System::Redis)];
 
 const VALUE: usize = 100;
 const KEYS: u64 = 10_000;
@@ -108,8 +108,8 @@ impl Compare {
                 benchmarked.map_or("-".to_owned(), |all| spread(all.into_iter(), 0)),
             ]);
         }
-        let mut ratios = Table::new(["ratio of writes/s", "asked", "found", "redis-benchmark"]);
-        for (ours, theirs, asked) in RATIOS {
+        let mut ratios = Table::new(["ratio of writes/s", "found", "redis-benchmark"]);
+        for (ours, theirs) in RATIOS {
             let of = |system| SYSTEMS.iter().position(|known| *known == system).unwrap_or(0);
             let pairs = || turns[of(ours)].iter().zip(&turns[of(theirs)]);
             let found = pairs().map(|(ours, theirs)| ours.per_second / theirs.per_second);
@@ -118,7 +118,6 @@ impl Compare {
                 .collect();
             ratios.row([
                 format!("{} : {}", ours.title(), theirs.title()),
-                format!("{asked:.1}"),
                 spread(found, 2),
                 benchmarked.map_or("-".to_owned(), |all| spread(all.into_iter(), 2)),
             ]);

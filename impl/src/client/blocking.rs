@@ -195,9 +195,18 @@ impl Client {
         operation: Operation,
         patience: Duration,
     ) -> Result<Reply, Failure> {
+        self.ask_once_on(Terms::knowing(Context::default()), whom, operation, patience)
+    }
+
+    pub(crate) fn ask_once_on(
+        &mut self,
+        terms: Terms,
+        whom: ReplicaId,
+        operation: Operation,
+        patience: Duration,
+    ) -> Result<Reply, Failure> {
         let deadline = Instant::now() + patience;
         let is_update = operation.is_update();
-        let terms = Terms::knowing(Context::default());
         let (body, id) = self.request(operation, terms, deadline)?;
         self.send(&body, whom);
         while Instant::now() < deadline {

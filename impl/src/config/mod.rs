@@ -205,7 +205,7 @@ impl Default for Limits {
             waiting: 65_536,
             batch: 1_024,
             log: 64 << 20,
-            // A follower can be sent a snapshot of up to 4 GiB.
+            // It fits the longest message, where a store has to travel whole.
             store: 15 << 28,
         }
     }

@@ -5,6 +5,8 @@ use std::fmt;
 use super::files::{DiskIdentity, Head, IDENTITY, numbered, segment_name, snapshot_name};
 use super::record::{Found, find_record};
 use super::recovery::{list, read, used};
+use super::snapshot::{Checked, LENGTHS};
+use super::window::Window;
 use super::{Disk, DiskError};
 
 /// A description of a disk.
@@ -45,13 +47,12 @@ pub fn inspect<D: Disk>(disk: &D) -> Result<Inspected, DiskError> {
     let snapshots: Vec<_> = numbered(&names, "snapshot").into_iter().map(snapshot_name).collect();
     let mut files = Vec::new();
     for name in names {
-        let content = read(disk, &name)?;
         let said = if segments.contains(&name) {
-            segment(&content)
+            segment(disk, &name)?
         } else if snapshots.contains(&name) {
-            format!("{} bytes, {}", content.len(), readable(&content))
+            snapshot(disk, &name)?
         } else {
-            format!("{} bytes", content.len())
+            format!("{} bytes", read(disk, &name)?.len())
         };
         files.push((name, said));
     }
@@ -65,45 +66,39 @@ fn head(content: &[u8]) -> Option<Head> {
     }
 }
 
-fn segment(content: &[u8]) -> String {
-    let (records, numbers, end, last) = records(content);
-    let range = numbers.map_or_else(String::new, |(first, last)| format!(" {first} to {last}"));
-    let is_reserved = last == Found::Hole && used(&content[end..]) == 0;
-    let last = if is_reserved { Found::End } else { last };
-    format!("{} bytes, {records} records{range}, {}", content.len(), told(end, &last))
-}
-
-fn readable(content: &[u8]) -> String {
-    let (_, _, end, last) = records(content);
-    told(end, &last)
-}
-
-fn told(end: usize, last: &Found) -> String {
-    match last {
-        Found::Record { .. } | Found::End => "readable to the end".to_owned(),
-        Found::Incomplete => format!("from byte {end} on incomplete"),
-        Found::Hole => format!("from byte {end} on not written"),
-        Found::Damaged(reason) => format!("from byte {end} on unreadable: {reason}"),
+fn snapshot<D: Disk>(disk: &D, name: &str) -> Result<String, DiskError> {
+    match Checked::open(disk, name, LENGTHS) {
+        Ok(file) => Ok(format!("{} bytes, readable to the end", file.length)),
+        Err(DiskError::Unreadable { offset, reason, .. }) => {
+            let length = read(disk, name)?.len();
+            Ok(format!("{length} bytes, from byte {offset} on unreadable: {reason}"))
+        }
+        Err(error) => Err(error),
     }
 }
 
-/// The number of records, their sequence numbers, where they end, and what follows.
-fn records(content: &[u8]) -> (u64, Option<(u64, u64)>, usize, Found) {
-    let (mut offset, mut count, mut numbers) = (0, 0, None);
-    loop {
-        match find_record(content, offset) {
-            Found::Record { header, end, .. } => {
+fn segment<D: Disk>(disk: &D, name: &str) -> Result<String, DiskError> {
+    let mut window = Window::on(disk, name);
+    let (mut end, mut records, mut numbers) = (0, 0, None);
+    let last = loop {
+        match window.find(end)? {
+            Found::Record { header, end: next, .. } => {
                 // The first record is the head.
-                if offset > 0 && header.length > 0 {
-                    count += 1;
+                if end > 0 && header.length > 0 {
+                    records += 1;
                     let (first, _) = numbers.unwrap_or((header.sequence, 0));
                     numbers = Some((first, header.sequence));
                 }
-                offset = end;
+                end = next;
             }
-            found @ (Found::End | Found::Incomplete | Found::Hole | Found::Damaged(_)) => {
-                return (count, numbers, offset, found);
-            }
+            Found::End => break "readable to the end".to_owned(),
+            // It is reserved.
+            Found::Hole if used(window.rest(end)) == 0 => break "readable to the end".to_owned(),
+            Found::Hole => break format!("from byte {end} on not written"),
+            Found::Incomplete => break format!("from byte {end} on incomplete"),
+            Found::Damaged(reason) => break format!("from byte {end} on unreadable: {reason}"),
         }
-    }
+    };
+    let range = numbers.map_or_else(String::new, |(first, last)| format!(" {first} to {last}"));
+    Ok(format!("{} bytes, {records} records{range}, {last}", end + window.rest(end).len()))
 }

@@ -38,7 +38,15 @@ pub(super) struct Synced {
     pub(super) batch: Batch,
     /// The length of the next segment, if that has begun.
     pub(super) next: Option<u64>,
+    /// The length of the snapshot before it, if that came with the batch.
+    pub(super) snapshot: Option<u64>,
 }
+
+/// Writes a snapshot, and returns its length.
+pub(super) type WriteSnapshot = Box<dyn FnOnce() -> Result<u64, DiskError> + Send>;
+
+/// A batch, and the snapshot that has to be on the disk before later records.
+type Job = (Batch, Option<WriteSnapshot>);
 
 /// Called after each batch.
 pub(super) type Wake = Arc<OnceLock<Box<dyn Fn() + Send + Sync>>>;
@@ -46,7 +54,7 @@ pub(super) type Wake = Arc<OnceLock<Box<dyn Fn() + Send + Sync>>>;
 /// What syncs the log, on its own thread or on the caller's.
 pub(super) enum Syncing<D> {
     Aside(LogThread),
-    Here { syncer: Syncer<D>, writing: Writing, batch: Option<Batch> },
+    Here { syncer: Syncer<D>, writing: Writing, batch: Option<Job> },
 }
 
 impl<D: Disk> Syncing<D> {
@@ -69,8 +77,8 @@ impl<D: Disk> Syncing<D> {
         }
     }
 
-    /// Begins to sync `batch`. None may be under way.
-    pub(super) fn begin(&mut self, new: Batch) {
+    /// Begins to sync a batch. None may be under way.
+    pub(super) fn begin(&mut self, new: Job) {
         match self {
             Self::Aside(thread) => thread.begin(new),
             Self::Here { batch, .. } => *batch = Some(new),
@@ -97,7 +105,7 @@ pub(super) struct Syncer<D> {
 }
 
 impl<D: Disk> Syncer<D> {
-    fn sync(&mut self, batch: Batch) -> Result<Synced, DiskError> {
+    fn sync(&mut self, (batch, snapshot): Job) -> Result<Synced, DiskError> {
         let Self { disk, identity, witness } = self;
         let name = segment_name(batch.segment);
         if batch.ends_segment {
@@ -110,13 +118,13 @@ impl<D: Disk> Syncer<D> {
             .ends_segment
             .then(|| begin_segment(disk, *identity, batch.segment + 1, batch.last))
             .transpose()?;
-        Ok(Synced { batch, next })
+        Ok(Synced { batch, next, snapshot: snapshot.map(|write| write()).transpose()? })
     }
 }
 
 /// A running log thread. It ends with this handle.
 pub(super) struct LogThread {
-    batches: Option<Sender<Batch>>,
+    batches: Option<Sender<Job>>,
     synced: Receiver<Result<Synced, DiskError>>,
     thread: Option<JoinHandle<()>>,
     is_busy: bool,
@@ -124,7 +132,7 @@ pub(super) struct LogThread {
 
 impl LogThread {
     fn start<D: Disk>(mut syncer: Syncer<D>, wake: Wake) -> Result<Self, DiskError> {
-        let (batches, given) = channel::<Batch>();
+        let (batches, given) = channel::<Job>();
         let (tell, synced) = channel();
         let sync = move || {
             for batch in given {
@@ -142,7 +150,7 @@ impl LogThread {
         Ok(Self { batches: Some(batches), synced, thread: Some(thread), is_busy: false })
     }
 
-    fn begin(&mut self, batch: Batch) {
+    fn begin(&mut self, batch: Job) {
         self.is_busy = true;
         // If the thread has panicked, `take` reports it.
         let _ = self.batches.as_ref().map(|batches| batches.send(batch));

@@ -19,7 +19,6 @@
 //! although the data of the first is lost, and lost data can be read until the machine restarts. So the next start
 //! writes again all data that may be unsynced.
 
-mod aside;
 mod directory;
 mod error;
 mod evidence;
@@ -31,7 +30,9 @@ mod label;
 mod log_thread;
 mod record;
 mod recovery;
+mod snapshot;
 mod store;
+mod window;
 
 #[cfg(test)]
 mod tests;
@@ -73,6 +74,16 @@ pub trait Disk: Clone + Send + 'static {
     /// # Errors
     /// If there is no such file, or it cannot be read.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
+    /// Up to `length` bytes of a file from `offset` on. Fewer only at its end.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    fn read_at(&self, name: &str, offset: u64, length: usize) -> io::Result<Vec<u8>> {
+        let mut bytes = self.read(name)?;
+        bytes.drain(..bytes.len().min(offset as usize));
+        bytes.truncate(length);
+        Ok(bytes)
+    }
     /// Appends bytes to a file, and creates it if it is missing.
     ///
     /// # Errors

@@ -19,7 +19,10 @@ pub const RECORD_HEADER_LENGTH: usize = 32;
 const MAGIC: [u8; 4] = *b"HFRC";
 
 /// The unit in which disks lose unsynced data.
-const SECTOR: usize = 512;
+pub(super) const SECTOR: usize = 512;
+
+pub(super) const DAMAGED_HEADER: &str = "the header of a record has another checksum than it says";
+pub(super) const DAMAGED_PAYLOAD: &str = "a record has another checksum than it says";
 
 /// The header of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +31,21 @@ pub(crate) struct RecordHeader {
     /// The number of the record, counted over all segments. Records without payload do not count.
     pub(crate) sequence: u64,
     pub(super) synced: u64,
-    payload_checksum: u32,
+    pub(super) payload_checksum: u32,
+}
+
+impl RecordHeader {
+    pub(super) fn bytes(&self) -> [u8; RECORD_HEADER_LENGTH] {
+        let mut bytes = [0; RECORD_HEADER_LENGTH];
+        bytes[..4].copy_from_slice(&MAGIC);
+        bytes[4..8].copy_from_slice(&self.length.to_le_bytes());
+        bytes[8..16].copy_from_slice(&self.sequence.to_le_bytes());
+        bytes[16..24].copy_from_slice(&self.synced.to_le_bytes());
+        bytes[24..28].copy_from_slice(&self.payload_checksum.to_le_bytes());
+        let checksum = crc32c::crc32c(&bytes[..28]);
+        bytes[28..].copy_from_slice(&checksum.to_le_bytes());
+        bytes
+    }
 }
 
 /// Checks that a payload of `length` bytes fits into a record.
@@ -56,27 +73,23 @@ pub(super) fn finish_record(bytes: &mut Vec<u8>, start: usize, sequence: u64, sy
     let content = start + RECORD_HEADER_LENGTH;
     let length = u32::try_from(bytes.len() - content).expect("the caller has checked the length");
     bytes.resize(content + padded(length as usize), 0);
-    // In place: a snapshot is long, and must not be copied again.
-    whiten(&mut bytes[content..], sequence);
-    let mut header = Vec::with_capacity(RECORD_HEADER_LENGTH);
-    header.extend_from_slice(&MAGIC);
-    header.extend_from_slice(&length.to_le_bytes());
-    header.extend_from_slice(&sequence.to_le_bytes());
-    header.extend_from_slice(&synced.to_le_bytes());
-    header.extend_from_slice(&crc32c::crc32c(&bytes[content..]).to_le_bytes());
-    header.extend_from_slice(&crc32c::crc32c(&header).to_le_bytes());
-    bytes[start..content].copy_from_slice(&header);
+    whiten(&mut bytes[content..], sequence, 0);
+    let payload_checksum = crc32c::crc32c(&bytes[content..]);
+    let header = RecordHeader { length, sequence, synced, payload_checksum };
+    bytes[start..content].copy_from_slice(&header.bytes());
 }
 
-const fn padded(length: usize) -> usize {
+pub(super) const fn padded(length: usize) -> usize {
     length.next_multiple_of(8)
 }
 
-/// Adds a pseudo-random sequence with XOR; a second call removes it (SplitMix64, Steele et al. 2014).
-fn whiten(bytes: &mut [u8], sequence: u64) {
-    let mut state = sequence;
+/// Adds a pseudo-random sequence with XOR; a second call removes it (SplitMix64, Steele et al. 2014). `bytes` begin at
+/// `offset` in their payload, a multiple of eight.
+pub(super) fn whiten(bytes: &mut [u8], sequence: u64, offset: usize) {
+    const GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
+    let mut state = sequence.wrapping_add(GAMMA.wrapping_mul(offset as u64 / 8));
     for word in bytes.as_chunks_mut().0 {
-        state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        state = state.wrapping_add(GAMMA);
         let mut mixed = state;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -112,23 +125,22 @@ pub(crate) fn find_record(segment: &[u8], offset: usize) -> Found {
         if has_hole(segment, from, to) { Found::Hole } else { Found::Damaged(what) }
     };
     let Some(header) = read_header(header) else {
-        let end = offset + RECORD_HEADER_LENGTH;
-        return damaged(offset, end, "the header of a record has another checksum than it says");
+        return damaged(offset, offset + RECORD_HEADER_LENGTH, DAMAGED_HEADER);
     };
     let end = offset + RECORD_HEADER_LENGTH + padded(header.length as usize);
     let Some(white) = segment.get(offset + RECORD_HEADER_LENGTH..end) else {
         return Found::Incomplete;
     };
     if crc32c::crc32c(white) != header.payload_checksum {
-        return damaged(offset, end, "a record has another checksum than it says");
+        return damaged(offset, end, DAMAGED_PAYLOAD);
     }
     let mut payload = white.to_vec();
-    whiten(&mut payload, header.sequence);
+    whiten(&mut payload, header.sequence, 0);
     payload.truncate(header.length as usize);
     Found::Record { header, payload, end }
 }
 
-fn read_header(bytes: &[u8]) -> Option<RecordHeader> {
+pub(super) fn read_header(bytes: &[u8]) -> Option<RecordHeader> {
     let four = |at: usize| bytes[at..at + 4].try_into().map(u32::from_le_bytes).ok();
     let eight = |at: usize| bytes[at..at + 8].try_into().map(u64::from_le_bytes).ok();
     if bytes[..4] != MAGIC || crc32c::crc32c(&bytes[..28]) != four(28)? {

@@ -4,7 +4,9 @@ use super::files::{
     BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
     segment_name, snapshot_name, unknown,
 };
-use super::record::{Found, find_record, known_to_be_synced, write_record};
+use super::record::{Found, known_to_be_synced, write_record};
+use super::snapshot::{Checked, LENGTHS};
+use super::window::Window;
 use super::{Change, Disk, DiskError, Journal};
 
 /// The result of recovery.
@@ -34,7 +36,7 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, Di
     let names = list(disk)?;
     if names.iter().any(|name| name == IDENTITY) {
         let content = read(disk, IDENTITY)?;
-        decode::<()>(&content, IDENTITY, identity, 0)?;
+        decode::<()>(&content, IDENTITY, identity)?;
     } else {
         if let Some(other) = names.iter().find(|name| is_content(name)) {
             let reason = format!("there is no {IDENTITY} file beside it, so its owner is unknown");
@@ -43,7 +45,7 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, Di
         replace(disk, IDENTITY, &encode(&Head::new(identity, 0), 0, &()))?;
     }
     if names.iter().any(|name| name == BOOT) {
-        return Ok(decode::<u64>(&read(disk, BOOT)?, BOOT, identity, 0)?.1);
+        return decode(&read(disk, BOOT)?, BOOT, identity);
     }
     let first = segment_name(FIRST_SEGMENT);
     for name in names.iter().filter(|name| is_content(name)) {
@@ -121,14 +123,13 @@ fn latest_snapshot<D: Disk, J: Journal>(
         });
     };
     let name = snapshot_name(number);
-    let content = read(disk, &name)?;
-    let (sequence, durable) = decode(&content, &name, identity, number)?;
+    let file = Checked::open(disk, &name, LENGTHS)?;
     Ok(Recovered {
-        durable: Some(durable),
+        durable: Some(file.durable(identity, number)?),
         segment: number,
         length: 0,
-        sequence,
-        snapshot_length: content.len() as u64,
+        sequence: file.sequence,
+        snapshot_length: file.length,
         cut: 0,
     })
 }
@@ -143,11 +144,11 @@ impl<J: Journal> Recovered<J> {
         is_last: bool,
     ) -> Result<(), DiskError> {
         let name = segment_name(number);
-        let content = read(disk, &name)?;
+        let mut window = Window::on(disk, &name);
         let (mut offset, mut synced) = (0, 0);
         self.segment = number;
         loop {
-            match find_record(&content, offset) {
+            match window.find(offset)? {
                 Found::Record { header, payload, end } => {
                     if offset == 0 {
                         let head: Head = postcard::from_bytes(&payload)
@@ -164,10 +165,10 @@ impl<J: Journal> Recovered<J> {
                 }
                 Found::End if offset > 0 => break,
                 // It was reserved. If it had had records, the next segment would begin with a later number.
-                Found::Hole if offset > 0 && !is_last && used(&content[offset..]) == 0 => break,
+                Found::Hole if offset > 0 && !is_last && used(window.rest(offset)) == 0 => break,
                 torn @ (Found::End | Found::Incomplete | Found::Hole | Found::Damaged(_)) => {
-                    refuse_unless_torn(&content, offset, &torn, is_last, &name)?;
-                    self.cut = used(&content[offset..]) as u64;
+                    refuse_unless_torn(window.rest(offset), offset, &torn, is_last, &name)?;
+                    self.cut = used(window.rest(offset)) as u64;
                     disk.truncate(&name, offset as u64)
                         .map_err(DiskError::failed("cutting", &name))?;
                     disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
@@ -179,8 +180,9 @@ impl<J: Journal> Recovered<J> {
         if is_last {
             // After a failed sync, the operating system would not write these pages again by itself.
             let start = synced.min(self.length);
-            disk.overwrite(&name, start, &content[start as usize..offset])
-                .map_err(DiskError::failed("writing", &name))?;
+            let unsure = disk.read_at(&name, start, offset - start as usize);
+            let unsure = unsure.map_err(DiskError::failed("reading", &name))?;
+            disk.overwrite(&name, start, &unsure).map_err(DiskError::failed("writing", &name))?;
         }
         Ok(())
     }
@@ -209,10 +211,10 @@ pub(super) fn used(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1)
 }
 
-/// Accepts the data at `offset` as a torn record, if it is at the end of the last segment, no later record states
+/// Accepts the `rest` at `offset` as a torn record, if it is at the end of the last segment, no later record states
 /// that it was synced, and it looks like an interrupted write. Otherwise it is an error.
 fn refuse_unless_torn(
-    content: &[u8],
+    rest: &[u8],
     offset: usize,
     found: &Found,
     is_last: bool,
@@ -227,7 +229,7 @@ fn refuse_unless_torn(
     if offset == 0 {
         return unreadable("its head is missing, which is synced before any record".to_owned());
     }
-    let synced = known_to_be_synced(content, offset);
+    let synced = known_to_be_synced(rest, 0);
     if synced > offset as u64 {
         return unreadable(format!("a later record states that {synced} bytes were synced"));
     }

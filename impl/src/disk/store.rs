@@ -81,8 +81,8 @@ pub struct Store<D, J> {
 
 /// A segment that the log thread begins.
 struct Next<J> {
-    /// The state for the snapshot before it.
-    durable: J,
+    /// The state for the snapshot before it, unless the log thread writes that.
+    durable: Option<J>,
     /// Its records, which wait in memory.
     records: Vec<u8>,
 }
@@ -174,6 +174,12 @@ impl<D: Disk, J: Journal> Store<D, J> {
     #[must_use]
     pub const fn evidence(&self) -> Option<Evidence> {
         self.evidence
+    }
+
+    /// Takes note that another replica has heard of `synced` records of this one.
+    pub(crate) fn was_heard_at(&mut self, synced: u64) {
+        let records = synced.saturating_sub(self.sequence);
+        self.evidence = self.evidence.or((records > 0).then_some(Evidence::Short { records }));
     }
 
     /// The number of bytes written since the start, without snapshots.

@@ -47,7 +47,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Shows the replica's store to a reader on this node. While the store may lack what the replica held before its
     /// start, `inspection` is dropped.
     pub fn inspect(&self, inspection: Inspection) {
-        if self.caught_up.is_sure() && !self.caught_up.is_in_doubt() {
+        if self.caught_up.is_sure() && !P::is_in_doubt(&self.replica) {
             inspection(P::contents(&self.replica));
         }
     }

@@ -1,5 +1,6 @@
-//! Pacing of bulky messages, such as snapshots. Encoding one takes long, so a thread of its own does it. Protocols
-//! repeat them with each heartbeat until they are acknowledged; most repetitions are dropped here.
+//! Pacing of bulky messages that travel whole: what a replica in doubt is told, and snapshots for earlier releases.
+//! Encoding one takes long, so a thread of its own does it. Protocols repeat them with each heartbeat until they are
+//! acknowledged; most repetitions are dropped here.
 
 use std::collections::BTreeMap;
 use std::thread::JoinHandle;

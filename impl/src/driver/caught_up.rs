@@ -10,15 +10,13 @@ use crate::hosted::Observation;
 pub(super) struct CaughtUp {
     /// The log position that has to be applied before reads are answered; nothing once it is.
     awaited: Option<LogPosition>,
-    /// Whether the replica is still in doubt. Only a start begins a doubt.
-    is_in_doubt: bool,
 }
 
 impl CaughtUp {
     /// The state of a replica that has just started.
     pub(super) fn since(started: &Observation) -> Self {
         let log = started.facts.log().filter(|log| log.applied < log.last);
-        Self { awaited: log.map(|log| log.last), is_in_doubt: started.facts.in_doubt() }
+        Self { awaited: log.map(|log| log.last) }
     }
 
     /// Whether the replica has caught up. It stays so.
@@ -26,14 +24,9 @@ impl CaughtUp {
         self.awaited.is_none()
     }
 
-    pub(super) const fn is_in_doubt(&self) -> bool {
-        self.is_in_doubt
-    }
-
     /// Looks how far the replica has applied its log. The leader may have truncated entries that were not
     /// acknowledged: these are not waited for.
     pub(super) fn look_at(&mut self, now: &Observation) {
-        self.is_in_doubt = now.facts.in_doubt();
         self.awaited = self.awaited.filter(|awaited| {
             now.facts
                 .log()

@@ -57,11 +57,12 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn write(&mut self, now: Moment) -> Result<(), DiskError> {
+        let is_installed = std::mem::take(&mut self.snapshots.is_installed);
         let Some(unwritten) = self.outbox.take_unwritten() else { return Ok(()) };
         let Unwritten { durable, sync: (strictest, laziest) } = unwritten;
         let shown = || self.protocol.durable(&self.replica);
         let Some(durable) = durable.or_else(shown) else { return Ok(()) };
-        self.store.write(&durable)?;
+        if is_installed { self.store.replace(&durable) } else { self.store.write(&durable) }?;
         self.work.writes += 1;
         if laziest == SyncPolicy::Lazy
             && let Some(message) = self.protocol.synced(&durable)

@@ -20,9 +20,11 @@ mod messages;
 mod observing;
 mod outbox;
 mod pacing;
+mod pieces;
 mod repeats;
 mod run;
 mod sending;
+mod snapshots;
 mod waiting;
 
 #[cfg(test)]
@@ -57,6 +59,7 @@ use lingering::Lingering;
 use outbox::Outbox;
 use pacing::Pacing;
 use repeats::Repeats;
+use snapshots::Snapshots;
 use waiting::Waiting;
 
 /// The part of the log on disk that is compacted at once: clients wait meanwhile.
@@ -98,6 +101,7 @@ pub struct Driver<P: Hosted, D> {
     outbox: Outbox<P>,
     lingering: Lingering<P>,
     bulk: Bulk,
+    snapshots: Snapshots<P>,
     repeats: Repeats,
     pacing: Pacing,
     caught_up: CaughtUp,
@@ -156,6 +160,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             outbox: Outbox::default(),
             lingering: Lingering::default(),
             bulk: Bulk::default(),
+            snapshots: Snapshots::default(),
             repeats: Repeats::default(),
             pacing: Pacing::new(settings.limits.log / COMPACTED_AT_ONCE),
             caught_up: CaughtUp::default(),
@@ -199,9 +204,15 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {
-        let Ok(message) = postcard::from_bytes::<P::Message>(&bytes) else {
-            return self.wire.reject(Dropped::Malformed);
-        };
+        match postcard::from_bytes(&bytes) {
+            Ok(message) => self.receive(from, message, bytes.len(), now),
+            Err(_) if self.on_note(from, &bytes, now) => {}
+            Err(_) => self.wire.reject(Dropped::Malformed),
+        }
+    }
+
+    /// Gives the replica a message that took `length` bytes.
+    fn receive(&mut self, from: ReplicaId, mut message: P::Message, length: usize, now: Moment) {
         if !self.protocol.is_plausible(&message) {
             return self.wire.reject(Dropped::Implausible);
         }
@@ -211,6 +222,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if P::is_refusal(&message) {
             self.repeats.refused(from, self.wire.round_trip(from), now);
         }
+        self.snapshots.is_installed |= self.is_long_snapshot(&mut message, length);
         self.messages.count_received(P::kind(&message));
         self.step(Input::Message { from, message }, now);
     }
@@ -255,14 +267,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             (_, true) => Pace::Mark,
         };
         let is_needed = self.bulk.is_taken_in(now)
-            || pace == Pace::Compact
-                && P::lagging(&self.replica).into_iter().any(|to| self.bulk.is_there(to, now));
-        let most = self.settings.limits.log.max(self.bulk.longest());
+            || self.sends_snapshot(now)
+            || P::lagging(&self.replica).into_iter().any(|to| self.bulk.is_there(to, now));
+        let most = self.settings.limits.log.max(self.bulk.longest()).max(self.snapshots.size);
         if is_needed && self.pacing.kept(written) < most { Pace::Patient } else { pace }
     }
 
     fn collect(&mut self, mut effects: Effects<P>, now: Moment) {
-        if !self.caught_up.is_sure() || self.caught_up.is_in_doubt() {
+        if !self.caught_up.is_sure() {
             let observation = self.observe();
             self.caught_up.look_at(&observation);
             effects.reply.iter_mut().for_each(|(_, reply)| self.caught_up.withhold(reply));

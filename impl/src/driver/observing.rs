@@ -99,7 +99,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             || log.is_some_and(|log| {
                 log.members.contains(&me) && log.leader.is_some_and(|id| !heard.contains(id))
             });
-        if self.hangs {
+        if self.store.is_replacing() {
+            Some("writing a snapshot of the leader")
+        } else if self.hangs {
             Some("the disk hangs")
         } else if status.facts().in_doubt() {
             Some(match status.facts().log() {

@@ -24,8 +24,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let patience_with_disk = heartbeats::patience(&self.settings.timers);
         let hangs = self.syncing_since.is_some_and(|since| now >= since + patience_with_disk);
         match (std::mem::replace(&mut self.hangs, hangs), hangs) {
+            (false, true) if self.store.is_replacing() => {
+                tracing::info!(
+                    "this replica writes a snapshot of the leader, and sends clients there meanwhile"
+                );
+            }
             (false, true) => tracing::warn!(
-                since = ?patience_with_disk,
+                after = ?patience_with_disk,
                 "the disk hangs: this replica is silent until a sync ends, and sends clients to the leader if there is one"
             ),
             (true, false) => tracing::info!("the disk has synced again"),
@@ -46,6 +51,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             }
         }
         self.keep_alive(now);
+        self.send_pieces(now);
+        self.answer_piece(now);
+        self.wire.tell_synced(self.store.progress().synced);
         self.wire.flush(now, transmit);
         if !replies.is_empty() {
             self.answer_all(replies);
@@ -117,19 +125,18 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Sends a bulky message, unless the last one is still under way. Meanwhile the receiver gets heartbeats.
-    fn send_bulk(&mut self, to: ReplicaId, message: P::Message, now: Moment) {
+    fn send_bulk(&mut self, to: ReplicaId, mut message: P::Message, now: Moment) {
+        if self.goes_in_pieces(to, &mut message, now) {
+            self.send_sign_of_life(to, &message, now);
+            return self.offer_snapshot(to, message, now);
+        }
         let is_under_way = self.wire.is_bulk_under_way(to);
         if is_under_way {
             self.bulk.is_under_way(to, now);
         }
         if is_under_way || !self.bulk.is_due(to, now) {
             self.wire.reject(Dropped::NotSent);
-            if let Some(sign) = P::sign_of_life(&message)
-                && self.bulk.is_silent(to, now, self.settings.timers.heartbeat)
-            {
-                self.send(to, &sign, now);
-            }
-            return;
+            return self.send_sign_of_life(to, &message, now);
         }
         let kind = P::kind(&message);
         match self.store.writing() {
@@ -137,6 +144,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 self.hand_over(to, kind, encode(&message), Way::Bulk, now);
             }
             Writing::Aside => self.bulk.encode_aside(to, kind, move || encode(&message)),
+        }
+    }
+
+    fn send_sign_of_life(&mut self, to: ReplicaId, instead: &P::Message, now: Moment) {
+        if let Some(sign) = P::sign_of_life(instead)
+            && self.bulk.is_silent(to, now, self.settings.timers.heartbeat)
+        {
+            self.send(to, &sign, now);
         }
     }
 

@@ -189,7 +189,7 @@ fn a_region_that_sends_heartbeats_is_never_suspected() {
 }
 
 #[test]
-fn a_snapshot_above_the_message_limit_is_encoded_rarely() {
+fn no_snapshot_is_encoded_for_a_replica_that_is_not_there() {
     let ack = AckRule::Asynchronous;
     let policy = SingleLeader { ack, compact_after: Some(5), ..SingleLeader::majority(3) };
     let mut driver = driver(policy, 3, 1 << 20);
@@ -204,14 +204,15 @@ fn a_snapshot_above_the_message_limit_is_encoded_rarely() {
         let now = pass(&mut driver);
         driver.submit(write(client, 30_000, |_| {}), now);
     }
-    let snapshots =
-        |driver: &Driver<SingleLeader, _>| driver.counters().dropped(Dropped::Oversized);
+    let snapshots = |driver: &Driver<SingleLeader, _>| {
+        driver.messages().sent.into_iter().find(|(kind, _)| *kind == "snapshot")
+    };
     let before = snapshots(&driver);
     for _ in 0..200 {
         pass(&mut driver);
     }
-    let sent = snapshots(&driver) - before;
-    assert!((2..=20).contains(&sent), "{sent} in ten seconds");
+    assert_eq!(snapshots(&driver), before);
+    assert_eq!(driver.counters().dropped(Dropped::Oversized), 0);
     let heartbeats = driver.messages().sent.into_iter().find(|(kind, _)| *kind == "append");
     assert!(
         heartbeats.is_some_and(|(_, count)| count > 300),

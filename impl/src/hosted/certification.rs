@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{
 };
 
 use super::single_leader::LONGEST_LOG;
-use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service};
+use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service, Snapshot};
 use crate::config::{Patience, Timers};
 
 /// The greatest number of keys in a transaction: more do not fit into a request.
@@ -29,6 +29,10 @@ impl Hosted for Certification {
 
     fn at_pace(self, pace: Pace) -> Self {
         Self { log: self.log.at_pace(pace), ..self }
+    }
+
+    fn is_in_doubt(replica: &Replica) -> bool {
+        SingleLeader::is_in_doubt(&replica.log)
     }
 
     fn syncs_at_once(&self) -> bool {
@@ -71,6 +75,11 @@ impl Hosted for Certification {
             Message::Log(message) => SingleLeader::is_bulky(message),
             Message::Submit(..) | Message::End(_) | Message::EndsAt(..) => false,
         }
+    }
+
+    fn snapshot_in(message: &mut Message) -> Option<Snapshot<'_>> {
+        let Message::Log(message) = message else { return None };
+        SingleLeader::snapshot_in(message)
     }
 
     fn sign_of_life(message: &Message) -> Option<Message> {

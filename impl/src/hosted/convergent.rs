@@ -42,6 +42,10 @@ impl Hosted for Convergent {
         }
     }
 
+    fn is_in_doubt(replica: &Self::Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+
     fn is_bulky(message: &Message) -> bool {
         match message {
             Message::Events(events) => bytes_of(events) > BULK,

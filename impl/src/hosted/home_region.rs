@@ -39,6 +39,10 @@ impl Hosted for HomeRegion {
         }
     }
 
+    fn is_in_doubt(replica: &Self::Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+
     fn is_bulky(message: &Message) -> bool {
         matches!(
             message,

@@ -65,6 +65,10 @@ impl Hosted for Leaderless {
         }
     }
 
+    fn is_in_doubt(replica: &Self::Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+
     fn is_bulky(_: &Message) -> bool {
         false
     }

@@ -36,6 +36,10 @@ impl Hosted for Locking {
         }
     }
 
+    fn is_in_doubt(replica: &Self::Replica) -> bool {
+        replica.durable.doubt.is_some()
+    }
+
     fn is_bulky(message: &Message) -> bool {
         matches!(message, Message::Recovered(..))
     }

@@ -19,7 +19,8 @@ mod layout;
 
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    Epoch, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request,
+    Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request, Sequence,
+    StateMachine,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -48,6 +49,9 @@ pub struct Carried {
     /// Their number.
     pub count: usize,
 }
+
+/// A store, and the log entries after it.
+pub type Snapshot<'a> = (&'a mut StateMachine, &'a mut Sequence<LogEntry>);
 
 /// Log compaction at one step. It depends on bytes, which only the driver counts, and on followers that are catching
 /// up.
@@ -116,6 +120,11 @@ pub trait Hosted:
         None
     }
 
+    /// Whether the replica is in doubt, as [`Self::observe`] says, too.
+    fn is_in_doubt(_replica: &Self::Replica) -> bool {
+        false
+    }
+
     /// Whether lazy writes are synced at once, although no message waits for that.
     fn syncs_at_once(&self) -> bool {
         false
@@ -160,6 +169,12 @@ pub trait Hosted:
 
     /// Whether a message is so long that only one at a time is sent, and repetitions are dropped.
     fn is_bulky(message: &Self::Message) -> bool;
+
+    /// The store and the log entries in a bulky message that is a snapshot. They travel in pieces, so no limit applies
+    /// to their length.
+    fn snapshot_in(_message: &mut Self::Message) -> Option<Snapshot<'_>> {
+        None
+    }
 
     /// A heartbeat for the receiver of a message, while a bulky one is on its way or the sender waits for its disk. It
     /// must be one that the sender could send anyway, and again.

@@ -18,7 +18,9 @@ pub(super) use plausible::LONGEST_LOG;
 use plausible::{is_plausible, names_possible_members};
 
 use super::guarantee::guaranteed_followers;
-use super::{Carried, Contents, Coordination, Facts, Hosted, LogFacts, Observation, Pace, Service};
+use super::{
+    Carried, Contents, Coordination, Facts, Hosted, LogFacts, Observation, Pace, Service, Snapshot,
+};
 use crate::config::{Patience, Timers};
 
 /// Ten years, for a timer that only a stopping node fires.
@@ -78,6 +80,10 @@ impl Hosted for SingleLeader {
 
     fn is_needed(&self, me: ReplicaId, remembered: &Remembered) -> bool {
         remembered.durable().is_some_and(|durable| self.is_indispensable(me, durable.members()))
+    }
+
+    fn is_in_doubt(participant: &Participant) -> bool {
+        matches!(participant, Participant::Replica(replica) if replica.doubt.is_some())
     }
 
     fn syncs_at_once(&self) -> bool {
@@ -179,6 +185,11 @@ impl Hosted for SingleLeader {
         matches!(message, Message::Snapshot { .. })
     }
 
+    fn snapshot_in(message: &mut Message) -> Option<Snapshot<'_>> {
+        let Message::Snapshot { snapshot, entries, .. } = message else { return None };
+        Some((snapshot, entries))
+    }
+
     /// A message without its entries. A heartbeat in place of a snapshot continues where that ends: a follower that has
     /// installed it agrees, and needs no other.
     fn sign_of_life(message: &Message) -> Option<Message> {
@@ -269,8 +280,10 @@ impl Hosted for SingleLeader {
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
         let Terms { write_quorum, read_quorum, context } = &request.terms;
+        let is_forced =
+            request.terms.is_forced() && matches!(request.operation, Operation::RemoveReplica(_));
         let is_usual = write_quorum.is_none()
-            && read_quorum.is_none()
+            && (read_quorum.is_none() || is_forced)
             && context.as_ref().is_none_or(|context| context.is_empty());
         let is_possible = match &request.operation {
             // Only replicas certify.

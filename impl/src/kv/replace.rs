@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::client::Client;
 use clap::Args;
-use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaId};
+use holdfast_models::vocabulary::{Context, Operation, Outcome, Refusal, ReplicaId, Terms};
 
 use crate::kv::Problem;
 
@@ -35,7 +35,7 @@ impl Replace {
             return Err(Problem::Usage(problem.to_owned()));
         }
         let deadline = Instant::now() + patience;
-        change(client, &Operation::RemoveReplica(ReplicaId(self.lost)), deadline)?;
+        change(client, &Operation::RemoveReplica(ReplicaId(self.lost)), &usual(), deadline)?;
         println!("replica {} decides no more", self.lost);
         join(client, self.new, deadline)
     }
@@ -59,32 +59,45 @@ impl Join {
 pub(crate) struct Leave {
     /// The id of the member. Its node may run or not.
     member: u8,
+    /// Also if no majority of the other members answers. Then no write completes until one does.
+    #[arg(long)]
+    force: bool,
 }
 
 impl Leave {
     pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
         let deadline = Instant::now() + patience;
-        change(client, &Operation::RemoveReplica(ReplicaId(self.member)), deadline)?;
+        let terms = if self.force { usual().forced() } else { usual() };
+        change(client, &Operation::RemoveReplica(ReplicaId(self.member)), &terms, deadline)?;
         println!("replica {} decides no more: its node can be stopped", self.member);
         Ok(())
     }
 }
 
 fn join(client: &mut Client, new: u8, deadline: Instant) -> Result<(), Problem> {
-    change(client, &Operation::AddReplica(ReplicaId(new)), deadline).map_err(|problem| {
-        match problem {
+    change(client, &Operation::AddReplica(ReplicaId(new)), &usual(), deadline).map_err(
+        |problem| match problem {
             Problem::No(reason) => Problem::No(format!(
                 "{reason}. Replica {new} has to run, and to copy the data first"
             )),
             other @ (Problem::Usage(_) | Problem::Failed(_)) => other,
-        }
-    })?;
+        },
+    )?;
     println!("replica {new} decides from now on");
     Ok(())
 }
 
+fn usual() -> Terms {
+    Terms::knowing(Context::default())
+}
+
 /// Sends a membership change to the leader until it is done. Repeating one changes nothing.
-fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<(), Problem> {
+fn change(
+    client: &mut Client,
+    change: &Operation,
+    terms: &Terms,
+    deadline: Instant,
+) -> Result<(), Problem> {
     let mut whom = ReplicaId(0);
     let mut heard = "no replica answered".to_owned();
     let (mut silent, mut is_named) = (0, false);
@@ -93,7 +106,7 @@ fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<
         let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
         let patience = if is_named { PATIENCE } else { probe };
         let next = ReplicaId((whom.0 + 1) % client.replicas());
-        let Ok(reply) = client.ask_once(whom, change.clone(), patience) else {
+        let Ok(reply) = client.ask_once_on(terms.clone(), whom, change.clone(), patience) else {
             (whom, silent, is_named) = (next, silent + 1, false);
             continue;
         };
@@ -102,7 +115,7 @@ fn change(client: &mut Client, change: &Operation, deadline: Instant) -> Result<
             (change, &reply.outcome)
         {
             heard += &format!(
-                ". Without replica {}, a majority has to answer: remove a lost member first",
+                ". Without replica {}, a majority has to answer: remove a lost member first, or see `kv leave --force`",
                 member.0
             );
         }

@@ -2,6 +2,9 @@
 //! new replicas with the same mistake would begin a cluster of their own: without the data, and open to clients. They also
 //! say if it has run before: then it is not new, and has lost its disk.
 //!
+//! At every other start it asks how many records it has told them to have synced: a disk with fewer has forgotten something,
+//! however whole it looks.
+//!
 //! A replica whose disk was restored asks in the same way which of its starts they know: they drop messages of earlier ones.
 
 use std::net::UdpSocket;
@@ -22,6 +25,9 @@ const GREETINGS: usize = 20;
 /// have not heard of this one.
 const GREETINGS_TO_BUSY: usize = 100;
 
+/// Both numbers are divided by this at a usual start, which should not take long while another replica is down.
+const HASTE: usize = 4;
+
 /// The wait after each.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(50);
 
@@ -34,15 +40,27 @@ pub(super) fn greet(
     (me, member): (ReplicaId, &Member),
     members: &[Member],
 ) -> Result<(), StartError> {
-    exchange(&mut wire, member, members, Wire::is_outlived)?;
+    exchange(&mut wire, member, members, 1, &Wire::is_outlived)?;
     if wire.is_outlived() { Err(StartError::NotNew { me }) } else { Ok(()) }
 }
 
 /// The latest start of this replica that a running one knows; 0 if none does. `wire` is for this alone.
 pub(super) fn latest_known_start(mut wire: Wire, member: &Member, members: &[Member]) -> u64 {
     // Ignored: the start reports an address that cannot be bound, and the node another configuration.
-    let _ = exchange(&mut wire, member, members, |_| false);
+    let _ = exchange(&mut wire, member, members, 1, &|_| false);
     wire.latest_known_start().unwrap_or_default()
+}
+
+/// The most records that a running replica has heard this one's disk has synced. Only those that it has `met` can know.
+pub(super) fn heard_synced(
+    wire: &mut Wire,
+    member: &Member,
+    members: &[Member],
+    met: ReplicaSet,
+) -> u64 {
+    // Ignored, as above.
+    let _ = exchange(wire, member, members, HASTE, &|wire| met.is_subset(wire.answered()));
+    wire.heard_synced()
 }
 
 /// Greets the other replicas until all have answered, the answers are `enough`, or enough time has passed.
@@ -50,7 +68,8 @@ fn exchange(
     wire: &mut Wire,
     member: &Member,
     members: &[Member],
-    enough: fn(&Wire) -> bool,
+    haste: usize,
+    enough: &dyn Fn(&Wire) -> bool,
 ) -> Result<(), StartError> {
     let own = member.own(member.peers);
     let bound = |error| StartError::Bind { what: "peers", address: own, error };
@@ -58,9 +77,9 @@ fn exchange(
     let now = Clock::new().now();
     let mut datagram = vec![0; LONGEST_DATAGRAM];
     let (mut heard, mut answered) = (ReplicaSet::EMPTY, ReplicaSet::EMPTY);
-    for greeting in 0..GREETINGS_TO_BUSY {
-        let is_last = greeting >= GREETINGS && heard == answered;
-        if is_last || answered.len() + 1 == members.len() {
+    for greeting in 0..GREETINGS_TO_BUSY / haste {
+        let is_last = greeting >= GREETINGS / haste && heard == answered;
+        if is_last || enough(wire) || answered.len() + 1 == members.len() {
             break;
         }
         wire.greet();

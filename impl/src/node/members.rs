@@ -2,6 +2,8 @@
 //! replicas that counted themselves, too, could outvote those that have the data. So could a witness.
 
 use std::borrow::Cow;
+use std::sync::mpsc::{Sender, channel};
+use std::thread::JoinHandle;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -49,11 +51,36 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
     Ok(Cow::Owned(Cluster { family, ..cluster.clone() }))
 }
 
-/// Notes a replica that was heard, so that this one knows it after a restart: another that says it is new has lost its
-/// disk.
-pub(super) fn meet(directory: &Directory, other: ReplicaId) {
-    if let Err(error) = label_heard(directory, ReplicaSet::EMPTY.with(other)) {
-        tracing::warn!(%error, "another replica was heard for the first time, and this cannot be noted");
+/// Notes the replicas that are heard, so that this one knows them after a restart: another that says it is new has lost its
+/// disk. A thread writes them, since the disk may hang.
+pub(super) struct Meetings(Option<(Sender<ReplicaId>, JoinHandle<()>)>);
+
+impl Meetings {
+    pub(super) fn noted_in(directory: Directory) -> Self {
+        let (sender, met) = channel();
+        let writer = std::thread::spawn(move || {
+            for other in met {
+                if let Err(error) = label_heard(&directory, ReplicaSet::EMPTY.with(other)) {
+                    tracing::warn!(%error, "another replica was heard for the first time, and this cannot be noted");
+                }
+            }
+        });
+        Self(Some((sender, writer)))
+    }
+
+    pub(super) fn note(&self, other: ReplicaId) {
+        // Ignored: the thread ends only after this sender.
+        let _ = self.0.as_ref().map(|(sender, _)| sender.send(other));
+    }
+}
+
+impl Drop for Meetings {
+    fn drop(&mut self) {
+        if let Some((sender, writer)) = self.0.take() {
+            drop(sender);
+            // Ignored: a panic has been printed.
+            let _ = writer.join();
+        }
     }
 }
 

@@ -149,9 +149,7 @@ impl Node {
         if store.cut() > 0 && store.evidence().is_none() {
             tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
         }
-        let boot = Self::announce(&protocol, cluster, options, (member, keys), &mut store)?;
-        let mut wire = wire(cluster, keys, me, boot);
-        wire.remember(members::met(options));
+        let (wire, boot) = Self::announce(&protocol, cluster, options, (member, keys), &mut store)?;
         let addresses = cluster.members.iter().map(|member| member.peers).collect();
         let bound = |what, address| move |error| StartError::Bind { what, address, error };
         let own = member.own(member.peers);
@@ -174,8 +172,8 @@ impl Node {
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };
         let mut driver = Driver::start(protocol, settings, store, wire, tracer, Clock::new().now());
-        let labelled = directory.clone();
-        driver.meet_by(move |other| members::meet(&labelled, other));
+        let meetings = members::Meetings::noted_in(directory.clone());
+        driver.meet_by(move |other| meetings.note(other));
         if let Some(names) = names {
             driver.hold_timers(names);
         }
@@ -189,28 +187,40 @@ impl Node {
         Ok(Self { submitter, board, gateway, drive })
     }
 
-    /// Settles with the other replicas which start this is, where the disk alone cannot tell.
+    /// Settles with the other replicas which start this is, and whether the disk has forgotten something.
     fn announce<P: Hosted>(
         protocol: &P,
         cluster: &Cluster<impl Chosen>,
         options: &Options,
         (member, keys): (&Member, &Keys),
         store: &mut Store<Directory, P::Durable>,
-    ) -> Result<Boot, StartError> {
-        let (me, salt) = (options.me, random_word()?);
-        let restored = options.data.join(RESTORED);
-        let mut greeting = wire(cluster, keys, me, Boot { count: GREETED_AT, salt });
-        greeting.remember(members::met(options));
+    ) -> Result<(Wire, Boot), StartError> {
+        let (me, salt, met) = (options.me, random_word()?, members::met(options));
+        let wire_of = |count| {
+            let mut wire = wire(cluster, keys, me, Boot { count, salt });
+            wire.remember(met);
+            wire
+        };
+        let (counted, restored) = (store.boot(), options.data.join(RESTORED));
+        // It goes on after its greetings: a new one would use their nonces again.
+        let mut wire = wire_of(counted);
+        let is_restored = restored.exists();
         if options.is_new {
-            greeting::greet(greeting, (me, member), &cluster.members)?;
-        } else if store.evidence().is_some() || restored.exists() {
-            let known = greeting::latest_known_start(greeting, member, &cluster.members);
-            store.count_from(known + 1).map_err(disk(options))?;
-            // Ignored: the next start asks again.
-            let _ = std::fs::remove_file(restored);
+            greeting::greet(wire_of(GREETED_AT), (me, member), &cluster.members)?;
+        } else if store.evidence().is_none() && !is_restored {
+            store.was_heard_at(greeting::heard_synced(&mut wire, member, &cluster.members, met));
         }
+        let known = if store.evidence().is_some() || is_restored {
+            greeting::latest_known_start(wire_of(GREETED_AT), member, &cluster.members)
+        } else {
+            wire.latest_known_start().unwrap_or_default()
+        };
+        store.count_from(known + 1).map_err(disk(options))?;
+        // Ignored: it is not there, or the next start asks again.
+        let _ = std::fs::remove_file(restored);
         rejoin::rejoin(protocol, me, store, random_word()?).map_err(disk(options))?;
-        Ok(Boot { count: store.boot(), salt })
+        let count = store.boot();
+        Ok((if count == counted { wire } else { wire_of(count) }, Boot { count, salt }))
     }
 
     /// The queue for requests.

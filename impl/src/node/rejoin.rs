@@ -20,7 +20,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
 ) -> Result<(), DiskError> {
     let evidence = store.evidence();
     // A log that has lost all its records is the oldest copy, not a new replica.
-    let first = first(protocol, me).filter(|_| evidence.is_some() && store.durable().is_none());
+    let first =
+        (evidence.is_some() && store.durable().is_none()).then(|| first(protocol, me)).flatten();
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
     let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));

@@ -26,14 +26,18 @@ pub(super) enum Frame<'a> {
         /// The indices of the pieces.
         pieces: Vec<u32>,
     },
+    /// The number of records that the sender's disk has synced. Later frames may depend on them.
+    Synced(u64),
+    /// Part of the answer to a greeting: the last such number that its sender has heard of the receiver.
+    HeardSynced(u64),
 }
 
 /// The number of no long message. With it, a replica states the newest version that it supports: older releases take
 /// that for a late acknowledgement.
 pub(super) const UNDERSTOOD: u64 = 0;
 
-/// Another number of no long message. With it, a new replica asks the others for any answer, to see their
-/// configuration.
+/// Another number of no long message. With it, a replica that starts asks the others for an answer: it shows their
+/// configuration, and what they know of earlier starts.
 pub(super) const GREETING: u64 = u64::MAX;
 
 /// A third one: the answer to a greeting under the id of a replica that has run before. The number of its latest known
@@ -44,7 +48,7 @@ pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 /// Earlier releases neither send nor mind it.
 pub(super) const NEVER_HEARD: u32 = u32::MAX;
 
-/// The greatest length of a frame without its content.
+/// The greatest length of a frame without its content, together with the frames that begin every datagram.
 pub(super) const FRAME_OVERHEAD: usize = 32;
 
 /// The greatest number of pieces in one acknowledgement: each takes up to five bytes, and the shortest datagrams have

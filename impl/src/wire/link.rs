@@ -4,11 +4,14 @@ use std::collections::VecDeque;
 
 use holdfast_models::vocabulary::ReplicaId;
 
+use super::acquaintance::Acquaintance;
 use super::arriving::Arriving;
 use super::frame::{
     FRAME_OVERHEAD, Frame, GREETING, NEVER_HEARD, OUTLIVED, RECEIVED_AT_MOST, UNDERSTOOD,
 };
-use super::header::{Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST};
+use super::header::{
+    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_SYNCS,
+};
 use super::keys::Key;
 use super::transfer::Leaving;
 use super::window::ReplayWindow;
@@ -31,17 +34,9 @@ pub(super) struct Link {
     /// The state of the peer, once an authentic datagram has arrived.
     incoming: Option<Incoming>,
     message_limit: usize,
-    /// The newest version that this side supports, while it uses an older one.
-    offers: Option<u8>,
-    /// The number of an acknowledgement of no message that the next flush sends.
-    notes: Option<u64>,
-    /// The latest start of this replica that the peer knows, if it answers a greeting that there were some; 0 if it does
-    /// not know which.
-    outlived: Option<u64>,
-    /// Whether the peer has answered a greeting, or is new itself.
-    has_answered: bool,
-    /// Whether the peer has ever been heard, apart from greetings.
-    is_known: bool,
+    /// The frames that begin each datagram of this flush.
+    preamble: Vec<u8>,
+    pub(super) acquaintance: Acquaintance,
 }
 
 /// The place of a message among others to the same peer.
@@ -63,6 +58,8 @@ struct Incoming {
     arriving: Arriving,
     /// The newest version that it is known to support.
     understands: u8,
+    /// The most records that it has said its disk has synced.
+    synced: u64,
 }
 
 impl Link {
@@ -82,11 +79,8 @@ impl Link {
             leaving: Leaving::new(capacity - FRAME_OVERHEAD),
             incoming: None,
             message_limit,
-            offers: None,
-            notes: None,
-            outlived: None,
-            has_answered: false,
-            is_known: false,
+            preamble: Vec::new(),
+            acquaintance: Acquaintance::default(),
         }
     }
 
@@ -125,45 +119,24 @@ impl Link {
         self.leaving.deadline()
     }
 
-    /// Greets the peer with the next flush.
-    pub(super) const fn greet(&mut self) {
-        self.notes = Some(GREETING);
-    }
-
-    /// Whether this is an authentic datagram of the peer, although it is dropped. To a greeting, `answer` is the answer.
+    /// Whether this is an authentic datagram of the peer, although it is dropped. A greeting gets an answer.
     pub(super) fn hear_stranger(
         &mut self,
         header: &Header,
         me: ReplicaId,
         datagram: &mut [u8],
-        answer: u64,
+        was_known: bool,
     ) -> bool {
         let key = Key::derive(&self.secret, header.from, me, header.boot);
         let Some(mut rest) = key.open(header.sequence, datagram) else { return false };
         while let Some((frame, after)) = Frame::read(rest) {
             rest = after;
             if matches!(frame, Frame::Received { transfer: GREETING, .. }) {
-                self.notes = Some(answer);
+                let later = self.incoming.as_ref().map(|known| known.boot.count);
+                self.acquaintance.answer_greeting(was_known, later);
             }
         }
         true
-    }
-
-    /// The answer to a greeting, which only a new or restored replica sends.
-    const fn greeted(&self) -> u64 {
-        if self.is_known { OUTLIVED } else { UNDERSTOOD }
-    }
-
-    pub(super) const fn know(&mut self) {
-        self.is_known = true;
-    }
-
-    pub(super) const fn outlived(&self) -> Option<u64> {
-        self.outlived
-    }
-
-    pub(super) const fn has_answered(&self) -> bool {
-        self.has_answered
     }
 
     /// Opens a datagram of the peer. One that is not authentic changes no state.
@@ -183,9 +156,8 @@ impl Link {
                 body
             }
             Some(known) if header.boot.count <= known.boot.count => {
-                if header.boot.count == GREETED_AT {
-                    self.hear_stranger(header, me, datagram, self.greeted());
-                }
+                // It may be the greeting of a disk that has missed some starts.
+                self.hear_stranger(header, me, datagram, self.acquaintance.is_known);
                 return Err(Dropped::OldBoot);
             }
             Some(_) | None => {
@@ -199,15 +171,27 @@ impl Link {
                 }
                 let arriving = Arriving::new(self.message_limit).missing_lost_ones();
                 let (boot, understands) = (header.boot, header.version);
-                self.incoming = Some(Incoming { boot, key, window, arriving, understands });
+                self.incoming =
+                    Some(Incoming { boot, key, window, arriving, understands, synced: 0 });
                 body
             }
         };
-        let greeted = self.greeted();
-        self.is_known |= header.boot.count > GREETED_AT;
+        self.read(header, body, now, delivered)
+    }
+
+    /// Handles the frames of an authentic datagram.
+    fn read(
+        &mut self,
+        header: &Header,
+        mut rest: &[u8],
+        now: Moment,
+        delivered: &mut Vec<Delivery>,
+    ) -> Result<(), Dropped> {
+        let was_known = self.acquaintance.is_known;
+        self.acquaintance.is_known |= header.boot.count > GREETED_AT;
+        self.leaving.hear_peer(now);
         let Some(known) = &mut self.incoming else { return Err(Dropped::Forged) };
         known.understands = known.understands.max(header.version);
-        let mut rest = body;
         while !rest.is_empty() {
             let (frame, after) = Frame::read(rest).ok_or(Dropped::Malformed)?;
             rest = after;
@@ -217,21 +201,29 @@ impl Link {
                     known.arriving.take(transfer, index, count, bytes, now)?;
                 }
                 Frame::Received { transfer: GREETING, .. } => {
-                    self.notes = Some(greeted);
-                    self.has_answered = true;
+                    self.acquaintance.answer_greeting(was_known, None);
+                    self.acquaintance.answered();
                 }
                 Frame::Received { transfer: OUTLIVED, pieces } => {
-                    self.outlived = Some(pieces.get(1).map_or(0, |start| u64::from(*start)));
-                    self.has_answered = true;
+                    let start = pieces.get(1).map_or(0, |start| u64::from(*start));
+                    self.acquaintance.answered().outlived = Some(start);
                 }
                 Frame::Received { transfer: UNDERSTOOD, pieces } => {
-                    self.has_answered |= pieces.contains(&NEVER_HEARD);
+                    if pieces.contains(&NEVER_HEARD) {
+                        self.acquaintance.answered();
+                    }
                     let newest = pieces.iter().filter_map(|version| u8::try_from(*version).ok());
                     known.understands = newest.fold(known.understands, u8::max);
                 }
                 Frame::Received { transfer, pieces } => {
                     self.leaving.received(transfer, &pieces, now);
                 }
+                // Datagrams may overtake each other. Only a new start can have fewer.
+                Frame::Synced(records) => {
+                    known.synced = known.synced.max(records);
+                    self.acquaintance.synced = known.synced;
+                }
+                Frame::HeardSynced(records) => self.acquaintance.answered().synced = records,
             }
         }
         let complete = known.arriving.take_complete(now);
@@ -240,17 +232,24 @@ impl Link {
     }
 
     /// Seals queued frames into as few datagrams as possible. Returns their number. Until the peer uses the `newest`
-    /// version, each of them states that this side supports it.
+    /// version, each of them states that this side supports it. Each states the number of `synced` records.
     pub(super) fn flush(
         &mut self,
         template: Header,
-        newest: u8,
+        (newest, synced): (u8, u64),
         now: Moment,
         mut transmit: impl FnMut(&[u8]),
     ) -> u64 {
         let sequence = self.sequence;
         let mut datagram = Vec::new();
-        self.offers = (template.version < newest).then_some(newest);
+        self.preamble.clear();
+        if template.version < newest {
+            let pieces = vec![newest.into()];
+            Frame::Received { transfer: UNDERSTOOD, pieces }.write(&mut self.preamble);
+        }
+        if template.version >= WITH_SYNCS && synced > 0 {
+            Frame::Synced(synced).write(&mut self.preamble);
+        }
         if let Some(known) = &mut self.incoming {
             for (transfer, pieces) in known.arriving.take_confirmations() {
                 for pieces in pieces.chunks(RECEIVED_AT_MOST) {
@@ -259,19 +258,26 @@ impl Link {
                 }
             }
         }
-        if let Some(transfer) = self.notes.take() {
-            let mark = match transfer {
-                UNDERSTOOD => Some(NEVER_HEARD),
-                OUTLIVED => self.incoming.as_ref().and_then(|of| of.boot.count.try_into().ok()),
-                _ => None,
-            };
-            let pieces = [newest.into()].into_iter().chain(mark).collect();
-            let frame = Frame::Received { transfer, pieces };
-            self.pack(&frame, 10, template, &mut datagram, &mut transmit);
+        if let Some(note) = self.acquaintance.take_note(newest) {
+            let is_answer = matches!(note, Frame::Received { transfer: OUTLIVED, .. });
+            // With room for the next frame: an answer arrives whole or not at all.
+            self.pack(&note, 20 + FRAME_OVERHEAD, template, &mut datagram, &mut transmit);
+            if is_answer && template.version >= WITH_SYNCS {
+                Frame::HeardSynced(self.acquaintance.synced).write(&mut datagram);
+            }
         }
         while let Some(message) = self.waiting.pop_front() {
             let frame = Frame::Message(&message);
             self.pack(&frame, message.len(), template, &mut datagram, &mut transmit);
+        }
+        if self.leaving.take_blocked(now) {
+            let (replica, datagram) = (template.to.0, self.capacity + HEADER_LENGTH + TAG_LENGTH);
+            tracing::warn!(
+                replica,
+                datagram,
+                "a replica is heard, and no datagram of this length reaches it: if the network does not carry them, lower \
+                 `datagram` under [limits]"
+            );
         }
         for piece in self.leaving.due(now) {
             let bytes = self.leaving.bytes(&piece);
@@ -297,11 +303,7 @@ impl Link {
         }
         if datagram.is_empty() {
             datagram.resize(HEADER_LENGTH, 0);
-            if let Some(newest) = self.offers {
-                // Four bytes, which the overhead of the next frame covers.
-                Frame::Received { transfer: UNDERSTOOD, pieces: vec![newest.into()] }
-                    .write(datagram);
-            }
+            datagram.extend_from_slice(&self.preamble);
         }
         frame.write(datagram);
     }

@@ -17,6 +17,7 @@
 //! Short messages to one peer share datagrams. A long one is split into pieces with acknowledgements and flow
 //! control: see `transfer`. Protocols tolerate message loss, so messages without room in the queue are dropped.
 
+mod acquaintance;
 mod arriving;
 mod counters;
 mod flow;
@@ -36,8 +37,8 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
-pub(crate) use header::GREETED_AT;
 pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
+pub(crate) use header::{GREETED_AT, WITH_PIECES};
 pub(crate) use transfer::Leaving;
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
@@ -45,7 +46,8 @@ pub use window::{REPLAY_WINDOW, ReplayWindow};
 use crate::config::Secret;
 use crate::config::{Keys, LONGEST_DATAGRAM};
 use crate::moment::Moment;
-use frame::{FRAME_OVERHEAD, UNDERSTOOD};
+use acquaintance::Answer;
+use frame::FRAME_OVERHEAD;
 use keys::Key;
 use link::Link;
 pub(crate) use link::Way;
@@ -78,6 +80,8 @@ pub struct Wire {
     identity: Identity,
     /// The newest supported version.
     newest: u8,
+    /// The number of records that this replica's disk has synced; 0 while it is not told.
+    synced: u64,
     datagram_limit: usize,
     links: Vec<Option<Link>>,
     counters: Counters,
@@ -100,6 +104,7 @@ impl Wire {
         Self {
             identity,
             newest: VERSION,
+            synced: 0,
             datagram_limit: datagram,
             links,
             counters: Counters::default(),
@@ -161,7 +166,7 @@ impl Wire {
 
     /// Asks all others for an answer, which shows their configuration. The next [`Self::flush`] sends that.
     pub(crate) fn greet(&mut self) {
-        self.links.iter_mut().flatten().for_each(Link::greet);
+        self.links.iter_mut().flatten().for_each(|link| link.acquaintance.greet());
     }
 
     /// The replica of this cluster with another configuration that sent a datagram, if it is authentic.
@@ -173,14 +178,14 @@ impl Wire {
             return None;
         }
         let link = self.links.get_mut(usize::from(header.from.0))?.as_mut()?;
-        link.hear_stranger(&header, me, datagram, UNDERSTOOD).then_some(header.from)
+        link.hear_stranger(&header, me, datagram, false).then_some(header.from)
     }
 
     /// Notes that replicas were heard before this start.
     pub fn remember(&mut self, heard: ReplicaSet) {
         for replica in heard.iter() {
             let link = self.links.get_mut(usize::from(replica.0)).and_then(Option::as_mut);
-            link.into_iter().for_each(Link::know);
+            link.into_iter().for_each(|link| link.acquaintance.is_known = true);
         }
     }
 
@@ -191,13 +196,35 @@ impl Wire {
 
     /// The latest start of this replica that those answers name.
     pub(crate) fn latest_known_start(&self) -> Option<u64> {
-        self.links.iter().flatten().filter_map(Link::outlived).max()
+        self.answers().filter_map(|answer| answer.outlived).max()
     }
 
-    /// The replicas that have answered a greeting, or are new themselves.
+    /// The most synced records of this replica that they name.
+    pub(crate) fn heard_synced(&self) -> u64 {
+        self.answers().map(|answer| answer.synced).max().unwrap_or_default()
+    }
+
+    fn answers(&self) -> impl Iterator<Item = Answer> {
+        self.links.iter().flatten().filter_map(|link| link.acquaintance.answer)
+    }
+
+    /// States from now on that this replica's disk has synced so many records.
+    pub(crate) const fn tell_synced(&mut self, records: u64) {
+        self.synced = records;
+    }
+
+    /// The version that is used with `to`, once it was heard.
+    pub(crate) fn version(&self, to: ReplicaId) -> u8 {
+        let link = self.links.get(usize::from(to.0)).and_then(Option::as_ref);
+        link.map_or(VERSION_OLDEST, |link| link.version(self.newest))
+    }
+
+    /// The replicas that have answered a greeting, or are starting themselves.
     pub(crate) fn answered(&self) -> ReplicaSet {
         let ids = (0_u8..).map(ReplicaId).zip(&self.links);
-        let answered = ids.filter(|(_, link)| link.as_ref().is_some_and(Link::has_answered));
+        let answered = ids.filter(|(_, link)| {
+            link.as_ref().is_some_and(|link| link.acquaintance.answer.is_some())
+        });
         answered.fold(ReplicaSet::EMPTY, |all, (replica, _)| all.with(replica))
     }
 
@@ -274,7 +301,8 @@ impl Wire {
             let Some(link) = link else { continue };
             let to = ReplicaId(id as u8);
             let template = identity.header(to, link.version(newest));
-            let sealed = link.flush(template, newest, now, |datagram| transmit(to, datagram));
+            let sealed =
+                link.flush(template, (newest, self.synced), now, |datagram| transmit(to, datagram));
             self.counters.sealed += sealed;
         }
     }

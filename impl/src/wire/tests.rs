@@ -187,16 +187,33 @@ fn versions_spoken(zero: &mut Wire, one: &mut Wire, rounds: usize) -> Vec<(u8, u
 #[test]
 fn replicas_use_the_newest_version_that_both_support() {
     let (mut zero, mut one) = (wire(0), wire(1));
-    assert_eq!(versions_spoken(&mut zero, &mut one, 3), [(0, 1), (1, 1), (1, 1)]);
+    assert_eq!(versions_spoken(&mut zero, &mut one, 3), [(0, 2), (2, 2), (2, 2)]);
     let mut elder = wire(0);
     elder.forget_versions_after(VERSION_OLDEST);
     let mut one = wire(1);
     assert_eq!(versions_spoken(&mut elder, &mut one, 3), [(0, 0), (0, 0), (0, 0)]);
     let mut upgraded = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
-    assert_eq!(versions_spoken(&mut upgraded, &mut one, 2), [(0, 1), (1, 1)]);
+    assert_eq!(versions_spoken(&mut upgraded, &mut one, 2), [(0, 2), (2, 2)]);
     let mut elder = wire_of(identity(0, Boot { count: 3, salt: 9 }), 1);
     elder.forget_versions_after(VERSION_OLDEST);
     assert_eq!(versions_spoken(&mut elder, &mut one, 2), [(0, 0), (0, 0)]);
+}
+
+#[test]
+fn a_replica_that_starts_hears_how_much_it_has_synced_unless_the_other_is_older() {
+    for (newest, heard) in [(VERSION, 17), (1, 0)] {
+        let (mut zero, mut one) = (wire(0), wire(1));
+        one.forget_versions_after(newest);
+        zero.tell_synced(17);
+        versions_spoken(&mut zero, &mut one, 2);
+        let mut again = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
+        for _ in 0..2 {
+            again.greet();
+            flush(&mut again, 0).iter().for_each(|datagram| drop(open(&mut one, datagram)));
+            flush(&mut one, 0).iter().for_each(|datagram| drop(open(&mut again, datagram)));
+        }
+        assert_eq!(again.heard_synced(), heard);
+    }
 }
 
 #[test]

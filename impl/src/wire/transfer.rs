@@ -45,6 +45,10 @@ pub(crate) struct Leaving {
     arrived: Moment,
     /// The time of the last acknowledgement of a piece that was sent once.
     measured_at: Moment,
+    /// The time of the peer's last datagram of any kind.
+    peer_heard_at: Moment,
+    /// Whether it was reported that no full datagram arrives, since the last one did.
+    is_blocked: bool,
 }
 
 struct Departure {
@@ -86,6 +90,8 @@ impl Leaving {
             heard_at: None,
             arrived: Moment(0),
             measured_at: Moment(0),
+            peer_heard_at: Moment(0),
+            is_blocked: false,
         }
     }
 
@@ -168,6 +174,24 @@ impl Leaving {
         }
     }
 
+    pub(super) const fn hear_peer(&mut self, now: Moment) {
+        self.peer_heard_at = now;
+    }
+
+    /// Whether it is news that a message is about to time out although the peer is there: its first piece, which fills a
+    /// datagram, is not acknowledged, and the peer is heard, or has acknowledged the short last one.
+    pub(super) fn take_blocked(&mut self, now: Moment) -> bool {
+        let is_blocked = self.messages.iter().any(|of| {
+            let has_last = of.unsent == of.count && !of.under_way.contains_key(&(of.count - 1));
+            let is_there = has_last || self.peer_heard_at > of.progress_at + GIVE_UP_AFTER / 2;
+            now >= of.progress_at + GIVE_UP_AFTER
+                && of.count > 1
+                && of.under_way.contains_key(&0)
+                && is_there
+        });
+        is_blocked && !std::mem::replace(&mut self.is_blocked, true)
+    }
+
     /// The pieces to send or retransmit now.
     pub(crate) fn due(&mut self, now: Moment) -> Vec<Due> {
         if self.messages.iter().any(|departure| now >= departure.progress_at + GIVE_UP_AFTER) {
@@ -218,6 +242,7 @@ impl Leaving {
                 if let Some(sent) = departure.under_way.remove(piece) {
                     departure.progress_at = now;
                     self.heard_at = Some(now);
+                    self.is_blocked &= *piece + 1 == departure.count;
                     // An earlier acknowledgement is one of the piece's first transmission.
                     if now - sent.last >= self.flow.round_trip() / 2 {
                         self.arrived = self.arrived.max(sent.last);
@@ -263,70 +288,4 @@ impl Leaving {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const fn at(milliseconds: u64) -> Moment {
-        Moment(milliseconds * 1_000_000)
-    }
-
-    /// Not only after a timeout: later messages wait for it.
-    #[test]
-    fn a_lost_piece_is_sent_again_once_later_ones_have_arrived() {
-        let mut leaving = Leaving::new(1_000);
-        assert!(leaving.add(vec![0; 3_000], false, at(1)));
-        assert_eq!(leaving.due(at(1)).len(), 3);
-        leaving.received(1, &[0, 2], at(2));
-        assert!(leaving.due(at(2)).is_empty(), "the other may come late");
-        assert!(leaving.add(vec![0; 1_000], false, at(3)));
-        assert_eq!(leaving.due(at(3)).len(), 1);
-        leaving.received(2, &[0], at(4));
-        let again: Vec<_> =
-            leaving.due(at(4)).iter().map(|due| (due.transfer, due.index)).collect();
-        assert_eq!(again, [(1, 1)]);
-        assert!(leaving.due(at(5)).is_empty(), "once");
-    }
-
-    #[test]
-    fn messages_of_one_piece_are_not_limited_to_a_few_in_flight() {
-        let mut leaving = Leaving::new(1_000);
-        (0..40).for_each(|_| assert!(leaving.add(vec![0; 1_000], false, at(1))));
-        assert_eq!(leaving.due(at(1)).len(), 40);
-    }
-
-    #[test]
-    fn short_messages_wait_for_long_ones_but_not_for_snapshots() {
-        let now = Moment(1_000_000_000);
-        let mut leaving = Leaving::new(1_000);
-        assert!(leaving.add(vec![0; 3_000], false, now));
-        assert!(!leaving.would_be_overtaken(now), "the peer may be down");
-        let first = leaving.due(now).first().map(|due| due.transfer);
-        leaving.received(first.expect("it leaves"), &[0], now);
-        assert!(leaving.add(vec![0; 1 << 20], false, now));
-        assert!(leaving.would_be_overtaken(now));
-        assert!(leaving.add(vec![0; 1 << 20], true, now));
-        assert!(!leaving.would_be_overtaken(now));
-    }
-
-    /// On a busy machine, acknowledgements come late although nothing is lost.
-    #[test]
-    fn a_long_message_to_a_slow_peer_takes_few_round_trips() {
-        let (mut leaving, round_trip) = (Leaving::new(1_000), 150);
-        let mut arriving: VecDeque<(u64, Due)> = VecDeque::new();
-        let mut sent = 0;
-        assert!(leaving.add(vec![0; 1_000_000], false, at(1_000)));
-        for now in 1_000.. {
-            while let Some((_, due)) = arriving.pop_front_if(|(then, _)| *then <= now) {
-                leaving.received(due.transfer, &[due.index], at(now));
-            }
-            if leaving.messages.is_empty() {
-                let took = now - 1_000;
-                assert!(took < 12 * round_trip && sent < 3_000, "{took} ms, {sent} pieces");
-                return;
-            }
-            let due = leaving.due(at(now));
-            sent += due.len();
-            arriving.extend(due.into_iter().map(|due| (now + round_trip, due)));
-        }
-    }
-}
+mod tests;

@@ -70,6 +70,29 @@ fn commands_beyond_a_transaction_go_key_by_key_up_to_the_limit_of_an_answer() {
 }
 
 #[test]
+fn a_watched_key_that_is_absent_is_not_changed_by_the_deletion_of_another() {
+    for protocol in ["single-leader", "multi-leader/certification"] {
+        let processes = started(protocol, "watch-absent", "");
+        let commits = |meanwhile: &[&[&str]]| {
+            let address = processes.cluster.members[0].resp.expect("it has one");
+            let mut stream = TcpStream::connect(address).expect("it runs");
+            stream.set_read_timeout(Some(LIMIT)).expect("it is no zero");
+            let mut lines = BufReader::new(stream.try_clone().expect("it is open")).lines();
+            let mut ask = |words: &[&str]| {
+                stream.write_all(encode(words).as_bytes()).expect("it is open");
+                lines.next().expect("it answers").expect("it is text")
+            };
+            assert_eq!(ask(&["WATCH", "absent"]), "+OK");
+            meanwhile.iter().for_each(|words| drop(processes.ask_again(0, words)));
+            assert_eq!([ask(&["MULTI"]), ask(&["SET", "y", "1"])], ["+OK", "+QUEUED"]);
+            ask(&["EXEC"]) == "*1"
+        };
+        assert!(commits(&[&["DEL", "up"]]), "{protocol}");
+        assert!(!commits(&[&["SET", "absent", "1"], &["DEL", "absent"]]), "{protocol}");
+    }
+}
+
+#[test]
 fn a_restarted_node_counts_no_keys_before_it_has_applied_its_log() {
     let mut processes = started("single-leader", "counted", "");
     processes.wait("it has the key", |of| of.ask(1, &["DBSIZE"]).is_ok_and(|size| size == ":1"));
@@ -86,7 +109,7 @@ fn a_restarted_node_counts_no_keys_before_it_has_applied_its_log() {
 
 #[test]
 fn a_follower_that_is_left_alone_is_not_ready() {
-    for policies in ["", "election = \"pre-vote\""] {
+    for policies in ["", "election = \"majority\""] {
         let mut processes = started("single-leader", "alone", policies);
         let follower = (processes.elected(&[0, 1, 2]) + 1) % 3;
         processes.wait("it is ready", |of| of.readiness(follower).0.contains("200"));

@@ -5,10 +5,7 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use holdfast_node::config::Family;
-use holdfast_node::random::Random;
-
-use crate::processes::cluster::{Processes, node};
+use crate::processes::cluster::Processes;
 use crate::support::used;
 
 /// Longer than the election timeout.
@@ -72,7 +69,7 @@ fn no_acknowledged_update_is_lost_if_one_log_loses_its_end() {
 }
 
 /// Cuts the last log file in half.
-fn cut_log(folder: &Path) {
+pub(super) fn cut_log(folder: &Path) {
     let files = fs::read_dir(folder).expect("it is ours").map(|file| file.expect("it is ours"));
     let is_log = |file: &fs::DirEntry| file.file_name().to_string_lossy().starts_with("log-");
     let log = files.filter(is_log).map(|file| file.path()).max().expect("there is one");
@@ -84,6 +81,15 @@ fn cut_log(folder: &Path) {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_acknowledged_update_is_lost_if_one_folder_is_an_older_copy() {
     assert_no_loss_with_an_older_copy(three("older-copy", ""));
+}
+
+/// The files stay the same ones, so only the others can tell.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn no_acknowledged_update_is_lost_if_an_older_copy_is_written_over_the_files() {
+    let copy = |folder: &Path| copy_files(folder, &folder.with_extension("copy"));
+    let put_back = |folder: &Path| copy_files(&folder.with_extension("copy"), folder);
+    assert_no_loss_with_a_forgetful_disk(three("written-over", ""), copy, put_back);
 }
 
 #[test]
@@ -157,56 +163,6 @@ fn a_replica_moves_with_a_copy_of_its_folder() {
     }
 }
 
-/// In each round a disk forgets part of what all replicas have, while clients write to the others.
-///
-/// ```console
-/// $ ROUNDS=50 cargo test -p holdfast-node --test tests -- --ignored many_rounds_of_forgetful_disks --nocapture
-/// ```
-#[test]
-#[ignore = "minutes: see above"]
-fn many_rounds_of_forgetful_disks() {
-    let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
-    let (rounds, seed) = (number("ROUNDS").unwrap_or(10), number("SEED").unwrap_or(1));
-    for protocol in Family::NAMES {
-        let mut random = Random::new(seed);
-        let mut processes = Processes::of(protocol, "forgetful-rounds", 3, "");
-        processes.is_traced = false;
-        processes.start_all();
-        let mut keys = 0;
-        for round in 0..rounds {
-            let victim = random.below(3) as usize;
-            let folder = processes.data(victim);
-            let copy = folder.with_extension(format!("copy-{round}"));
-            write_more(&processes, victim, &mut keys, &mut random);
-            assert!(
-                node().arg("backup").arg(&folder).arg(&copy).status().is_ok_and(|it| it.success())
-            );
-            write_more(&processes, victim, &mut keys, &mut random);
-            write_more(&processes, (victim + 1) % 3, &mut keys, &mut random);
-            assert_all_have(&processes, keys.saturating_sub(30)..keys);
-            processes.kill(victim);
-            if random.below(2) == 0 {
-                cut_log(&folder);
-            } else {
-                fs::remove_dir_all(&folder).expect("it is ours");
-                fs::rename(&copy, &folder).expect("it is ours");
-            }
-            processes.start(victim);
-            write_more(&processes, (victim + 2) % 3, &mut keys, &mut random);
-            write_more(&processes, victim, &mut keys, &mut random);
-        }
-        assert_all_have(&processes, 0..keys);
-        println!("{protocol}: {keys} keys after {rounds} rounds");
-    }
-}
-
-/// Writes up to ten more keys.
-fn write_more(processes: &Processes, replica: usize, keys: &mut usize, random: &mut Random) {
-    let more = 1 + random.below(10) as usize;
-    write(processes, replica, *keys..*keys + more);
-    *keys += more;
-}
-
 fn assert_all_have(processes: &Processes, keys: std::ops::Range<usize>) {
     for replica in 0..3 {
         for index in keys.clone() {
@@ -257,7 +213,7 @@ fn writes_take_effect_at_a_replica_whose_folder_is_from_before_its_last_start() 
     }
 }
 
-fn copy_files(from: &Path, to: &Path) {
+pub(super) fn copy_files(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("there is room");
     for file in fs::read_dir(from).expect("it is ours") {
         let file = file.expect("it is ours");

@@ -13,7 +13,7 @@ fn write(processes: &Processes, replica: usize, value: &str) {
 /// With plain majority elections, the replica returns with a newer epoch, and deposes the leader.
 #[test]
 fn with_a_pre_vote_a_replica_that_was_cut_off_deposes_no_leader() {
-    let mut processes = Processes::new("pre-vote", 3, "election = \"pre-vote\"");
+    let mut processes = Processes::new("pre-vote", 3, "");
     let relay = Relay::start(&processes.peers(), Trouble::NONE, 1);
     processes.reach_through(&relay.addresses);
     processes.set_timer(2, "suspect", "200ms");
@@ -29,6 +29,20 @@ fn with_a_pre_vote_a_replica_that_was_cut_off_deposes_no_leader() {
     processes.wait("it follows", |of| of.leader(&[0, 1, 2]) == Some(leader));
     write(&processes, leader, "2");
     assert_eq!(epoch(&processes, leader), before);
+}
+
+#[test]
+fn a_leader_that_is_heard_and_hears_nothing_is_replaced() {
+    for protocol in ["single-leader", "multi-leader/certification"] {
+        let mut processes = Processes::of(protocol, "deaf", 3, "");
+        let relay = Relay::start(&processes.peers(), Trouble::NONE, 1);
+        processes.reach_through(&relay.addresses);
+        processes.start_all();
+        let leader = processes.elected(&[0, 1, 2]);
+        relay.deafen(leader);
+        let next = processes.elected(&[(leader + 1) % 3, (leader + 2) % 3]);
+        write(&processes, next, "1");
+    }
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests of the procedures for a lost disk in `spec-docs/running.md`.
 
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::processes::cluster::{Processes, node};
 
@@ -131,6 +131,56 @@ fn a_new_follower_does_not_depose_the_leader_during_a_long_snapshot() {
         .wait("it has caught up", |of| of.ask(2, &["DBSIZE"]).is_ok_and(|said| said == ":250"));
     println!("a store of 7.5 MB is sent in {:?}", started.elapsed());
     assert_eq!(epoch(&processes), before);
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_follower_gets_a_store_beyond_the_longest_message_through_a_pause_and_a_restart() {
+    for (protocol, log) in [("single-leader", ""), ("multi-leader/certification", "[policies.log]")]
+    {
+        let policies =
+            "compact-after = 20\ncompact-keeping = 5\n[limits]\nmessage = 2000000\nlog = 1000000";
+        let mut processes = Processes::of(protocol, "pieces", 3, &format!("{log}\n{policies}"));
+        processes.is_traced = false;
+        (0..2).for_each(|replica| processes.start(replica));
+        let value = "v".repeat(30_000);
+        for index in 0..250 {
+            assert_eq!(processes.ask_again(0, &["SET", &format!("key{index}"), &value]), "+OK");
+        }
+        processes.start(2);
+        processes.wait("it follows", |of| of.leader(&[0, 1, 2]).is_some());
+        processes.signal(2, "STOP");
+        write(&processes, 0, 250);
+        processes.signal(2, "CONT");
+        let has_all = |of: &Processes| of.ask(2, &["DBSIZE"]).is_ok_and(|said| said == ":251");
+        processes.wait("it has caught up", has_all);
+        processes.kill(2);
+        processes.start(2);
+        processes.wait("it has kept all", has_all);
+        assert!(processes.ask_again(2, &["GET", "key7"]) == value, "{protocol}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_member_leaves_only_by_force_while_too_few_others_answer() {
+    let mut processes = Processes::new("forced", 3, "");
+    processes.start_all();
+    let leader = processes.elected(&[0, 1, 2]);
+    let (down, leaving) = ((leader + 1) % 3, ((leader + 2) % 3).to_string());
+    write(&processes, leader, 0);
+    processes.kill(down);
+    let members =
+        |of: &Processes| of.state(leader).and_then(|it| it["members"].as_array().map(Vec::len));
+    // Two periods of check-quorum.
+    std::thread::sleep(Duration::from_secs(5));
+    let (code, said) = processes.kv(&["leave", &leaving, "--deadline", "1000"]);
+    assert!(code == Some(1) && said.contains("--force"), "{said}");
+    assert_eq!(members(&processes), Some(3));
+    let (code, said) = processes.kv(&["leave", &leaving, "--force", "--deadline", "1000"]);
+    assert_eq!((code, members(&processes)), (Some(1), Some(2)), "it is not committed: {said}");
+    processes.start(down);
+    write(&processes, leader, 1);
 }
 
 /// Kills replica 2, and removes its disk.

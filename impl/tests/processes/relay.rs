@@ -22,11 +22,13 @@ impl Trouble {
     pub(crate) const NONE: Self = Self { lost: 0, repeated: 0, held: 0 };
 }
 
+const DEAF: usize = 32;
+
 pub(crate) struct Relay {
     /// The address at which replica `from` reaches replica `to`: `[from][to]`.
     pub(crate) addresses: Vec<Vec<SocketAddr>>,
     stop: Arc<AtomicBool>,
-    /// Isolated replicas, as a bit mask.
+    /// Replicas that are not heard, and from bit [`DEAF`] on those that hear nothing, as a bit mask.
     isolated: Arc<AtomicU64>,
     threads: Vec<JoinHandle<()>>,
 }
@@ -44,7 +46,7 @@ impl Relay {
                 row.push(socket.local_addr().expect("it is bound"));
                 let random = Random::new(seed ^ (from as u64) << 32 ^ (to as u64) << 40);
                 let (stop, target) = (Arc::clone(&stop), *target);
-                let (ends, isolated) = (1 << from | 1 << to, Arc::clone(&isolated));
+                let (ends, isolated) = (1 << from | 1 << (DEAF + to), Arc::clone(&isolated));
                 let is_cut = move || isolated.load(Ordering::Acquire) & ends != 0;
                 let run = move || pass_on(&socket, target, trouble, random, &stop, is_cut);
                 threads.push(std::thread::spawn(run));
@@ -56,7 +58,12 @@ impl Relay {
 
     /// Isolates `replica`: all datagrams from it and to it are lost.
     pub(crate) fn isolate(&self, replica: usize) {
-        self.isolated.fetch_or(1 << replica, Ordering::AcqRel);
+        self.isolated.fetch_or(1 << replica | 1 << (DEAF + replica), Ordering::AcqRel);
+    }
+
+    /// All datagrams to `replica` are lost.
+    pub(crate) fn deafen(&self, replica: usize) {
+        self.isolated.fetch_or(1 << (DEAF + replica), Ordering::AcqRel);
     }
 
     /// Ends all isolation.

@@ -35,6 +35,7 @@ pub(crate) fn promised() -> Vec<(&'static str, Certification, &'static [Guarante
             Certification { log: SingleLeader { batch: 1, ..reads_too.log }, ..reads_too },
             &[Guarantee::Serializable],
         ),
+        ("the nodes' own", super::deployed(3, &[]), &[Guarantee::SnapshotIsolation]),
     ]
 }
 

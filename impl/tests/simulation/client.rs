@@ -42,6 +42,7 @@ struct Asking {
     record: OperationId,
     since: Moment,
     asked_at: Moment,
+    is_abandoned: bool,
 }
 
 /// The next step of a client.
@@ -86,7 +87,7 @@ impl Client {
         let stays =
             self.coordination != Coordination::Leader && asking.request.operation.is_update();
         let given_up = if stays { COORDINATOR_GIVEN_UP_AFTER } else { GIVEN_UP_AFTER };
-        if now >= asking.since + given_up {
+        if asking.is_abandoned || now >= asking.since + given_up {
             // The replica may be down.
             self.target = ReplicaId((self.target.0 + 1) % self.replicas);
             self.asking = None;
@@ -112,7 +113,13 @@ impl Client {
         let terms = Terms { write_quorum, read_quorum, context };
         let id = RequestId(self.next as u64);
         let request = Request { id, token: self.token, operation, terms };
-        self.asking = Some(Asking { request: request.clone(), record, since: now, asked_at: now });
+        self.asking = Some(Asking {
+            request: request.clone(),
+            record,
+            since: now,
+            asked_at: now,
+            is_abandoned: false,
+        });
         (self.target, request)
     }
 
@@ -122,10 +129,21 @@ impl Client {
     }
 
     /// Handles a reply. Returns the finished operation and its outcome, if there is one.
-    pub(crate) fn hear(&mut self, reply: Reply) -> Option<(OperationId, Outcome)> {
-        let asking = self.asking.as_ref().filter(|asking| asking.request.id == reply.request)?;
+    pub(crate) fn hear(
+        &mut self,
+        reply: Reply,
+        may_be_duplicated: bool,
+    ) -> Option<(OperationId, Outcome)> {
+        let asking = self.asking.as_mut().filter(|asking| asking.request.id == reply.request)?;
+        let is_full = reply.outcome == Outcome::Refused(Refusal::Full);
+        if is_full && (may_be_duplicated || asking.asked_at != asking.since) {
+            // Another copy may have taken effect: the operation stays open, and the next one begins.
+            asking.is_abandoned = true;
+            return None;
+        }
         if let Outcome::Refused(refusal) = &reply.outcome
             && !refusal.is_final()
+            && !is_full
             && self.coordination == Coordination::Leader
         {
             // Another copy of the request may have taken effect, so it is repeated. After a pause, since there may be

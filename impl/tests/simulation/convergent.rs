@@ -36,6 +36,7 @@ pub(crate) fn promised() -> Vec<(&'static str, Convergent, &'static [Guarantee])
             ONCE,
         ),
         ("whole states", Convergent { propagation: Propagation::States, ..usual }, ONCE),
+        ("the nodes' own", super::deployed(3, &[]), ONCE),
     ]
 }
 
@@ -187,7 +188,7 @@ fn replicas_converge_and_keep_acknowledged_updates_through_crashes_and_partition
 fn clock_skew_loses_acknowledged_writes() {
     let latest = RegisterRule::LastWriter { clock: Clock::Wall, ties: Ties::HigherReplica };
     let policy = Convergent { register: latest, ..Convergent::keeping_all(3) };
-    let lost = (0..30).filter(|seed| {
+    let lost = (0..90).filter(|seed| {
         let verdict = judge::run(&Plan::random(*seed, policy), &[]);
         matches!(verdict, Verdict::Broken(reason) if reason.contains("was acknowledged, and"))
     });

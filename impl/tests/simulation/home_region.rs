@@ -20,6 +20,7 @@ pub(crate) fn promised() -> Vec<(&'static str, HomeRegion, &'static [Guarantee])
         ("one by one", HomeRegion { batch: 1, homing, ..at_home }, LINEARIZABLE),
         ("copies", HomeRegion { homing, ..fixed }, SESSIONS),
         ("snapshots", HomeRegion { read: ReadRule::Snapshot, ..fixed }, SESSIONS),
+        ("the nodes' own", super::deployed(3, &[]), SESSIONS),
     ]
 }
 

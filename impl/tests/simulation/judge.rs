@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_models::consistency::{Guarantee, History};
+use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
 use holdfast_node::config::Timers;
 use holdfast_node::steps::join;
 
@@ -59,6 +60,9 @@ pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict
     if let Some(reason) = broken(plan, &world.history, promised) {
         return fails(reason);
     }
+    if let Some(value) = refused_and_read(&world.history) {
+        return fails(format!("the write of {:.20} was refused, and is read", value.to_string()));
+    }
     let down = world.sites.iter().filter(|site| site.has_refused).count();
     if plan.policy.outlives(down) {
         if !all_answered {
@@ -81,6 +85,23 @@ pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict
         return fails(format!("the traces of the replicas: {disagreement}"));
     }
     Verdict::Kept
+}
+
+/// A value that a client has read although its write was refused for good. Values are unique.
+fn refused_and_read(history: &History) -> Option<&Value> {
+    let outcomes =
+        || history.operations().filter_map(|(_, it)| Some((&it.operation, it.outcome()?)));
+    let is_read = |value: &Value| {
+        outcomes().any(|(_, outcome)| matches!(outcome, Outcome::Found(Some(it)) if it == value))
+    };
+    outcomes().find_map(|done| match done {
+        (Operation::Write { value, .. }, Outcome::Refused(refusal))
+            if refusal.is_final() || *refusal == Refusal::Full =>
+        {
+            is_read(value).then_some(value)
+        }
+        _ => None,
+    })
 }
 
 fn differing<P: Subject>(sites: &[Site<P>]) -> Option<String> {

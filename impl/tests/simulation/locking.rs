@@ -12,7 +12,7 @@ pub(crate) fn promised() -> Vec<(&'static str, Locking, &'static [Guarantee])> {
     let usual = Locking::wait_die(3);
     let life = LockLife::Ticks(100);
     vec![
-        ("wait or die", usual, LINEARIZABLE),
+        ("the nodes' own", super::deployed(3, &[]), LINEARIZABLE),
         ("die", Locking { conflict: Conflict::Die, ..usual }, LINEARIZABLE),
         ("wait for a while", Locking { conflict: Conflict::Wait, life, ..usual }, LINEARIZABLE),
         ("heedless readers", Locking { read: ReadRule::Heedless, ..usual }, &[]),

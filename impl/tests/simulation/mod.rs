@@ -32,6 +32,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::SystemTime;
 
 use holdfast_models::consistency::Guarantee;
+use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::{
     AckRule, Election, Persistence, ReadRule, SingleLeader, Visibility,
 };
@@ -40,13 +41,20 @@ use plan::Plan;
 use shrink::shrunk;
 use subject::Subject;
 
+/// What `nodes` run with the `chosen` settings in their file.
+fn deployed<P: Deployed>(nodes: u8, chosen: &[(&str, &str)]) -> P {
+    Deployment::of().read(nodes, chosen).expect("nodes run that")
+}
+
 /// Configurations whose histories are always linearizable.
-fn linearizable() -> [(&'static str, SingleLeader); 7] {
+fn linearizable() -> [(&'static str, SingleLeader); 9] {
     let majority = SingleLeader { compact_after: Some(8), ..SingleLeader::majority(3) };
     let lease = ReadRule::Lease { duration: 100, promise: 300 };
     let persisting = |persistence| SingleLeader { persistence, ..majority };
     [
         ("majority", majority),
+        ("the nodes' own", deployed(3, &[])),
+        ("changing members", deployed(4, &[("members", "0,1,2")])),
         ("majority of five", SingleLeader { compact_after: Some(12), ..SingleLeader::majority(5) }),
         ("lease", SingleLeader { read: lease, ..majority }),
         ("pre-vote", SingleLeader { election: Election::PreVote, ..majority }),
@@ -166,7 +174,7 @@ fn asynchronous_replication_loses_updates_in_some_failover() {
         election: Election::Anyone,
         ..SingleLeader::majority(3)
     };
-    let broken = (0..30).filter(|seed| {
+    let broken = (0..100).filter(|seed| {
         let verdict = judge::judged(&Plan::random(*seed, policy), &[Guarantee::Linearizable]);
         matches!(verdict, Verdict::Broken(_))
     });

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{Key, Operation, ReplicaId, Value};
+use holdfast_node::config::Limits;
 use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::random::Random;
 
@@ -19,6 +20,8 @@ pub(crate) struct Plan<P> {
     pub(crate) duplicated: u64,
     /// The greatest delay of a datagram.
     pub(crate) slow: Duration,
+    /// The limits of the replicas. Small ones make them compact by bytes, send snapshots in pieces, or fill their store.
+    pub(crate) limits: Limits,
     /// The operations of each client, in order.
     pub(crate) clients: Vec<Vec<Asked>>,
     /// Faults with their times.
@@ -57,6 +60,8 @@ impl Asked {
 pub(crate) enum Fault {
     /// A crash of the process, or of the machine if unsynced data is damaged. The replica restarts after a while.
     Crash { replica: ReplicaId, damage: CrashDamage, down: Duration },
+    /// The same at all replicas at once.
+    CrashAll { damage: CrashDamage, down: Duration },
     /// An error of a disk operation, after a number of others. The process stops.
     Disk {
         replica: ReplicaId,
@@ -83,7 +88,8 @@ impl<P: Subject> Plan<P> {
             let operations = P::script(client, &mut random);
             operations.into_iter().map(|operation| policy.asked(operation, &mut random)).collect()
         });
-        let clients = clients.collect();
+        let mut clients: Vec<_> = clients.collect();
+        clients.extend(policy.changes().map(|changes| changes.map(Asked::plainly).into()));
         let faults = (0..2 + random.below(9)).map(|_| fault(policy.replicas(), &mut random));
         let mut faults: Vec<_> = faults.collect();
         faults.sort_by_key(|(at, _)| *at);
@@ -93,6 +99,7 @@ impl<P: Subject> Plan<P> {
             lost: [0, 20, 200][random.below(3) as usize],
             duplicated: [0, 100][random.below(2) as usize],
             slow: Duration::from_millis([1, 5, 60][random.below(3) as usize]),
+            limits: limits(&mut random),
             clients,
             faults,
         }
@@ -100,9 +107,9 @@ impl<P: Subject> Plan<P> {
 
     /// A short description of the plan.
     pub(crate) fn told(&self) -> String {
-        let Self { lost, duplicated, slow, .. } = self;
+        let Self { lost, duplicated, slow, limits, .. } = self;
         let mut text = format!(
-            "{:?}\nof a thousand datagrams {lost} are lost, {duplicated} sent twice, slowest {slow:?}\n",
+            "{:?}\n{limits:?}\nof a thousand datagrams {lost} are lost, {duplicated} sent twice, slowest {slow:?}\n",
             self.policy
         );
         for (id, asked) in self.clients.iter().enumerate() {
@@ -141,13 +148,22 @@ pub(crate) fn of_registers(client: u64, index: u64, random: &mut Random) -> Oper
     }
 }
 
+fn limits(random: &mut Random) -> Limits {
+    let usual = Limits::default();
+    match random.below(4) {
+        0 => Limits { log: 2_000, message: 32_000, ..usual },
+        1 => Limits { store: 4_000 + random.below(20_000), ..usual },
+        _ => usual,
+    }
+}
+
 fn fault(replicas: u8, random: &mut Random) -> (Duration, Fault) {
     let at = Duration::from_millis(random.below(TROUBLE.as_millis() as u64));
     let mut any = || ReplicaId(random.below(u64::from(replicas)) as u8);
     let (replica, other) = (any(), any());
     let lasts = Duration::from_millis(50 + random.below(2_500));
     let damage = CrashDamage::ALL[random.below(CrashDamage::ALL.len() as u64) as usize];
-    let fault = match random.below(10) {
+    let fault = match random.below(11) {
         0..4 => Fault::Crash { replica, damage, down: lasts },
         4 => {
             let fault = if random.per_mille(500) { Injected::Failed } else { Injected::Full };
@@ -156,6 +172,7 @@ fn fault(replicas: u8, random: &mut Random) -> (Duration, Fault) {
         }
         5..7 => Fault::Cut { from: replica, to: other, both_ways: random.per_mille(500), lasts },
         7..9 => Fault::Isolate { replica, lasts },
+        9 => Fault::CrashAll { damage, down: lasts },
         _ => Fault::Pause { replica, lasts },
     };
     (at, fault)

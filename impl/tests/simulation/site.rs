@@ -24,6 +24,7 @@ type Node<P> = Driver<P, FaultyDisk>;
 pub(crate) struct Site<P: Subject> {
     pub(crate) me: ReplicaId,
     policy: P,
+    limits: Limits,
     node: Option<Node<P>>,
     disk: FaultyDisk,
     /// The clock's skew.
@@ -72,6 +73,7 @@ impl<P: Subject> Site<P> {
         Self {
             me: ReplicaId(id),
             policy,
+            limits: plan.limits,
             node: None,
             disk: FaultyDisk::default(),
             ahead: Duration::from_millis(random.below(60_000)),
@@ -106,7 +108,12 @@ impl<P: Subject> Site<P> {
     fn try_start(&mut self, now: Moment, salt: u64) -> Result<Node<P>, DiskError> {
         let identity = DiskIdentity { cluster: 1, replica: self.me.0 };
         // A short log, so that snapshots are written.
-        let store = Store::open(self.disk.clone(), identity, 20_000, Writing::WhenTold)?;
+        let store = Store::open(
+            self.disk.clone(),
+            identity,
+            self.limits.log.min(20_000),
+            Writing::WhenTold,
+        )?;
         let boot = Boot { count: store.boot(), salt };
         let wire = Identity {
             me: self.me,
@@ -119,12 +126,8 @@ impl<P: Subject> Site<P> {
         if self.is_upgraded && boot.count == 1 {
             wire.forget_versions_after(VERSION_OLDEST);
         }
-        let settings = Settings {
-            me: self.me,
-            timers: Timers::default(),
-            limits: Limits::default(),
-            seed: salt,
-        };
+        let settings =
+            Settings { me: self.me, timers: Timers::default(), limits: self.limits, seed: salt };
         let tracer = self.is_traced.then(|| {
             let trace = Trace::default();
             self.traces.push(trace.clone());

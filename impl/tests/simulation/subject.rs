@@ -37,6 +37,11 @@ pub(crate) trait Subject: Hosted + Copy {
         Asked::plainly(operation)
     }
 
+    /// What an operator asks for meanwhile, if members can change.
+    fn changes(&self) -> Option<[Operation; 2]> {
+        None
+    }
+
     /// Whether each client starts with another replica.
     const ALL_ARE_ASKED: bool = false;
 
@@ -72,10 +77,20 @@ pub(crate) type Judged = (History, Vec<Guarantee>);
 pub(crate) type Of<'a, P> = (ReplicaId, &'a <P as Protocol>::Replica);
 
 impl Subject for SingleLeader {
-    fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
+    fn changes(&self) -> Option<[Operation; 2]> {
+        let new = ReplicaSet::first(self.replicas).iter().find(|id| !self.members.contains(*id))?;
+        Some([Operation::AddReplica(new), Operation::RemoveReplica(ReplicaId(0))])
+    }
+
+    fn outlives(&self, down: usize) -> bool {
+        down * 2 < self.members.len()
+    }
+
+    fn agree(&self, (me, one): Of<'_, Self>, (you, other): Of<'_, Self>) -> bool {
         match (one, other) {
             (Participant::Replica(one), Participant::Replica(other)) => {
-                one.exposed == other.exposed
+                let are_members = one.members.contains(you) && other.members.contains(me);
+                one.exposed == other.exposed || !are_members
             }
             // Others keep no log.
             (Participant::Controller(_) | Participant::Witness(_) | Participant::Monitor(_), _)

@@ -171,7 +171,9 @@ impl<P: Subject> World<P> {
                 self.sites[to].submit(Submission { client, request, answer }, now);
             }
             What::Reply { client, reply } => {
-                if let Some((record, outcome)) = self.clients[client].hear(reply) {
+                if let Some((record, outcome)) =
+                    self.clients[client].hear(reply, self.plan.duplicated > 0)
+                {
                     self.history.complete(record, outcome);
                     if P::REST.is_zero() {
                         self.go_on(client);
@@ -251,6 +253,11 @@ impl<P: Subject> World<P> {
                 let site = usize::from(replica.0);
                 if self.sites[site].crash(damage, &mut self.random) {
                     self.after(down, What::Start(site));
+                }
+            }
+            Fault::CrashAll { damage, down } => {
+                for replica in (0..self.plan.policy.replicas()).map(ReplicaId) {
+                    self.fail(Fault::Crash { replica, damage, down });
                 }
             }
             Fault::Disk { replica, operation, fault, damage, down } => {

@@ -129,7 +129,7 @@ fn open(cluster: &Cluster, options: &Options) -> Node {
     let started = Instant::now();
     loop {
         match Node::open(cluster, options) {
-            Err(StartError::Disk { error: DiskError::InUse, .. })
+            Err(StartError::Disk { error: DiskError::InUse, .. } | StartError::Bind { .. })
                 if started.elapsed() < Duration::from_secs(10) =>
             {
                 std::thread::sleep(Duration::from_millis(10));

@@ -1,7 +1,11 @@
 //! The size of a store, and snapshots that keep it small.
 
-use super::super::aside::{joined, snapshot};
+use std::thread::JoinHandle;
+
 use super::super::files::Head;
+use super::super::log_thread::WriteSnapshot;
+use super::super::recovery::remove_before;
+use super::super::snapshot::{self, LENGTHS};
 use super::super::{Disk, DiskError, Journal};
 use super::{Next, Store, Writing};
 
@@ -26,7 +30,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// If writing fails. The node has to stop.
     pub fn maintain(&mut self) -> Result<(), DiskError> {
         if let Some(snapshot) = self.snapshot.take_if(|snapshot| snapshot.is_finished()) {
-            self.snapshot_length = joined(snapshot, "writing", "a snapshot")?;
+            self.snapshot_length = joined(snapshot)?;
             self.replaced = 0;
         }
         let room = self.size_limit.saturating_sub(self.snapshot_length) / 2;
@@ -38,33 +42,66 @@ impl<D: Disk, J: Journal> Store<D, J> {
             return Ok(());
         }
         let Some(durable) = self.durable.clone() else { return Ok(()) };
-        self.next = Some(Next { durable, records: Vec::new() });
+        self.next = Some(Next { durable: Some(durable), records: Vec::new() });
         self.begun_at = self.sequence;
-        self.begin(true);
+        self.begin(true, None);
         self.hear()
+    }
+
+    /// As [`Self::write`], for a state that differs in much of its store: the difference would be a record of that length.
+    /// So the state is the snapshot before the next segment, and its record, which changes nothing, waits for that.
+    pub(crate) fn replace(&mut self, durable: &J) -> Result<(), DiskError> {
+        self.end_sync()?;
+        self.begun_at = self.sequence;
+        let earlier = self.snapshot.take();
+        let write = self.snapshot_before(self.segment + 1, durable.clone());
+        let write = move || earlier.map(joined).transpose().and_then(|_| write());
+        self.next = Some(Next { durable: None, records: Vec::new() });
+        self.begin(true, Some(Box::new(write)));
+        self.durable = Some(durable.clone());
+        self.write(durable)
+    }
+
+    /// Whether records wait for the snapshot of [`Self::replace`].
+    pub(crate) fn is_replacing(&self) -> bool {
+        self.next.as_ref().is_some_and(|next| next.durable.is_none())
     }
 
     /// Goes on in the next segment, whose head is `length` bytes long, and begins the snapshot before it.
     pub(super) fn go_on_in_next(&mut self, length: u64) -> Result<(), DiskError> {
         let Some(Next { durable, mut records }) = self.next.take() else { return Ok(()) };
         self.segment += 1;
-        self.replaced = self.length;
+        self.replaced = if durable.is_some() { self.length } else { 0 };
         (self.length, self.reserved, self.synced, self.marked) = (length, length, length, 0);
         if !records.is_empty() {
             self.put(&mut records)?;
         }
-        let (disk, head) = (self.disk.clone(), Head::new(self.identity, self.segment));
-        let sequence = self.begun_at;
+        let Some(durable) = durable else { return Ok(()) };
+        let write = self.snapshot_before(self.segment, durable);
         match self.writing {
             Writing::AtOnce | Writing::WhenTold => {
-                self.snapshot_length = snapshot(&disk, &head, sequence, &durable)?;
+                self.snapshot_length = write()?;
                 self.replaced = 0;
             }
-            Writing::Aside => {
-                let write = move || snapshot(&disk, &head, sequence, &durable);
-                self.snapshot = Some(std::thread::spawn(write));
-            }
+            Writing::Aside => self.snapshot = Some(std::thread::spawn(write)),
         }
         Ok(())
     }
+
+    /// A function that writes `durable` as the snapshot before `segment`, and removes the earlier files.
+    fn snapshot_before(&self, segment: u64, durable: J) -> WriteSnapshot {
+        let (disk, place) = (self.disk.clone(), (Head::new(self.identity, segment), self.begun_at));
+        Box::new(move || {
+            let length = snapshot::write(&disk, place, &durable, LENGTHS)?;
+            remove_before(&disk, segment).map(|()| length)
+        })
+    }
+}
+
+/// The length of the snapshot that a thread has written.
+pub(super) fn joined(thread: JoinHandle<Result<u64, DiskError>>) -> Result<u64, DiskError> {
+    thread.join().unwrap_or_else(|_| {
+        let error = std::io::Error::other("the thread for it panicked");
+        Err(DiskError::failed("writing", "a snapshot")(error))
+    })
 }

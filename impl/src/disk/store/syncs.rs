@@ -1,9 +1,9 @@
 //! Syncs of the log.
 
-use super::super::aside::joined;
 use super::super::files::segment_name;
-use super::super::log_thread::{Batch, Synced};
+use super::super::log_thread::{Batch, Synced, WriteSnapshot};
 use super::super::{Disk, DiskError, Journal};
+use super::size::joined;
 use super::{Progress, Store};
 
 impl<D: Disk, J: Journal> Store<D, J> {
@@ -55,13 +55,13 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// Begins to sync all records, unless a sync is under way.
     pub fn begin_sync(&mut self) {
         if self.is_dirty() && !self.is_syncing() {
-            self.begin(false);
+            self.begin(false, None);
         }
     }
 
-    pub(super) fn begin(&mut self, ends_segment: bool) {
+    pub(super) fn begin(&mut self, ends_segment: bool, snapshot: Option<WriteSnapshot>) {
         let Self { segment, length, sequence: last, .. } = *self;
-        self.syncing.begin(Batch { segment, length, last, ends_segment });
+        self.syncing.begin((Batch { segment, length, last, ends_segment }, snapshot));
     }
 
     /// Takes note of a sync that has ended.
@@ -80,9 +80,10 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.syncing.take(true)?.map_or(Ok(()), |synced| self.note(synced))
     }
 
-    fn note(&mut self, Synced { batch, next }: Synced) -> Result<(), DiskError> {
+    fn note(&mut self, Synced { batch, next, snapshot }: Synced) -> Result<(), DiskError> {
         self.safe = batch.last;
         self.synced = batch.length;
+        self.snapshot_length = snapshot.unwrap_or(self.snapshot_length);
         next.map_or(Ok(()), |length| self.go_on_in_next(length))
     }
 
@@ -120,8 +121,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
             let name = segment_name(self.segment);
             self.disk.truncate(&name, self.length).map_err(DiskError::failed("cutting", &name))?;
         }
-        self.snapshot
-            .take()
-            .map_or(Ok(()), |snapshot| joined(snapshot, "writing", "a snapshot").map(drop))
+        self.snapshot.take().map(joined).transpose().map(drop)
     }
 }

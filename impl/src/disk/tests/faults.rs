@@ -53,7 +53,7 @@ fn try_keep<J: Journal>(
         }
         // Counted before the write: a failed write may still have reached the disk.
         told.written = index + 1;
-        store.write(durable)?;
+        if index % 11 == 7 { store.replace(durable) } else { store.write(durable) }?;
         if *sync == SyncPolicy::BeforeRelease {
             store.sync()?;
             told.safe = index + 1;

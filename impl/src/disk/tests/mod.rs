@@ -7,4 +7,5 @@ mod journals;
 mod order;
 mod run;
 mod size;
+mod snapshots;
 mod starting;

@@ -5,6 +5,8 @@ use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, RequestId, V
 
 use super::faults::US;
 use crate::disk::files::Head;
+use crate::disk::recovery::remove_before;
+use crate::disk::snapshot::{LENGTHS, write};
 use crate::disk::{Disk, FaultyDisk, Operation, Store, Writing};
 
 const LIMIT: u64 = 100_000;
@@ -54,7 +56,8 @@ fn a_snapshot_removes_no_file_that_is_being_written() {
     let being_written = "log-0000000000000003.unfinished";
     disk.append(being_written, b"head").expect("there is room");
     disk.record();
-    crate::disk::aside::snapshot(&disk, &Head::new(US, 2), 1, &()).expect("nothing fails");
+    write(&disk, (Head::new(US, 2), 1), &(), LENGTHS).expect("nothing fails");
+    remove_before(&disk, 2).expect("nothing fails");
     let removed = disk.record().into_iter().find(|(done, _)| *done == Operation::Remove);
     assert_eq!(removed, None);
     assert!(disk.read(being_written).is_ok());

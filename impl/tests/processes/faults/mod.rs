@@ -10,6 +10,7 @@
 
 mod clients;
 mod disks;
+mod protocols;
 
 use std::collections::BTreeMap;
 use std::fs::File;
