@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use holdfast_mutants::Written;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -29,6 +30,20 @@ pub struct Fault {
     pub find: String,
     /// The text that it puts there.
     pub replace: String,
+}
+
+impl From<&Fault> for Written {
+    fn from(fault: &Fault) -> Self {
+        let Fault { id, what, file, find, replace } = fault.clone();
+        Self::new((id, what), file, (find, replace))
+    }
+}
+
+impl From<&Written> for Fault {
+    fn from(written: &Written) -> Self {
+        let Written { id, what, file, find, replace, .. } = written.clone();
+        Self { id, what, file, find, replace }
+    }
 }
 
 /// The result of a seeded fault.
@@ -115,11 +130,16 @@ pub fn build(copy: &Path, target: &Path, arguments: &[&str]) -> Result<Option<Fa
 /// # Errors
 /// If the program cannot be started, or reports something else.
 pub fn explore(program: &Path, folder: &Path, time: &str) -> Result<Fate, String> {
-    let explored = Command::new(program)
+    explore_by(Command::new(program), folder, time)
+}
+
+/// The same for a program that `command` starts.
+pub(crate) fn explore_by(mut command: Command, folder: &Path, time: &str) -> Result<Fate, String> {
+    let explored = command
         .args(["run", "--fail-fast", "--format", "json", "--time", time])
         .current_dir(folder)
         .output()
-        .map_err(about(program))?;
+        .map_err(about(command.get_program().as_ref()))?;
     judge(&explored)
 }
 
@@ -191,12 +211,21 @@ fn difference(scenario: &Value) -> Option<String> {
 /// # Errors
 /// If that cannot be written.
 pub fn tell(fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<u8> {
+    tell_named((&fault.id, &fault.what), fate, out)
+}
+
+/// The same for a fault with a name, and what is wrong.
+pub(crate) fn tell_named(
+    (id, what): (&str, &str),
+    fate: &Fate,
+    out: &mut dyn Write,
+) -> io::Result<u8> {
     let (word, said, code) = match fate {
         Fate::Caught { scenario, because } => ("caught", format!("{scenario}: {because}"), 0),
         Fate::Survived(said) => ("SURVIVED", said.clone(), 1),
         Fate::Unusable(said) => ("UNUSABLE", said.clone(), 2),
     };
-    writeln!(out, "{:18} {word:8} {}\n{:28}{said}", fault.id, fault.what, "")?;
+    writeln!(out, "{id:18} {word:8} {what}\n{:28}{said}", "")?;
     out.flush()?;
     Ok(code)
 }

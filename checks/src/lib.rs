@@ -1,6 +1,6 @@
 //! The program `check`: it explores the scenarios of all protocols, and compares the results with claimed verdicts.
 //!
-//! [`catalog`] has the scenarios, [`explore`] the search, [`verdict`] the results, [`decide`] the answers to questions,
+//! [`catalog`] has the scenarios, [`explore`] the search, [`verdict`] the results, [`holdfast_ask`] the answers to questions,
 //! and [`command`] the commands. [`report`] and `document` write the results, and `bench` measures the search.
 //! [`main`] does the same for a protocol outside this project.
 
@@ -34,6 +34,9 @@ pub use holdfast_family::{
     suggest, units, verdict, walks,
 };
 pub use holdfast_search::team as scale_out;
+// For the copy that `faults` builds.
+#[doc(hidden)]
+pub use holdfast_switch as switch;
 
 use catalog::Family;
 #[cfg(feature = "documents")]

@@ -30,7 +30,18 @@ const MOST_CONTEXT: usize = 12;
 ///
 /// # Errors
 /// If a file cannot be read.
+#[deprecated = "`holdfast_mutants::Seeding` derives more mistakes, for one build"]
 pub fn derived(package: &Path) -> Result<Vec<Fault>, String> {
+    of_package(package)
+}
+
+/// The faults that sync later. The operators of `holdfast-mutants` know no values of particular types.
+pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
+    let delays = |fault: &Fault| fault.find.replacen(SWAPS[0].0, SWAPS[0].1, 1) == fault.replace;
+    Ok(of_package(package)?.into_iter().filter(delays).collect())
+}
+
+fn of_package(package: &Path) -> Result<Vec<Fault>, String> {
     let mut faults = Vec::new();
     for file in sources(&package.join("src"))? {
         let text = fs::read_to_string(&file).map_err(about(&file))?;
@@ -40,7 +51,8 @@ pub fn derived(package: &Path) -> Result<Vec<Fault>, String> {
     Ok(faults)
 }
 
-fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
+/// The sources in `folder`, without scenarios, tests and `main`.
+pub(crate) fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).map_err(about(folder))? {
         let path = entry.map_err(about(folder))?.path();

@@ -9,7 +9,7 @@ use crate::error::Failure;
 use crate::files;
 use crate::units::thousands;
 
-const FILE: &str = "checks/seeded.json";
+const FILE: &str = "checks/recorded/seeded.json";
 
 /// The results by protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,7 +16,7 @@ use crate::files;
 use crate::report::markdown_table;
 use crate::units::thousands;
 
-const FILE: &str = "checks/staleness.json";
+const FILE: &str = "checks/recorded/staleness.json";
 
 /// The measured counts.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use clap::ArgMatches;
+use holdfast_ask::Decision;
 use holdfast_check::ask::{Growth, Patience, What};
 use holdfast_check::catalog::{Family, families, family};
-use holdfast_check::command::ask::decide::Decision;
 use holdfast_check::command::ask::product::flags;
 use holdfast_check::explore::Storage;
 use holdfast_check::schedule::Resources;

@@ -110,7 +110,7 @@ fn measurements_are_recorded_and_written_between_markers() {
     assert!(read().contains("Nothing was measured"), "{}", read());
     let ran = benched(&["--write", "--root", root]);
     assert_eq!(ran.code, 0, "{}", ran.err);
-    assert!(ran.err.contains("checks/measured.json: rewritten"), "{}", ran.err);
+    assert!(ran.err.contains("checks/recorded/measured.json: rewritten"), "{}", ran.err);
     let text = read();
     assert!(text.starts_with("Before.\n<!-- generated: measured -->\n"), "{text}");
     assert!(text.ends_with("\n<!-- end generated -->\nAfter.\n"), "{text}");

@@ -112,14 +112,14 @@ fn documents_say_that_a_truncated_search_left_a_property_undecided() {
     let name = thorough.expect("something is thorough").name;
     let page = format!("<!-- generated: answers {name} -->\n<!-- end generated -->\n");
     let project = Project::new("truncated", &page);
-    let recorded = concat!(env!("CARGO_MANIFEST_DIR"), "/thorough.json");
+    let recorded = concat!(env!("CARGO_MANIFEST_DIR"), "/recorded/thorough.json");
     let recorded = fs::read_to_string(recorded).expect("thorough scenarios are recorded");
     let mut records: Value = serde_json::from_str(&recorded).expect("records are JSON");
     records[name]["truncated"] = "memory".into();
     let paths = records[name]["paths"].as_object_mut().expect("every property has a path or none");
     paths.values_mut().for_each(|path| *path = Value::Null);
     fs::create_dir_all(project.root.join("checks")).expect("the build folder can be written");
-    fs::write(project.root.join("checks/thorough.json"), records.to_string())
+    fs::write(project.root.join("checks/recorded/thorough.json"), records.to_string())
         .expect("the build folder can be written");
     let written = project.document(&["--write"]);
     assert_eq!((written.code, written.err.as_str()), (0, ""), "{}", written.out);

@@ -112,7 +112,7 @@ fn neighbouring_files_have_no_cyclic_imports() {
             circles.push(format!("{}: {circle:?}", name(folder)));
         }
     }
-    let expected = format!("impl/src/commands: {RECURSIVE:?}");
+    let expected = format!("impl/src/redis/commands: {RECURSIVE:?}");
     assert_eq!(circles, [expected], "\n{}", circles.join("\n"));
 }
 

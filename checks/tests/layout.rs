@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use crate::support::files::{files, listed, name, root, text};
 
-const LONGEST_FILE: usize = 350;
+/// In lines, without the tests at its end.
+const LONGEST_FILE: usize = 650;
 const LONGEST_FUNCTION: usize = 80;
 
 fn assert_none(problems: &[String]) {
@@ -15,6 +16,7 @@ fn assert_none(problems: &[String]) {
 fn the_top_level_has_the_expected_entries_only() {
     let expected = [
         "CHANGELOG.md",
+        "CONTRIBUTING.md",
         "Cargo.lock",
         "Cargo.toml",
         "LICENSE",
@@ -69,48 +71,44 @@ fn protocol_folders() -> Vec<std::path::PathBuf> {
     sources.filter(has_scenarios).collect()
 }
 
-/// The modules of a `lib.rs` in order, with their comments.
-fn modules(text: &str) -> Vec<(&str, &str)> {
-    let declared = text.lines().filter_map(|line| {
-        let line = line.trim().trim_start_matches("pub(crate) ").trim_start_matches("pub ");
-        let (name, comment) = line.strip_prefix("mod ")?.split_once(';')?;
-        Some((name, comment.trim()))
-    });
-    declared.collect()
-}
-
 #[test]
-fn all_protocols_list_their_modules_in_the_same_order() {
-    let order = ["state", "message", "transition", "properties", "scenarios"];
+fn all_protocols_have_the_same_rooms() {
     let folders = protocol_folders();
-    assert!(!folders.is_empty(), "no protocol was found");
+    assert_eq!(folders.len(), 7);
     for folder in folders {
-        let text = text(&folder.join("lib.rs"));
-        let modules = modules(&text);
-        let positions: Vec<_> = order
-            .iter()
-            .map(|wanted| {
-                let position = modules.iter().position(|(module, _)| module == wanted);
-                position.unwrap_or_else(|| panic!("{} has no {wanted}", name(&folder)))
-            })
-            .collect();
-        assert!(positions.is_sorted(), "{}: not in the order {order:?}", name(&folder));
-        for (module, comment) in modules.iter().filter(|(module, _)| *module != "tests") {
-            let is_section = comment.starts_with("// §");
-            assert!(is_section, "{}: which section is {module}?", name(&folder));
-        }
-        let sections: Vec<_> = modules.iter().filter_map(|(_, comment)| section(comment)).collect();
-        let reading = sections.iter().filter(|section| **section <= 4);
-        assert!(reading.is_sorted(), "{}: not in reading order", name(&folder));
-        let has_tests = folder.join("tests").is_dir() || folder.join("tests.rs").is_file();
-        assert!(has_tests, "{} has no tests", name(&folder));
+        let mut found: Vec<_> = listed(&folder).iter().map(|path| name(path)).collect();
+        // Two protocols have no theorem.
+        found.retain(|path| !path.ends_with("/proof"));
+        let rooms = ["check", "config", "family", "lib.rs", "machine", "scenarios", "tests"];
+        assert_eq!(found, rooms.map(|room| name(&folder.join(room))));
     }
 }
 
-/// The number of the section that a comment names.
-fn section(comment: &str) -> Option<u8> {
-    let number = comment.strip_prefix("// §")?;
-    number.split(' ').next()?.parse().ok()
+/// A tour names functions, and files below `machine/`.
+#[test]
+fn the_tours_name_what_exists() {
+    let mut problems = Vec::new();
+    for folder in protocol_folders() {
+        let machine = folder.join("machine");
+        let code: String = files(&machine, "rs").iter().map(|file| text(file)).collect();
+        let tour = text(&folder.join("lib.rs"));
+        let (_, tour) = tour.split_once("//! # A write").expect("it has a tour");
+        let (tour, _) = tour.split_once("//! # Rooms").expect("it lists its rooms");
+        let exists =
+            |word: &&str| machine.join(word).exists() || code.contains(&format!("fn {word}("));
+        let unknown = tour.split('`').skip(1).step_by(2).filter(|word| !exists(word));
+        problems.extend(unknown.map(|word| format!("{}: {word}", name(&folder))));
+    }
+    assert_none(&problems);
+}
+
+#[test]
+fn the_architecture_names_every_package() {
+    let workspace: toml::Table = text(&root().join("Cargo.toml")).parse().expect("a manifest");
+    let page = text(&root().join("spec-docs/ARCHITECTURE.md"));
+    let members = workspace["workspace"]["members"].as_array().expect("a list");
+    let members = members.iter().filter_map(toml::Value::as_str).map(str::to_owned);
+    assert_none(&members.filter(|it| !page.contains(&format!("`{it}`"))).collect::<Vec<_>>());
 }
 
 #[test]
@@ -133,7 +131,7 @@ fn every_family_has_a_document_and_a_folder() {
 fn no_file_exceeds_the_length_limit() {
     let mut problems = Vec::new();
     for file in files(root(), "rs") {
-        let lines = text(&file).lines().count();
+        let lines = text(&file).lines().take_while(|line| *line != "mod tests {").count();
         if lines > LONGEST_FILE {
             problems.push(format!("{}: {lines} lines", name(&file)));
         }

@@ -1,6 +1,7 @@
 //! All tests of the package in one program, so that dependencies are linked only once. Searches by several processes
 //! are tested with the feature `scale-out`.
 
+mod advice;
 mod ask;
 mod ask_all_clears;
 mod ask_answers;

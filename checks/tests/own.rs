@@ -11,9 +11,6 @@ use std::time::{Duration, Instant};
 use crate::support::binary::{Ran, check, ran};
 use crate::support::files::root;
 
-/// The features for `reenact`. Each set of features compiles a package again, so tests share them where they can.
-const WITH_JUDGE: &str = "nodes,holdfast/judge";
-
 /// Runs `cargo run` in `package`, with the dependencies that the tests have compiled.
 fn run(package: &Path, arguments: &[&str]) -> Ran {
     ran(command(package, &["--"]).args(arguments))
@@ -24,7 +21,7 @@ fn command(package: &Path, flags: &[&str]) -> Command {
     let target = program.ancestors().nth(2).expect("programs are in a folder of the target");
     let mut command = Command::new(env!("CARGO"));
     command.args(["run", "--quiet", "--offline"]).args(flags).current_dir(package);
-    // `faults` compiles a package once for each fault.
+    // `faults` compiles a package several times.
     command.env_remove("CARGO_INCREMENTAL");
     // Cargo sets these for the test. The build script of ring watches them, and would run again.
     for (name, _) in std::env::vars_os() {
@@ -177,6 +174,11 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     assert_as_claimed(&package, "", 7);
     let caught = run(&package, &["faults", "faults.toml"]);
     assert_eq!(caught.code, 0, "{}{}", caught.out, caught.err);
+    let derived = run(&package, &["faults"]).out;
+    for what in ["the condition never holds: me != PRIMARY", "`SyncPolicy::Lazy` for"] {
+        let line = derived.lines().find(|line| line.contains(what));
+        assert!(line.is_some_and(|line| line.contains(" caught ")), "{what}: {derived}");
+    }
 }
 
 /// So what one of them compiles, the others share.
@@ -237,7 +239,7 @@ fn a_folder_with_files_is_not_changed() {
 fn the_examples_have_the_claimed_verdicts() {
     let _turn = turn_with_chain();
     for (name, features, scenarios) in
-        [("chain", "", 6), ("queue", "nodes", 3), ("lock", WITH_JUDGE, 5)]
+        [("chain", "", 6), ("queue", "nodes", 3), ("lock", "nodes", 5)]
     {
         assert_as_claimed(&example(name), features, scenarios);
     }
@@ -248,7 +250,7 @@ fn the_examples_have_the_claimed_verdicts() {
 fn a_chain_runs_as_nodes_whose_tail_answers_what_the_head_was_asked() {
     let _turn = turn_with_chain();
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let chain = Demo::start("chain", WITH_JUDGE, folder.path());
+    let chain = Demo::start("chain", "nodes", folder.path());
     let asked_again_after = Duration::from_millis(100);
     let write = |count: usize| {
         let started = Instant::now();
@@ -286,7 +288,7 @@ fn a_queue_answers_calls_and_keeps_its_jobs_while_it_is_down() {
 fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
     let _turn = turn_with_chain();
     let reenact = |name: &str, scenario: &str| {
-        let mut command = command(&example(name), &["--features", WITH_JUDGE, "--"]);
+        let mut command = command(&example(name), &["--features", "nodes", "--"]);
         ran(command.args(["reenact", scenario]))
     };
     let chain = reenact("chain", "reads-anywhere");
@@ -309,9 +311,5 @@ fn a_package_says_how_to_compile_what_reenacts() {
     let _turn = turn_with_chain();
     let ran = run(&example("chain"), &["reenact", "reads-anywhere"]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
-    assert!(
-        ran.err.contains("cargo run --features nodes,holdfast/judge -- reenact"),
-        "{}",
-        ran.err
-    );
+    assert!(ran.err.contains("cargo run --features nodes -- reenact"), "{}", ran.err);
 }

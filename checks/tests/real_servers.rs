@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use holdfast_check::command::reenact::servers::{installed::differences, names};
+use holdfast_servers::{installed::differences, names};
 
 use crate::support::binary::{check, command, ran};
 

@@ -14,8 +14,6 @@ use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::single_leader::{Remembered, SingleLeader};
 use holdfast_models::vocabulary::ReplicaId;
 
-use crate::client::ClientKey;
-use crate::commands::{Expiry, Plan, Planner};
 use crate::config::{Cluster, Keys, Secret};
 use crate::disk::{
     Disk, DiskError, DiskIdentity, FaultyDisk, Journal, Store, Writing, inspect, snapshot_of,
@@ -23,7 +21,9 @@ use crate::disk::{
 };
 use crate::hosted::Hosted;
 use crate::moment::Moment;
-use crate::resp::{Arguments, Decoder, Limits, ProtocolError};
+use crate::native::ClientKey;
+use crate::redis::commands::{Expiry, Plan, Planner};
+use crate::redis::resp::{Arguments, Decoder, Limits, ProtocolError};
 use crate::wire::{Boot, Dropped, Identity, Wire, seal_any};
 
 /// Small limits, so that inputs often reach them.
@@ -208,12 +208,12 @@ pub fn steps(bytes: &[u8]) {
 }
 
 fn steps_of<P: Hosted>(protocol: &P, bytes: &[u8]) {
-    let _ = crate::steps::replay(protocol, 0, bytes);
+    let _ = crate::trace::replay(protocol, 0, bytes);
     let mut trace = Vec::new();
     for (sequence, payload) in (0..).zip(parts(bytes)) {
         write_record(&mut trace, sequence, 0, payload);
     }
-    let _ = crate::steps::replay(protocol, 0, &trace);
+    let _ = crate::trace::replay(protocol, 0, &trace);
 }
 
 /// Splits bytes into parts, each with its length before it.

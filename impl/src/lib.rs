@@ -1,9 +1,20 @@
 //! Nodes and clients: they run the checked state machines on a network.
+//!
+//! | Speaks to | Module |
+//! |---|---|
+//! | Redis clients | [`redis`]: their protocol and commands; [`gateway`]: their connections |
+//! | native clients | [`native`] |
+//! | operators | [`cli`]: the command lines; [`config`]: the cluster file; [`admin`]: HTTP |
+//! | the state machine | [`driver`]: the loop around its steps; [`hosted`]: what a node needs of each protocol |
+//! | other replicas | [`wire`] |
+//! | the disk | [`disk`] |
+//! | `node replay` | [`trace`] |
+//!
+//! [`node`] starts all of them.
 
 pub mod admin;
 pub mod bounds;
-pub mod client;
-pub mod commands;
+pub mod cli;
 pub mod config;
 pub mod digest;
 pub mod disk;
@@ -14,16 +25,35 @@ pub mod gateway;
 pub mod hosted;
 #[cfg(any(test, fuzzing))]
 pub mod hostile;
-pub mod kv;
 pub mod moment;
+pub mod native;
 pub mod node;
 pub mod random;
 mod private;
+pub mod redis;
 mod refusals;
-pub mod resp;
 mod room;
-pub mod steps;
-pub mod subcommand;
 pub mod submission;
 pub mod tls;
+pub mod trace;
 pub mod wire;
+
+// Released paths.
+#[doc(hidden)]
+#[deprecated = "use `cli::kv`"]
+pub use cli::kv;
+#[doc(hidden)]
+#[deprecated = "use `cli::node`"]
+pub use cli::node as subcommand;
+#[doc(hidden)]
+#[deprecated = "use `native`"]
+pub use native as client;
+#[doc(hidden)]
+#[deprecated = "use `redis::commands`"]
+pub use redis::commands;
+#[doc(hidden)]
+#[deprecated = "use `redis::resp`"]
+pub use redis::resp;
+#[doc(hidden)]
+#[deprecated = "use `trace`"]
+pub use trace as steps;

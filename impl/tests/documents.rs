@@ -1,7 +1,7 @@
 //! Tests of the tables in the documents for clients and operators.
 
-use holdfast_node::commands::COMMANDS;
 use holdfast_node::config::reference;
+use holdfast_node::redis::commands::COMMANDS;
 
 #[test]
 fn the_document_has_the_table_of_commands() {

@@ -8,9 +8,9 @@ use std::time::Duration;
 use crate::support::cluster::Cluster;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{Context, Dot, Key, Outcome, ReplicaId, Reply, Terms};
-use holdfast_node::client::{ClientKey, context_token};
 use holdfast_node::gateway::{Config, Gateway, Seals, Sockets};
 use holdfast_node::hosted::{Coordination, Service};
+use holdfast_node::native::{ClientKey, context_token};
 use holdfast_node::submission::{Addresses, Status, Submission, Submitted, Submitter};
 
 /// Three replicas with gateways, without a client key. Gateways are dropped first.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use crate::support::Wire;
 use crate::support::cluster::Cluster;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_node::commands::Expiry;
+use holdfast_node::redis::commands::Expiry;
 
 /// A Redis server without files, at a free port. Dropping it ends the process.
 struct Redis(Child, SocketAddr);

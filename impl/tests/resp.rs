@@ -5,8 +5,8 @@ use std::time::Duration;
 use crate::support::Wire;
 use crate::support::cluster::Cluster;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_node::client::MAX_VALUE;
 use holdfast_node::gateway::{Counter, Gateway};
+use holdfast_node::native::MAX_VALUE;
 
 /// One replica with its gateway, which is dropped first.
 struct Node {

@@ -57,6 +57,12 @@ pub struct Entry {
 pub type Safeguarded = Case;
 
 impl Entry {
+    /// The entry for a scenario in the section with this title. Its `settings` are empty.
+    #[must_use]
+    pub fn of<P: Protocols>(section: &'static str, scenario: &Scenario<P>) -> Self {
+        Self::new(section, scenario, None)
+    }
+
     pub(crate) fn new<P: Protocols>(
         section: &'static str,
         scenario: &Scenario<P>,

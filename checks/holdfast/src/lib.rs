@@ -26,6 +26,9 @@ pub mod nodes;
 #[cfg(not(feature = "nodes"))]
 pub use holdfast_check::main;
 pub use holdfast_check::main_of;
+// For the copy that `faults` builds.
+#[doc(hidden)]
+pub use holdfast_check::switch;
 pub use holdfast_cluster as cluster;
 pub use holdfast_contract::{bench, consistency, protocol, vocabulary};
 pub use holdfast_family::{catalog, family, own, trial};

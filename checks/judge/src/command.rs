@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use holdfast_text::duration;
 
 use crate::data::Data;
 use crate::formats::{Columns, Options, Relation};
@@ -194,24 +195,8 @@ impl Judge {
     }
 }
 
-/// A number with a unit.
-fn measure(text: &str, units: &[(&str, u64)]) -> Option<u64> {
-    let end = text.find(|letter: char| !letter.is_ascii_digit())?;
-    let (_, factor) = units.iter().find(|(unit, _)| *unit == &text[end..])?;
-    text[..end].parse::<u64>().ok()?.checked_mul(*factor)
-}
-
-fn duration(text: &str) -> Result<Duration, String> {
-    let units = [("ms", 1), ("s", 1_000), ("m", 60_000), ("min", 60_000), ("h", 3_600_000)];
-    let time = measure(text, &units).map(Duration::from_millis);
-    time.ok_or_else(|| format!("\"{text}\" is no duration, like 90s, 10m or 1h"))
-}
-
 fn size(text: &str) -> Result<usize, String> {
-    let units = [("K", 1 << 10), ("M", 1 << 20), ("G", 1 << 30)];
-    let units = [units, [("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 << 30)]].concat();
-    let size = measure(text, &units).and_then(|size| usize::try_from(size).ok());
-    size.ok_or_else(|| format!("\"{text}\" is no size, like 512M or 8G"))
+    holdfast_text::size(text).map(|size| usize::try_from(size).unwrap_or(usize::MAX))
 }
 
 /// Parses a value as in histories.

@@ -4,8 +4,8 @@ use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::intern::{Answers, Interner};
-use crate::rows::COLUMNS;
+use crate::store::intern::{Answers, Interner};
+use crate::store::rows::COLUMNS;
 
 /// Nodes, their steps, and the reactions that steps share.
 pub struct Tables {

@@ -1,7 +1,7 @@
 //! A small model for tests: counters in a ring. A message increments one, and some values are passed on.
 
-use crate::intern::Interner;
 use crate::space::{Image, Judged, Property, Renamings, Space};
+use crate::store::intern::Interner;
 use crate::tables::{Charged, Conditions, Front, FrontStep, Node, Reaction, Step, Tables};
 
 /// Counters in a ring, with a limit on messages.

@@ -6,19 +6,16 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use holdfast_check::faults::{Fate as Untried, Fault as Listed, about};
+use holdfast_mutants::{Seeding, Sources, Written, first_error};
 use serde_json::Value;
 
 use crate::protocols::{SHARED, Scope};
-use crate::sources::{Refused, Sources};
 
 /// The files and folders that the build needs.
 const COPIED: [&str; 5] = ["Cargo.toml", "Cargo.lock", "models", "impl", "checks"];
 
 /// The folder of the copy.
 const COPY: &str = "target/seeded-faults";
-
-/// How often the compiler may refuse switches.
-const ROUNDS: usize = 40;
 
 /// Switches the faults of the sources below `root` in a copy, as far as they are in `scope`, and builds this
 /// program there. Returns the sources and the program.
@@ -27,34 +24,13 @@ const ROUNDS: usize = 40;
 /// If a file cannot be read or written, or the copy does not compile.
 pub(crate) fn build(
     root: &Path,
-    listed: &[Listed],
+    seeding: &Seeding,
     scope: &Scope,
 ) -> Result<(Sources, PathBuf), String> {
     let copy = root.join(COPY);
-    fs::create_dir_all(&copy).map_err(about(&copy))?;
-    let memory = copy.join("refused.json");
-    let known = fs::read(&memory).ok().and_then(|text| serde_json::from_slice(&text).ok());
-    let mut refused: Refused = known.unwrap_or_default();
-    for _ in 0..ROUNDS {
-        let sources = Sources::of(root, listed, scope, &refused)?;
-        write(root, &copy, &sources)?;
-        let (is_built, errors) = compile(&copy, scope)?;
-        if is_built {
-            return Ok((sources, copy.join("target/debug/seed-faults")));
-        }
-        let mut is_less = false;
-        for error in &errors {
-            let mut places = error.places.iter();
-            is_less |= places.any(|(file, bytes)| sources.refuse(file, *bytes, &mut refused));
-        }
-        if !is_less {
-            let said: Vec<_> = errors.into_iter().take(3).map(|error| error.said).collect();
-            return Err(format!("the copy does not compile:\n{}", said.join("\n")));
-        }
-        let text = serde_json::to_vec(&refused).map_err(|error| error.to_string())?;
-        fs::write(&memory, text).map_err(about(&memory))?;
-    }
-    Err("the compiler refuses too many switches".to_owned())
+    let sources =
+        seeding.build(&copy, |sources| write(root, &copy, sources), || builder(&copy, scope))?;
+    Ok((sources, copy.join("target/debug/seed-faults")))
 }
 
 /// Builds the program once more, with a `listed` fault instead of the switches of its file. Returns why that is
@@ -64,7 +40,7 @@ pub(crate) fn build(
 /// If a file cannot be read or written, or cargo cannot be started.
 pub(crate) fn build_with(
     root: &Path,
-    listed: &Listed,
+    listed: &Written,
     scope: &Scope,
     sources: &Sources,
 ) -> Result<Option<String>, String> {
@@ -73,12 +49,11 @@ pub(crate) fn build_with(
     write(root, &copy, sources)?;
     let file = copy.join(&listed.file);
     fs::copy(root.join(&listed.file), &file).map_err(about(&file))?;
-    if let Some(Untried::Unusable(why)) = listed.put_into(&copy)? {
+    if let Some(Untried::Unusable(why)) = Listed::from(listed).put_into(&copy)? {
         return Ok(Some(why));
     }
-    let (is_built, errors) = compile(&copy, scope)?;
-    let said = errors.into_iter().map(|error| error.said).next().unwrap_or_default();
-    Ok((!is_built).then(|| format!("it does not compile: {said}")))
+    let built = builder(&copy, scope).output().map_err(|error| format!("cargo: {error}"))?;
+    Ok((!built.status.success()).then(|| format!("it does not compile: {}", first_error(&built))))
 }
 
 /// Builds the unit tests of `protocols` in the copy. Returns the program of each.
@@ -106,9 +81,7 @@ pub(crate) fn build_unit_tests(
         artifacts.find_map(|message| message["executable"].as_str().map(PathBuf::from))
     };
     let failed = |package: &str| {
-        let said = messages(&built).find_map(|message| error(&message["message"]));
-        let said = said.map_or_else(|| String::from_utf8_lossy(&built.stderr).into(), |of| of.said);
-        format!("the unit tests of {package} do not compile:\n{said}")
+        format!("the unit tests of {package} do not compile:\n{}", first_error(&built))
     };
     let programs = packages.iter().map(|(protocol, package)| {
         program(package).map(|program| (*protocol, program)).ok_or_else(|| failed(package))
@@ -156,8 +129,10 @@ fn mirror(
     fs::create_dir_all(&to).map_err(about(&to))?;
     for entry in fs::read_dir(&to).map_err(about(&to))? {
         let path = entry.map_err(about(&to))?.path();
-        if path.is_file() && path.file_name().is_some_and(|name| !from.join(name).exists()) {
-            fs::remove_file(&path).map_err(about(&path))?;
+        if path.file_name().is_some_and(|name| !from.join(name).exists()) {
+            let removed =
+                if path.is_dir() { fs::remove_dir_all(&path) } else { fs::remove_file(&path) };
+            removed.map_err(about(&path))?;
         }
     }
     for entry in fs::read_dir(&from).map_err(about(&from))? {
@@ -169,25 +144,13 @@ fn mirror(
     Ok(())
 }
 
-/// An error of the compiler.
-struct Error {
-    /// Files and bytes: first what is wrong, then the reasons, the nearest first.
-    places: Vec<(PathBuf, (usize, usize))>,
-    said: String,
-}
-
-fn compile(copy: &Path, scope: &Scope) -> Result<(bool, Vec<Error>), String> {
+/// The command that builds this program in the copy.
+fn builder(copy: &Path, scope: &Scope) -> Command {
     let mut command = cargo(copy, "build");
     command.arg("--keep-going");
     command.args(["--package", "holdfast-seeded-faults", "--bin", "seed-faults"]);
     command.args(["--no-default-features", "--features", &scope.features().join(",")]);
-    let built = command.output().map_err(|error| format!("cargo: {error}"))?;
-    let errors: Vec<_> =
-        messages(&built).filter_map(|message| error(&message["message"])).collect();
-    if !built.status.success() && errors.is_empty() {
-        return Err(String::from_utf8_lossy(&built.stderr).into_owned());
-    }
-    Ok((built.status.success(), errors))
+    command
 }
 
 /// A command of cargo in the copy, which answers with [`messages`].
@@ -203,23 +166,4 @@ fn cargo(copy: &Path, subcommand: &str) -> Command {
 fn messages(built: &Output) -> impl Iterator<Item = Value> {
     let lines = built.stdout.split(|byte| *byte == b'\n');
     lines.filter_map(|line| serde_json::from_slice(line).ok())
-}
-
-/// What a message of the compiler is about, if it is an error with a place.
-fn error(message: &Value) -> Option<Error> {
-    if message["level"] != "error" {
-        return None;
-    }
-    let spans = message["spans"].as_array()?;
-    let offset = |span: &Value, name: &str| usize::try_from(span[name].as_u64()?).ok();
-    let place = |span: &Value| {
-        let bytes = (offset(span, "byte_start")?, offset(span, "byte_end")?);
-        Some((span["file_name"].as_str()?.into(), bytes))
-    };
-    let (wrong, reasons): (Vec<_>, Vec<_>) =
-        spans.iter().partition(|span| span["is_primary"] == true);
-    let places: Vec<_> =
-        wrong.into_iter().chain(reasons.into_iter().rev()).filter_map(place).collect();
-    let said = message["rendered"].as_str().unwrap_or_default().to_owned();
-    (!places.is_empty()).then_some(Error { places, said })
 }

@@ -6,8 +6,8 @@ use std::path::Path;
 use holdfast_check::faults::about;
 use serde::Deserialize;
 
-use crate::fault::Fault;
 use crate::protocols::protocol;
+use holdfast_mutants::Fault;
 
 const FILE: &str = "checks/seeded-faults/harmless.toml";
 

@@ -3,22 +3,19 @@
 //!
 //! All faults are compiled at once, each behind a [switch](holdfast_switch), except a few that change more than the
 //! bodies of functions. Those in `checks/faults/*.toml` were written by hand, the others follow from the
-//! [handlers](mod@derive). A fault that no scenario notices is harmless, or a property or a scenario is missing.
+//! [handlers](mod@handlers). A fault that no scenario notices is harmless, or a property or a scenario is missing.
 
 mod copy;
-mod derive;
-mod fault;
+mod handlers;
 mod harmless;
 mod process;
 mod protocols;
 mod reached;
 mod report;
 mod selection;
-mod sources;
 mod trial;
 mod unit_tests;
 mod worker;
-mod written;
 
 use std::io;
 use std::path::PathBuf;
@@ -29,14 +26,13 @@ use clap::Parser;
 use holdfast_check::faults::about;
 use holdfast_check::seeded::Seeded;
 use holdfast_check::units::duration;
+use holdfast_mutants::{Fault, Seeding, Written};
 
-use fault::Fault;
 use harmless::Harmless;
 use process::WORK;
 use reached::Reached;
 use report::{Results, Told};
 use selection::Selection;
-use sources::{Refused, Sources};
 use trial::{Effort, try_all, try_alone};
 use unit_tests::Findings;
 
@@ -85,7 +81,7 @@ struct CommandLine {
     #[arg(long)]
     survivors: bool,
     /// Runs the unit tests with each fault that survives, and records which notice it. With all derived faults of a
-    /// protocol, also records the number of results in checks/seeded.json, for the documents.
+    /// protocol, also records the number of results in checks/recorded/seeded.json, for the documents.
     #[arg(long)]
     record: bool,
 }
@@ -112,12 +108,16 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let selection = &command_line.selection;
     let listed = selection::listed(&root)?;
     let scope = selection.scope()?;
-    let unbuilt = Sources::of(&root, &listed, &scope, &Refused::default())?;
+    let mut handlers = handlers::handlers(&root)?;
+    handlers.retain(|file| scope.includes(file));
+    let written = listed.iter().filter(|fault| scope.includes(&fault.file)).map(Written::from);
+    let seeding = Seeding::new(&root, handlers, written.collect());
+    let unbuilt = seeding.unbuilt()?;
     let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
     if command_line.list || faults.is_empty() {
         return report::list(&faults, &mut io::stdout().lock()).map_err(|error| error.to_string());
     }
-    let (sources, program) = copy::build(&root, &listed, &scope)?;
+    let (sources, program) = copy::build(&root, &seeding, &scope)?;
     let faults = selection.select(&root, &sources)?;
     let scenarios = selection::scenarios(&scope, faults.all());
     let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();

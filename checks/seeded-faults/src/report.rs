@@ -5,12 +5,12 @@ use std::io::{self, Write};
 
 use holdfast_check::seeded::Tally;
 
-use crate::fault::Fault;
 use crate::harmless::Harmless;
 use crate::protocols::protocol;
 use crate::trial::Fate;
 use crate::unit_tests::Findings;
 use crate::worker::By;
+use holdfast_mutants::Fault;
 
 /// What is printed.
 #[derive(Clone, Copy, Debug)]

@@ -10,9 +10,9 @@ use holdfast_check::changed::Changed;
 use holdfast_check::faults::{Fault as Listed, about, listed as read};
 use holdfast_cluster::Tier;
 
-use crate::fault::Fault;
 use crate::protocols::{PROTOCOLS, SHARED, Scope, protocol};
-use crate::sources::Sources;
+use holdfast_mutants::Fault;
+use holdfast_mutants::{Sources, Written};
 
 /// The faults to try.
 #[derive(Args, Debug)]
@@ -50,7 +50,7 @@ pub(crate) struct Selected<'a> {
     /// Those with a switch, by its number.
     pub(crate) switched: Vec<(u32, &'a Fault)>,
     /// Those that need a build of their own.
-    pub(crate) alone: Vec<&'a (Fault, Listed)>,
+    pub(crate) alone: Vec<&'a (Fault, Written)>,
 }
 
 impl<'a> Selected<'a> {

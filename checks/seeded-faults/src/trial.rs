@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use holdfast_family::generated::SEPARATOR;
 
-use crate::fault::Fault;
 use crate::process::{Heard, Worker, in_parallel};
 use crate::reached::{Cost, Reached};
 use crate::worker::{Answer, Asked, By, Noticed};
+use holdfast_mutants::Fault;
 
 /// The number that no switch has.
 const NO_SWITCH: u32 = 0;

@@ -14,11 +14,11 @@ use holdfast_check::faults::about;
 use holdfast_switch::{RECORD, VARIABLE};
 
 use crate::copy;
-use crate::fault::Fault;
 use crate::process::in_parallel;
 use crate::protocols::protocol;
+use holdfast_mutants::Fault;
 
-const FILE: &str = "checks/seeded-faults/unit-tests.tsv";
+const FILE: &str = "checks/recorded/unit-tests.tsv";
 
 const HEADING: &str = "\
 # Faults that a unit test notices, and no scenario. `seed-faults --record` writes this file.

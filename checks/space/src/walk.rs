@@ -38,6 +38,19 @@ pub struct Walked {
     pub panicked: Option<(u64, Trace)>,
 }
 
+impl Walked {
+    /// The result of walks in which no handler has panicked.
+    #[must_use]
+    pub const fn new(
+        walks: u64,
+        steps: u64,
+        kinds: BTreeSet<Kind>,
+        violated: Vec<(usize, u64, Trace)>,
+    ) -> Self {
+        Self { walks, steps, kinds, violated, panicked: None }
+    }
+}
+
 /// Takes a walk for each seed, of up to so many steps. Violations of the sought properties are reported once. It keeps what
 /// it has computed for the next call, so later walks are faster.
 pub type Walking<'a> =

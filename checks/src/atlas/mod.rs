@@ -11,11 +11,11 @@ use std::time::Duration;
 use holdfast_family::progress::Progress;
 
 use crate::catalog::{Configuration, Family};
-use crate::decide::ways::ways;
-use crate::decide::{Decision, properties};
 use crate::error::Failure;
 use crate::schedule::Resources;
 use crate::situations::Way;
+use holdfast_ask::ways::ways;
+use holdfast_ask::{Decision, properties};
 
 /// The faults that atlases vary and `check ask` assumes unless a flag limits them.
 const ASSUMED: [&str; 3] = ["--crashes", "--unclean-crashes", "--ticks"];

@@ -26,7 +26,7 @@ pub struct Bench {
     /// Writes the results as JSON.
     #[arg(long)]
     json: bool,
-    /// Records the results in checks/measured.json, and updates spec-docs.
+    /// Records the results in checks/recorded/measured.json, and updates spec-docs.
     #[arg(long)]
     write: bool,
     /// The folder with README.md and spec-docs [default: the nearest with a Cargo.lock].

@@ -20,6 +20,9 @@ const SOURCES: [(&str, &str); 3] = [
 /// How the search and the protocol are compiled.
 const PROFILE: &str = include_str!("../../templates/profile.toml");
 
+const NO_CHECKOUT: &str = "the sources that built this program are gone: say where the package finds Holdfast, with \
+    --to FOLDER or --to URL";
+
 /// Options of `check new`.
 #[derive(Args, Debug)]
 pub struct New {
@@ -42,13 +45,11 @@ impl New {
         let checkout = match &self.to {
             Some(url) if is_address(url) => None,
             Some(folder) => Some(named_checkout(Path::new(folder))?),
-            None => checkout(),
+            None => Some(checkout().ok_or_else(|| Failure::Usage(NO_CHECKOUT.to_owned()))?),
         };
         let source = match &checkout {
             Some(folder) => format!("path = {:?}", folder.join(PACKAGE)),
-            None => {
-                format!("git = {:?}", self.to.as_deref().unwrap_or(env!("CARGO_PKG_REPOSITORY")))
-            }
+            None => format!("git = {:?}", self.to.as_deref().unwrap_or_default()),
         };
         let write = |file: &str, text: &str| files::write(&self.dir.join(file), text);
         fs::create_dir_all(self.dir.join("src")).map_err(failed("making", &self.dir))?;

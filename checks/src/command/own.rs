@@ -9,8 +9,9 @@ use crate::catalog::has_nodes;
 
 /// The command that needs nodes and the judge of histories.
 pub(crate) const REENACT: &str = "reenact";
-/// The flags with which Cargo compiles them in.
-const FEATURES: &str = "--features nodes,holdfast/judge";
+/// The flags with which Cargo compiles them in. The judge is there unless default features are off.
+const FEATURES: &str =
+    if cfg!(feature = "judge") { "--features nodes" } else { "--features nodes,holdfast/judge" };
 
 const ABOUT: &str = "Explores a replication protocol: which guarantee holds under which faults";
 

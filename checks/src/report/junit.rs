@@ -2,7 +2,8 @@
 
 use std::io::{self, Write};
 
-use super::html::escaped;
+use holdfast_text::escaped;
+
 use super::{Outcome, by_section, trace, verdict};
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Judgement, words};

@@ -15,7 +15,6 @@ mod markdown;
 mod summary;
 mod table;
 mod trace;
-mod wrap;
 
 use std::io::{self, Write};
 
@@ -37,13 +36,24 @@ pub use summary::summary;
 pub(crate) use summary::summary_with;
 pub use table::{Tone, styled};
 pub use trace::{list, steps, steps_to};
-pub use wrap::{wrap, wrap_whole};
 
 use crate::catalog::Entry;
 use crate::verdict::{Judgement, Status};
 
 /// The width of text without a terminal.
 const USUAL_WIDTH: usize = 100;
+
+/// Breaks text into lines of at most `width` characters. Longer words are cut.
+#[must_use]
+pub fn wrap(words: &str, width: usize) -> Vec<String> {
+    holdfast_text::wrap(words, width)
+}
+
+/// The same, but a longer word, such as a name, stays whole on a line of its own.
+#[must_use]
+pub fn wrap_whole(words: &str, width: usize) -> Vec<String> {
+    holdfast_text::wrap_whole(words, width)
+}
 
 /// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]

@@ -2,7 +2,6 @@
 
 use std::io::{self, Write};
 
-use anstyle::{AnsiColor, Style};
 use console::measure_text_width;
 use holdfast_cluster::Verdict;
 
@@ -40,13 +39,13 @@ impl Tone {
 #[must_use]
 pub fn styled(tone: Tone, words: &str) -> String {
     let style = match tone {
-        Tone::Good => Style::new().fg_color(Some(AnsiColor::Green.into())),
-        Tone::Bad => Style::new().fg_color(Some(AnsiColor::Red.into())).bold(),
-        Tone::Open => Style::new().fg_color(Some(AnsiColor::Yellow.into())),
-        Tone::Loud => Style::new().bold(),
-        Tone::Quiet => Style::new().dimmed(),
+        Tone::Good => holdfast_text::GOOD,
+        Tone::Bad => holdfast_text::BAD,
+        Tone::Open => holdfast_text::OPEN,
+        Tone::Loud => holdfast_text::LOUD,
+        Tone::Quiet => holdfast_text::QUIET,
     };
-    format!("{style}{words}{style:#}")
+    holdfast_text::styled(style, words)
 }
 
 pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {

@@ -1,7 +1,7 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or `architectures`,
 //! `alone`, `memory`, `restart`, `staleness`.
 //!
-//! `--write` puts the table into its document, and the counts of stale reads into `checks/staleness.json`.
+//! `--write` puts the table into its document, and the counts of stale reads into `checks/recorded/staleness.json`.
 
 mod alone;
 mod architectures;
@@ -26,7 +26,7 @@ use clap::{Parser, Subcommand};
 struct CommandLine {
     #[command(subcommand)]
     measure: Measure,
-    /// Puts the table into its document, or the counts of stale reads into checks/staleness.json.
+    /// Puts the table into its document, or the counts of stale reads into checks/recorded/staleness.json.
     #[arg(long, global = true)]
     write: bool,
     /// Passed by cargo.

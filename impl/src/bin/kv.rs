@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use holdfast_node::kv::CommandLine;
+use holdfast_node::cli::kv::CommandLine;
 
 fn main() -> ExitCode {
     CommandLine::parse().run()

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use holdfast_node::subcommand::CommandLine;
+use holdfast_node::cli::node::CommandLine;
 use mimalloc::MiMalloc;
 
 #[global_allocator]

@@ -90,15 +90,9 @@ impl Patience {
 
 /// Parses a duration such as `50ms`, `2s` or `250us`.
 pub(super) fn duration(text: &str) -> Result<Duration, String> {
-    let wanted = || format!("\"{text}\" is no duration: a number and a unit, such as 50ms or 2s");
-    let unit = text.find(|c: char| !c.is_ascii_digit()).ok_or_else(wanted)?;
-    let number: u64 = text[..unit].parse().map_err(|_| wanted())?;
-    let duration = match &text[unit..] {
-        "us" => Duration::from_micros(number),
-        "ms" => Duration::from_millis(number),
-        "s" => Duration::from_secs(number),
-        _ => return Err(wanted()),
-    };
+    let duration = holdfast_text::duration(text).map_err(|_| {
+        format!("\"{text}\" is no duration: a number and a unit, such as 50ms or 2s")
+    })?;
     let longest = Duration::from_secs(24 * 60 * 60);
     match duration {
         Duration::ZERO => Err(format!("\"{text}\": nothing can be waited for that long")),

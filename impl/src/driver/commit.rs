@@ -8,7 +8,7 @@ use super::outbox::Unwritten;
 use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
 use crate::moment::Moment;
-use crate::steps::Tracer;
+use crate::trace::Tracer;
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Writes the durable state if there is a new one, and begins to sync it. Releases what waits for nothing more:

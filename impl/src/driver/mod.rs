@@ -48,7 +48,7 @@ use crate::disk::{Disk, DiskError, Store};
 use crate::hosted::{Hosted, Pace};
 use crate::moment::Moment;
 use crate::random::Random;
-use crate::steps::Tracer;
+use crate::trace::Tracer;
 use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, Wire};
 use bulk::Bulk;
 use caught_up::CaughtUp;

@@ -11,9 +11,9 @@ use holdfast_models::vocabulary::{
 use super::*;
 use crate::config::{Keys, Secret};
 use crate::disk::{DiskIdentity, FaultyDisk, Progress, Writing};
-use crate::steps::tests::Memory;
-use crate::steps::{Disagreement, Joined, join};
 use crate::submission::Submission;
+use crate::trace::tests::Memory;
+use crate::trace::{Disagreement, Joined, join};
 use crate::wire::{Boot, Identity};
 
 const CONFIGURATION: u64 = 1;

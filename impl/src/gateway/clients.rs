@@ -17,7 +17,7 @@ use holdfast_models::vocabulary::{ClientId, ReplicaId, RequestId};
 
 use super::GatewayError;
 use crate::bounds::{NATIVE_CLIENTS as NATIVE, OWN_CLIENTS as OWN};
-use crate::client::Numbers;
+use crate::native::Numbers;
 
 const COUNT_BITS: u32 = 24;
 const TURN_BITS: u32 = 20;

@@ -8,10 +8,10 @@ use mio::net::TcpStream;
 
 use super::Config;
 use super::pipeline::Pipeline;
-use crate::client::Failure;
-use crate::commands::{Access, Ending, Plan, Planner, Session, failed};
 use crate::config::Users;
-use crate::resp::{Decoder, Limits, Response};
+use crate::native::Failure;
+use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed};
+use crate::redis::resp::{Decoder, Limits, Response};
 use crate::tls::Stream;
 
 /// The guaranteed size of a connection's output buffer. It may be larger if other connections need less.

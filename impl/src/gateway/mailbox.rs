@@ -7,8 +7,8 @@ use holdfast_models::vocabulary::{ClientId, Reply};
 use mio::Waker;
 
 use super::pipeline::Place;
-use crate::commands::Look;
 use crate::hosted::Contents;
+use crate::redis::commands::Look;
 use crate::submission::Submitter;
 
 /// A message from the driver's thread to the gateway's.

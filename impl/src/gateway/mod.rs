@@ -33,10 +33,10 @@ use std::time::Duration;
 use mio::Waker;
 
 use crate::bounds::MAX_VALUE;
-use crate::commands::Expiry;
 use crate::config::Users;
 use crate::hosted::Service;
-use crate::resp::Limits;
+use crate::redis::commands::Expiry;
+use crate::redis::resp::Limits;
 use crate::submission::Submitter;
 use crate::tls::Certificates;
 

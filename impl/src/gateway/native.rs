@@ -14,8 +14,8 @@ use super::mailbox::{Letter, Mailbox};
 use super::seals::Seals;
 use super::{Config, is_near};
 use crate::bounds::is_given_out;
-use crate::client::{Body, MAX_DATAGRAM, Parcels, Sending, Whom, fits_answer, fits_within};
 use crate::hosted::Coordination;
+use crate::native::{Body, MAX_DATAGRAM, Parcels, Sending, Whom, fits_answer, fits_within};
 use crate::submission::{Submission, Submitter};
 
 /// The number of datagrams that are handled before connections have their turn.

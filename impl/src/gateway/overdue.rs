@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{Key, Operation, Timestamp};
 
-use crate::commands::present_time;
 use crate::hosted::Contents;
+use crate::redis::commands::present_time;
 use crate::submission::Submitter;
 
 /// The number of deadlines that one look compares. Requests wait meanwhile.

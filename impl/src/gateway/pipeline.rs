@@ -9,8 +9,10 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, LogPosition, Operation};
 
-use crate::commands::{Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched};
-use crate::resp::{Arguments, Response};
+use crate::redis::commands::{
+    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched,
+};
+use crate::redis::resp::{Arguments, Response};
 
 /// The greatest number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 128;

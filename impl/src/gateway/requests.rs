@@ -12,9 +12,9 @@ use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
 use super::wanted::{Finished, Owner, Wanted, changes};
-use crate::client::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
-use crate::commands::{Answered, Updated};
 use crate::hosted::Coordination;
+use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
+use crate::redis::commands::{Answered, Updated};
 use crate::submission::{Submission, Submitter};
 
 /// The greatest number of operations that wait for a client id.

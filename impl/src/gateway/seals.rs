@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_models::vocabulary::ReplicaId;
 
-use crate::client::{Body, ClientKey, DatagramError};
+use crate::native::{Body, ClientKey, DatagramError};
 
 /// The keys of one gateway.
 #[derive(Clone, Debug)]

@@ -20,7 +20,7 @@ use super::native::Native;
 use super::requests::Requests;
 use super::work::Work;
 use super::{Config, GatewayError, Sockets, is_near};
-use crate::client::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
+use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
 use crate::submission::Submitter;
 use crate::tls::Stream;
 

@@ -3,7 +3,7 @@
 use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token};
 
 use super::pipeline::Place;
-use crate::commands::{Answered, Updated};
+use crate::redis::commands::{Answered, Updated};
 
 /// The origin of an operation: its connection, command and index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

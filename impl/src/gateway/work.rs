@@ -15,10 +15,10 @@ use super::pipeline::{Place, Start};
 use super::requests::Requests;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
-use crate::client::Failure;
-use crate::commands::{Cursors, Ending, Expiry, Facts, Look, Wait, failed};
 use crate::hosted::Contents;
-use crate::resp::Response;
+use crate::native::Failure;
+use crate::redis::commands::{Cursors, Ending, Expiry, Facts, Look, Wait, failed};
+use crate::redis::resp::Response;
 use crate::submission::{Status, Submitter};
 
 pub(super) struct Work {

@@ -7,12 +7,12 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::StartError;
-use crate::client::ClientKey;
-use crate::commands::Expiry;
 use crate::config::{ANYBODY, Chosen, Clients, Cluster, ConfigError, Keys, Member, Secret, Users};
 use crate::disk::Label;
 use crate::gateway::{Config, Gateway, Seals, Sockets};
 use crate::hosted::Service;
+use crate::native::ClientKey;
+use crate::redis::commands::Expiry;
 use crate::room::make_room;
 use crate::submission::Submitter;
 use crate::tls::{self, Certificates};

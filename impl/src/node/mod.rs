@@ -27,9 +27,9 @@ use crate::driver::{Clock, Driver, NodeError, Settings, Sockets, run};
 use crate::gateway::Gateway;
 use crate::hosted::Hosted;
 use crate::private;
-use crate::steps::Tracer;
 use crate::submission::{Status, Submitted, Submitter};
 use crate::tls::{self, Certificates};
+use crate::trace::Tracer;
 use crate::wire::{Boot, GREETED_AT, Identity, Wire};
 
 /// The settings of a node besides its cluster file.

@@ -2,7 +2,7 @@
 
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Value};
-use holdfast_node::client::{Failure, MAX_OUTCOME, MAX_VALUE};
+use holdfast_node::native::{Failure, MAX_OUTCOME, MAX_VALUE};
 
 use super::{PATIENCE, Three, outcome, read};
 

@@ -7,9 +7,9 @@ use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{
     ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms, Token,
 };
-use holdfast_node::client::{Body, Client, ClientKey, Numbers};
 use holdfast_node::gateway::Counter;
 use holdfast_node::hosted::Coordination;
+use holdfast_node::native::{Body, Client, ClientKey, Numbers};
 
 use super::{PATIENCE, Three, add, outcome};
 use crate::support::cluster::key;

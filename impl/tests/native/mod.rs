@@ -10,8 +10,8 @@ use crate::support::Wire;
 use crate::support::cluster::{Cluster, key};
 use holdfast_models::single_leader::{AckRule, ReadRule, SingleLeader};
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, Value};
-use holdfast_node::client::{Client, Failure, MAX_VALUE};
 use holdfast_node::gateway::{Config, Counter, Gateway};
+use holdfast_node::native::{Client, Failure, MAX_VALUE};
 
 /// A generous timeout, since many tests may share a slow machine.
 const PATIENCE: Duration = Duration::from_secs(60);

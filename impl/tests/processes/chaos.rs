@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, Value};
-use holdfast_node::client::{Client, Failure};
+use holdfast_node::native::{Client, Failure};
 use holdfast_node::random::Random;
 
 use crate::processes::cluster::Processes;

@@ -8,8 +8,8 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::support::ports::free_port;
-use holdfast_node::client::{Client, ClientKey};
 use holdfast_node::config::{Cluster, Keys};
+use holdfast_node::native::{Client, ClientKey};
 use serde_json::Value;
 
 /// A generous time limit, since many tests may share a slow machine.

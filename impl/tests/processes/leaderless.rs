@@ -5,7 +5,7 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, Terms, Value};
-use holdfast_node::client::{Client, Failure};
+use holdfast_node::native::{Client, Failure};
 
 use crate::processes::cluster::{LIMIT, Processes, run};
 use crate::processes::relay::{Relay, Trouble};

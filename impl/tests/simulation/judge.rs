@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
 use holdfast_node::config::Timers;
-use holdfast_node::steps::join;
+use holdfast_node::trace::join;
 
 use crate::simulation::plan::{Plan, TROUBLE};
 use crate::simulation::site::{CONFIGURATION, Site};

@@ -12,8 +12,8 @@ use holdfast_node::disk::{
 use holdfast_node::driver::{Driver, Settings};
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
-use holdfast_node::steps::Tracer;
 use holdfast_node::submission::Submission;
+use holdfast_node::trace::Tracer;
 use holdfast_node::wire::{Boot, Identity, VERSION_OLDEST, Wire};
 
 use crate::simulation::plan::Plan;

@@ -9,10 +9,10 @@ use std::time::Duration;
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::{Message, Participant, SingleLeader, Timer};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId, Timestamp};
-use holdfast_node::client::{Client, ClientKey};
-use holdfast_node::commands::present_time;
 use holdfast_node::gateway::{Config, Gateway, Seals, Sockets};
 use holdfast_node::hosted::Hosted;
+use holdfast_node::native::{Client, ClientKey};
+use holdfast_node::redis::commands::present_time;
 use holdfast_node::submission::{Addresses, Answer, Status, Submission, Submitted, Submitter};
 
 /// The interval of heartbeats.

@@ -5,67 +5,70 @@
 //! depend on how versions are chosen, what a read writes back, which replicas stand in for homes, and when
 //! deletions are forgotten. Document: `spec-docs/leaderless.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each
-//! section of the protocol.
+//! The tour follows the settings of nodes: majorities of three homes, with which this is the register of Attiya, Bar-Noy and Dolev
+//! (1995). A *home* is a replica of a key. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `coordinate.rs`: `on_request` makes the asked replica the coordinator, unless it knows the request already.
+//! 2. `read.rs`: `ask` gets the versions of r homes, so that `version.rs` can choose a later one.
+//! 3. `write.rs`: `write` sends it to all homes. Each keeps the later version (`register.rs`) and syncs in `on_store`. After w
+//!    acknowledgements, `on_stored` answers.
+//!
+//! # A failure
+//!
+//! No replica takes over. `on_resend` repeats what a home has not answered, and `on_deadline` tells the client that the outcome is
+//! unknown. A home that returns gets what it missed from reads, and where they are set from `handoff.rs` and `anti_entropy.rs`. One
+//! whose disk has forgotten something first copies from the others (`doubt.rs`).
+//!
+//! # A read
+//!
+//! `read.rs`: `on_answer` collects r answers and merges them. `write_back.rs` stores the result at w homes before the client gets it.
+//!
+//! | The paper's rule | Function |
+//! |---|---|
+//! | query phase: the greatest timestamp of a majority | `ask`, `on_answer` |
+//! | a replica adopts a greater timestamp | `on_store` |
+//! | propagation phase, also of a read | `write`, `on_stored` |
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod placement; // §1 which replicas are homes of a key
-pub mod staleness; // §1 how often reads are stale, where quorums need not meet
-mod state; // §2 state of replicas, volatile and durable
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod coordinate; // §4 coordination of a request
-mod version; // §4 which version an update gets
-mod write; // §4 storing
-mod read; // §4 asking
-mod register; // §4 conflict resolution
-mod write_back; // §4 read repair
-mod handoff; // §4 hinted handoff
-mod tombstone; // §4 garbage collection of deletions
-mod anti_entropy; // §4 anti-entropy
-mod agreement; // §4 compare-and-set by Paxos
-mod membership; // §4 changes of homes
-mod settle; // §4 state transfer after a change of homes
-mod doubt; // §4 recovery of a disk that has forgotten registers
-mod obsolete; // §6 messages that exploration may drop
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §5 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults they are promised
+pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod witnesses; // §5 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §5 predicates of both
-#[cfg(feature = "model-checking")]
-pub mod proof; // §5 proofs for any number of replicas
-#[cfg(feature = "model-checking")]
-mod steps; // §5 whether the machine takes their steps
-#[cfg(feature = "model-checking")]
-mod proved; // §5 the configurations that they are about
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use membership::KEEPER;
-pub use message::{Message, Part};
-pub use policy::{
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, witnesses};
+pub use config::policy::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Patience, Senseless, TieBreak, Versions, WriteBack,
 };
-pub use safeguard::{Safeguard, Safeguards};
-pub use state::{
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use config::staleness;
+pub use machine::membership::KEEPER;
+pub use machine::message::{Message, Part};
+pub use machine::state::{
     Cell, Durable, Hint, Homes, Owed, Pending, Piece, Reaping, Recovery, Register, Replica, Stage,
     Tag, Timer, Wanted,
 };

@@ -6,38 +6,51 @@
 //! 2012, Spanner), and moves that time on past writes that may have been acknowledged before it began (Taft et al.
 //! 2020, CockroachDB). Document: `spec-docs/sharded.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each section of
-//! the protocol.
+//! Nodes do not run this protocol. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! `commit.rs`: `begin_update` asks each shard of the transaction to prepare. `on_prepare` locks the keys, syncs, and proposes a time.
+//! After the last `on_prepared`, `conclude` syncs the decision with the latest proposal, and `on_decided` applies it.
+//!
+//! # A failure
+//!
+//! `on_repeat` in `step.rs` repeats what is unanswered. Prepared keys stay locked while their coordinator is down.
+//!
+//! # A read
+//!
+//! `read.rs`: `begin_read` chooses a time, and each shard answers in `serve` once no prepared transaction may commit before it.
+//! `on_found` collects the answers.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-mod settings; // §1 its settings by name
-mod safeguard; // §1 mechanisms that a model can switch off
-mod state; // §2 state of shards, volatile and durable
-mod part; // §2 what a transaction reads and writes
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod commit; // §4 two-phase commit
-mod read; // §4 read-only transactions
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §6 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod witnesses; // §6 witnesses
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use message::Message;
-pub use part::{Found, Part};
-pub use policy::{CommitRule, ReadRule, Sharded};
-pub use safeguard::{Safeguard, Safeguards};
-pub use state::{
+#[cfg(feature = "model-checking")]
+pub use check::{properties, witnesses};
+pub use config::policy::{CommitRule, ReadRule, Sharded};
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use machine::message::Message;
+pub use machine::part::{Found, Part};
+pub use machine::state::{
     Coordinated, Durable, Prepared, Read, Reading, Replica, Stamp, Timer, Transaction,
 };

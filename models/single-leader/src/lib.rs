@@ -5,104 +5,96 @@
 //! asynchronous, semi-synchronous, synchronous and majority replication. Document:
 //! `spec-docs/single-leader.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each
-//! section of the protocol.
+//! The tour follows the settings of nodes, with which this is Raft: majorities acknowledge and elect, after a pre-vote, and the
+//! leader's disk works beside the followers. An *epoch* is Raft's term, and a *position* its log index. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `step.rs` gives the request to the leader; a follower redirects the client.
+//! 2. `replication/leader.rs`: `on_update` answers a repeated request from the client table. Otherwise `append` adds an entry and
+//!    persists it without waiting, and `replicate` sends it.
+//! 3. `replication/follower.rs`: `on_append` checks the entry before it, `append_entries` truncates what conflicts and syncs, and
+//!    `confirm_appended` acknowledges.
+//! 4. `replication/leader.rs`: `on_appended` counts the follower, and `on_synced` the leader's own disk. `advance_commit_index` asks
+//!    `replication/quorum.rs` what a majority holds, applies that, and `answer_committed` replies.
+//!
+//! # A failure
+//!
+//! 1. A follower's election timeout fires: `on_suspect` in `election/vote.rs`.
+//! 2. `election/pre_vote.rs`: it asks whether a majority misses the leader, too. A leader that hears no majority steps down.
+//! 3. `election/vote.rs`: `become_candidate` begins an epoch, and `on_request_vote` grants one vote in it, to a log that is
+//!    `is_up_to_date`. `become_leader` appends an empty entry, which commits all earlier ones.
+//! 4. A follower whose log differs rejects entries, and `on_not_appended` goes back. Behind the compaction it gets
+//!    `replication/snapshot.rs`.
+//! 5. The old leader returns as a follower (`recovery/start.rs`), in doubt if its disk has forgotten something (`recovery/doubt.rs`).
+//!
+//! # A read
+//!
+//! `read.rs`: the leader's `on_read` waits until a majority has confirmed, after the request, that it still leads, and until an entry
+//! of its own epoch is committed. Then `serve_reads` answers from the applied store.
+//!
+//! # Raft's rules
+//!
+//! | Ongaro and Ousterhout 2014 | Function |
+//! |---|---|
+//! | All servers: a higher term makes a follower | `observe_epoch` |
+//! | AppendEntries 1 and 2: reject an old term, or a missing previous entry | `on_append` |
+//! | AppendEntries 3 and 4: truncate conflicts, append new entries | `append_entries` |
+//! | AppendEntries 5: take the leader's commit index | `on_append` |
+//! | RequestVote: one vote in a term, for an up-to-date log | `grant_vote`, `is_up_to_date` |
+//! | Candidates: vote for oneself, win by a majority | `become_candidate`, `count_votes` |
+//! | Leaders: heartbeats; next and match index | `on_heartbeat`, `on_appended`, `on_not_appended` |
+//! | Leaders: commit only entries of the own term by counting (§5.4.2) | `advance_commit_index` |
+//! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |
+//! | Client sessions and read-only requests (§8) | `on_duplicate`, `on_read` |
+//!
+//! Other settings branch off in the same functions, or have folders: `membership/` for changes of members, `in_sync/` for Kafka's
+//! in-sync sets.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-mod choices; // §1 its policies about members and leaders
-mod validity; // §1 its validation
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod state; // §2 state of participants, volatile and durable
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod turn; // §4 what all handlers share
-mod start; // §4 starting
-mod replayed; // §4 the log at a restart, replayed
-mod leading; // §4 the leader's turn
-mod update; // §4 updates: appending, acknowledging, exposing
-mod commit; // §4 the commit index
-mod quorum; // §4 what a majority has reached
-mod membership; // §4 membership changes
-mod joint; // §4 joint consensus
-mod replication; // §4 log replication at the leader
-mod following; // §4 log replication at a follower
-mod own_disk; // §4 the leader's own disk, counted as a follower's
-mod coalesce; // §4 message coalescing
-mod doubt; // §4 replicas whose disk may have forgotten
-mod catch_up; // §4 truncation, snapshots and compaction
-mod election; // §4 leader election
-mod pre_vote; // §4 pre-vote and check-quorum
-mod hand_over; // §4 leadership transfer
-mod dataless; // §4 members that keep no data
-mod read; // §4 reads
-mod serving; // §4 whether a leader can serve
-mod expiry; // §4 keys with deadlines
-mod in_sync; // §4 the in-sync set
-mod registry; // §4 the controller and its registry
-mod monitor; // §4 a second monitor
-mod saving; // §4 the order in which a disk saves snapshot and log
-mod obsolete; // §6 messages that exploration may drop
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §5 properties
+mod check;
 #[cfg(feature = "model-checking")]
-mod succession; // §5 properties of one leader after another
+pub mod proof;
 #[cfg(feature = "model-checking")]
-mod fencing; // §5 properties of epochs, votes and leases
-#[cfg(feature = "model-checking")]
-mod quorums; // §5 properties of every use of a quorum
-#[cfg(feature = "model-checking")]
-pub mod recovering; // §5 progress once faults end
-#[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults properties are promised
-#[cfg(feature = "model-checking")]
-pub mod witnesses; // §5 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §5 predicates of both
-#[cfg(feature = "model-checking")]
-mod well_formed; // §5 consistency of one replica's state
-#[cfg(feature = "model-checking")]
-mod trying; // §5 trial steps
-#[cfg(feature = "model-checking")]
-pub mod proof; // §5 a proof for any number of replicas
-#[cfg(feature = "model-checking")]
-mod steps; // §5 whether the machine takes its steps
-#[cfg(feature = "model-checking")]
-pub mod shown; // §5 what states say about it
-#[cfg(feature = "model-checking")]
-mod proved; // §5 the configurations that it is about
-#[cfg(feature = "model-checking")]
-mod renaming; // §6 renaming of replicas
-#[cfg(feature = "model-checking")]
-mod half_saved; // §6 crashes between two parts of a durable state
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
-#[cfg(feature = "model-checking")]
-mod violations; // §8 violations in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use choices::{Accepting, Changing, Joining, Leaving, Monitors};
-pub use message::Message;
-pub use policy::{
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, recovering, witnesses};
+pub use config::policy::{Accepting, Changing, Joining, Leaving, Monitors};
+pub use config::policy::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Notice, Persistence, ReadRule, Rejoin,
     SingleLeader, Truncation, Visibility,
 };
-pub use replayed::Replayed;
-pub use safeguard::{Safeguard, Safeguards};
-pub use saving::{Part, SAVING_ORDER};
-pub use state::{
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use config::validity::NeverAcknowledged;
+pub use machine::message::Message;
+pub use machine::recovery::replay::Replayed;
+pub use machine::recovery::saving::{Part, SAVING_ORDER};
+pub use machine::state::{
     Candidate, Contact, Controller, Durable, FIRST_EPOCH, FIRST_LEADER, Leader, Monitor,
     Participant, PendingRead, PendingUpdate, Progress, Registry, RegistryView, Remembered, Replica,
     Role, Timer,
 };
-pub use validity::NeverAcknowledged;
+#[cfg(feature = "model-checking")]
+#[doc(hidden)]
+pub use proof::abstraction as shown;

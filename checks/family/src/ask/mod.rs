@@ -168,6 +168,7 @@ pub(crate) struct Promises<P: Protocol> {
 }
 
 /// A workload: a case that answers part of a question.
+#[derive(Clone)]
 pub struct Workload {
     /// Its cluster with the judged properties.
     pub case: Case,

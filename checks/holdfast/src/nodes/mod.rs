@@ -13,8 +13,8 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_family::catalog::Family;
 use holdfast_family::own::{Own, policies};
+use holdfast_node::cli::node::own::{Clients, OwnNode, run};
 use holdfast_node::config::{Chosen, Policies, WrongPolicy};
-use holdfast_node::subcommand::own::{Clients, OwnNode, run};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -1,45 +1,10 @@
 //! Readers of file formats. Each returns a [`History`], or an error with the line and the expected input.
 
-mod arguments;
-mod assignments;
-mod atoms;
-mod blocks;
-mod calls;
-mod cells;
-mod columns;
-mod dates;
-mod doubts;
-mod endings;
-mod etcd;
-mod fields;
-mod fits;
-mod joined;
-mod lifted;
-mod lines;
-mod log;
-mod names;
-mod notation;
-mod numbered;
-mod order;
-mod outcomes;
-mod pairs;
-mod parts;
-mod printed;
-mod records;
-mod schema;
-mod scripts;
-mod sentences;
-mod shape;
-mod shapes;
-mod sql;
-mod steps;
-mod structures;
-mod tables;
-mod tagged;
-mod times;
-mod whole;
 mod words;
-mod written;
+mod syntax;
+mod inference;
+mod layouts;
+mod tools;
 
 use std::path::Path;
 use std::rc::Rc;
@@ -49,9 +14,13 @@ use rustc_hash::FxHashSet;
 use crate::history::History;
 use crate::input::{self, Unusable, excerpt};
 use crate::value::Value;
-pub use columns::Columns;
-pub use joined::{Relation, read_together, relation};
-use notation::Reader;
+pub use inference::columns::Columns;
+pub use inference::joined::{Relation, read_together, relation};
+use inference::{joined, log, shapes};
+use layouts::{assignments, blocks, sentences, structures, tables};
+use syntax::notation::Reader;
+use syntax::times;
+use tools::{etcd, jepsen, scripts, tagged};
 
 /// What a user says about a file.
 #[derive(Clone, Debug, Default)]
@@ -185,8 +154,8 @@ fn parse_as(text: &str, options: &Options) -> Result<History, Unusable> {
     if first.starts_with(['{', '[', '#', '(']) && !is_stamped {
         return read_maps(text, options);
     }
-    if lines::is_entry(text) {
-        return lines::read(text);
+    if jepsen::is_entry(text) {
+        return jepsen::read(text);
     }
     if let Some((mut entries, format)) = entries(text, options) {
         return log::read(&mut *entries, options, format);

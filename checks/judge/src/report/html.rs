@@ -2,7 +2,9 @@
 
 use std::fmt::Write;
 
-use super::picture::{STYLE, escaped, svg};
+use holdfast_text::escaped;
+
+use super::picture::{STYLE, svg};
 use super::text::{sentence, text};
 use super::{evidence, line, word};
 use crate::history::History;

@@ -7,6 +7,7 @@ use super::evidence;
 use crate::history::{History, Operation, Outcome};
 use crate::judgement::{Evidence, Judgement};
 use crate::order::by_key;
+use holdfast_text::escaped;
 
 /// The least and greatest width of a column.
 const STEP: (usize, usize) = (96, 420);
@@ -51,10 +52,6 @@ struct Picture<'a> {
 #[must_use]
 pub fn svg(history: &History, judgement: &Judgement) -> String {
     Picture::new(history, judgement).draw()
-}
-
-pub(super) fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 impl<'a> Picture<'a> {

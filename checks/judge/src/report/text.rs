@@ -81,22 +81,7 @@ pub fn text(history: &History, judgement: &Judgement) -> String {
 
 /// Text in lines of 80 columns, indented from the second one on.
 fn wrapped(text: &str) -> String {
-    const WIDTH: usize = 80;
-    let (mut lines, mut width) = (String::new(), 0);
-    for word in text.split(' ') {
-        let length = word.chars().count();
-        if width > 0 && width + 1 + length > WIDTH {
-            lines.push_str("\n  ");
-            width = 2;
-        } else if width > 0 {
-            lines.push(' ');
-            width += 1;
-        }
-        lines.push_str(word);
-        width += length;
-    }
-    lines.push('\n');
-    lines
+    holdfast_text::wrap_whole(text, 78).join("\n  ") + "\n"
 }
 
 fn summary(text: &mut String, judgement: &Judgement) {

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::tally::Tally;
-use crate::bits::ones;
-use crate::lessons::Lesson;
+use crate::step::lessons::Lesson;
+use crate::store::bits::ones;
 
 /// A letter from one peer to another, on one level.
 #[derive(Clone, Serialize, Deserialize)]

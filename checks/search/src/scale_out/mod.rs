@@ -2,7 +2,7 @@
 //!
 //! Each state has one owner, by a digest of its parts. The owner stores, expands and judges it, and sends its
 //! successors to their owners. Every peer has its own numbers for parts, and explains a number to another peer once,
-//! before its first use: see [`lessons`](super::lessons). Parts are never sent.
+//! before its first use: see [`lessons`](crate::step::lessons). Parts are never sent.
 //!
 //! All peers explore the same level at the same time; [`dataflow`] detects its end. So a state is found on the same
 //! level as by one process. It comes with the least of its shortest paths, as the index of each step among the
@@ -24,10 +24,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::thread;
 
 use crate::found::{Found, Panic, Route, Row, Then};
-use crate::judge::Judges;
-use crate::lessons::Successors;
-use crate::parts::Parts;
 use crate::space::{NewSpace, Space};
+use crate::step::judge::Judges;
+use crate::step::lessons::Successors;
+use crate::step::parts::Parts;
 use crate::supervisor::Ticket;
 use crate::team::{Group, Seat, Share, Watch};
 use dataflow::Post;

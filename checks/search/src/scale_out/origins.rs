@@ -1,7 +1,7 @@
 //! Origins of numbers: the lessons that a receiver needs to understand a state.
 
-use crate::cache::entry;
-use crate::lessons::{Lesson, Successors, Teller};
+use crate::step::lessons::{Lesson, Successors, Teller};
+use crate::store::cache::entry;
 
 /// For each number, a state with a successor that has this number. The numbers of that state were known before.
 pub(super) struct Origins {

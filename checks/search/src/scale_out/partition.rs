@@ -1,7 +1,7 @@
 //! The partition of states among peers, by digests of their parts.
 
-use crate::cache::entry;
-use crate::parts::Parts;
+use crate::step::parts::Parts;
+use crate::store::cache::entry;
 
 /// The assignment of states to peers, the same at all of them. Collisions of digests only affect the balance.
 pub(super) struct Partition {

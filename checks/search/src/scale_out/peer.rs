@@ -7,17 +7,17 @@ use super::level::Level;
 use super::origins::Origins;
 use super::partition::Partition;
 use super::tally::{Decided, Tally};
-use crate::batch::{Batch, Expanded};
-use crate::bits::ones;
-use crate::cache::Cache;
-use crate::judge::{Findings, Judges};
-use crate::lessons::{Learner, NotTheSame, Successors, Teller};
-use crate::parts::Parts;
-use crate::rows::digest;
+use crate::search::worker::Recent;
+use crate::step::judge::{Findings, Judges};
+use crate::step::lessons::{Learner, NotTheSame, Successors, Teller};
+use crate::step::parts::Parts;
+use crate::store::batch::{Batch, Expanded};
+use crate::store::bits::ones;
+use crate::store::cache::Cache;
+use crate::store::rows::digest;
+use crate::store::visited::Visited;
 use crate::supervisor::Ticket;
 use crate::threads::Threads;
-use crate::visited::Visited;
-use crate::worker::Recent;
 
 /// The number of states that are expanded at a time, and that arrive before they are sorted in.
 const SLICE: usize = 512;

@@ -14,7 +14,7 @@ pub const VARIABLE: &str = "HOLDFAST_FAULT";
 pub const RECORD: &str = "record";
 
 /// The number of faults that there is room for.
-pub const MOST: u32 = 1 << 16;
+pub const MOST: u32 = 1 << 18;
 
 /// No fault acts.
 const NONE: u32 = 0;
@@ -56,11 +56,11 @@ pub fn reached(run: impl FnOnce()) -> Reached {
 }
 
 fn listed(bits: &Bits) -> Vec<u32> {
-    let is_set = |fault: &u32| {
-        let word = bits[(fault / 64) as usize].load(Ordering::SeqCst);
-        word & 1 << (fault % 64) != 0
+    let words = (0..).step_by(64).zip(bits.iter().map(|word| word.load(Ordering::SeqCst)));
+    let set = |(first, word): (u32, u64)| {
+        (0..64).filter(move |bit| word & 1 << bit != 0).map(move |bit| first + bit)
     };
-    (1..MOST).filter(is_set).collect()
+    words.filter(|(_, word)| *word != 0).flat_map(set).collect()
 }
 
 #[cold]

@@ -1,7 +1,7 @@
 //! The grade of a cell: the result of its two questions.
 
 use crate::atlas::multi_leader::Mark;
-use crate::decide::Decision;
+use holdfast_ask::Decision;
 
 /// The guarantees of reads, from weak to strong.
 pub(super) const ABOUT_READS: [&str; 3] = ["safe", "regular", "linearizable"];

@@ -9,7 +9,7 @@ use super::{Cell, Grade};
 use crate::error::Failure;
 use crate::files;
 
-const FILE: &str = "checks/atlas-leaderless.json";
+const FILE: &str = "checks/recorded/atlas-leaderless.json";
 
 /// The letters of each cell's grade, by the flags of its question.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

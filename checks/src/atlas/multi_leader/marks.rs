@@ -6,8 +6,8 @@ use std::fmt;
 use holdfast_models::cluster::Verdict;
 use serde::{Deserialize, Serialize};
 
-use crate::decide::Decision;
 use crate::verdict::Finding;
+use holdfast_ask::Decision;
 
 /// The verdicts on a line's properties, by their names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

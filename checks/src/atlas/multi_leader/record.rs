@@ -9,7 +9,7 @@ use super::{Marks, Row};
 use crate::error::Failure;
 use crate::files;
 
-const FILE: &str = "checks/atlas-multi-leader.json";
+const FILE: &str = "checks/recorded/atlas-multi-leader.json";
 
 /// The verdicts of each line, by its command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

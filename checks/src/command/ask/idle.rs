@@ -7,10 +7,10 @@ use holdfast_cluster::Environment;
 
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family, program};
-use crate::decide::Decision;
-use crate::decide::ways::violated;
 use crate::explore::{End, Exploration, Sought, Supervisor};
 use crate::family::Setting;
+use holdfast_ask::Decision;
+use holdfast_ask::ways::violated;
 
 /// Time limit of the comparison for one setting.
 const TIME: Duration = Duration::from_millis(500);

@@ -11,7 +11,6 @@ use holdfast_contract::consistency::Guarantee;
 use super::Limits;
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
-use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::{Tone, styled};
@@ -19,6 +18,7 @@ use crate::schedule::Resources;
 use crate::spelling::listed;
 use crate::units::seconds;
 use crate::verdict::{Kind, Status};
+use holdfast_ask::Decision;
 
 /// The name of its subcommand.
 pub(super) const NAME: &str = "table";

@@ -1,7 +1,6 @@
 //! `check ask`: which guarantees does a given configuration have?
 
 pub(super) mod cluster;
-mod cure;
 mod idle;
 pub mod judge;
 mod lines;
@@ -23,14 +22,16 @@ use holdfast_products::{Chosen, Promise};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
+#[doc(hidden)]
+#[deprecated = "use the package `holdfast-ask`"]
 pub use crate::decide;
-use crate::decide::{Decision, properties, safeguards};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::meaning::search;
 use crate::suggest::unknown;
 use crate::verdict::Status;
-use cure::Cure;
+use holdfast_ask::advice::{Cure, Search};
+use holdfast_ask::{Decision, properties, safeguards};
 use options::{JUDGED, Options, with_limits};
 use words::Words;
 
@@ -129,7 +130,7 @@ impl Ask {
             let family = known(&families, &self.name)?;
             let configuration = (family.read)(&self.flags)?;
             let words = Words::of_family(family.name);
-            let cure = |search: cure::Search<'_>| search.one_setting(&configuration);
+            let cure = |search: Search<'_>| search.one_setting(&configuration);
             return self.answer(family, &configuration, (&words, &[]), &cure, out);
         };
         let product::Asked { chosen, read } = product::chosen(product, &self.flags)?;
@@ -151,7 +152,7 @@ impl Ask {
         let notes: Vec<_> =
             read.into_iter().chain(notes).chain(seen).chain([not_covered]).collect();
         let words = Words::of_product(product, &chosen);
-        let cure = |search: cure::Search<'_>| {
+        let cure = |search: Search<'_>| {
             search.of_product(product, &chosen, |chosen| Ok(configured(chosen)?.1))
         };
         self.answer(family, &configuration, (&words, &notes), &cure, out)
@@ -163,7 +164,7 @@ impl Ask {
         family: &Family,
         configuration: &Configuration,
         (words, notes): (&Words, &[String]),
-        cure: &dyn Fn(cure::Search<'_>) -> Option<Cure>,
+        cure: &dyn Fn(Search<'_>) -> Option<Cure>,
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let asked = self.asked(family, configuration, words.product.is_some())?;

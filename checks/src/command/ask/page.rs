@@ -11,13 +11,13 @@ use super::Limits;
 use super::words::Words;
 use crate::ask::Answer;
 use crate::catalog::{Family, family};
-use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::happened;
 use crate::schedule::Resources;
 use crate::spelling::capitalised;
 use crate::verdict::Status;
+use holdfast_ask::Decision;
 
 /// The name of its subcommand.
 pub(super) const NAME: &str = "databases";
@@ -134,7 +134,7 @@ pub(super) fn execute(
     // `check reenact` needs the judge.
     #[cfg(feature = "judge")]
     {
-        let servers = crate::command::reenact::servers::names().map(|name| format!("`{name}`"));
+        let servers = holdfast_servers::names().map(|name| format!("`{name}`"));
         write!(out, "\n{}", REAL.replace("SERVERS", &servers.collect::<Vec<_>>().join(", ")))?;
     }
     writeln!(out, "\n## How promises break\n")?;

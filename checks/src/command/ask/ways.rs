@@ -6,9 +6,9 @@ use clap::{Args, Command};
 
 use super::Limits;
 use crate::catalog::Family;
-use crate::decide::ways::write;
 use crate::error::Failure;
 use crate::verdict::Status;
+use holdfast_ask::ways::write;
 
 /// The name of the subcommand.
 pub(super) const NAME: &str = "ways";

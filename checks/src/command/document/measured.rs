@@ -7,7 +7,7 @@ use crate::bench::{Report, markdown};
 use crate::error::Failure;
 use crate::files;
 
-const FILE: &str = "checks/measured.json";
+const FILE: &str = "checks/recorded/measured.json";
 
 /// The name of the section that `check bench --write` updates.
 pub(super) const MEASURED: &str = "measured";

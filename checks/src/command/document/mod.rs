@@ -40,7 +40,7 @@ pub struct Document {
     /// Rewrites the sections that are out of date.
     #[arg(long)]
     write: bool,
-    /// The scenarios to explore. Results of the others come from checks/thorough.json, which `--write --tier all`
+    /// The scenarios to explore. Results of the others come from checks/recorded/thorough.json, which `--write --tier all`
     /// rewrites.
     #[arg(long, value_enum, default_value_t)]
     tier: Tiers,
@@ -107,7 +107,7 @@ impl Document {
             }
         }
         if stale_records > 0 {
-            writeln!(out, "checks/thorough.json is out of date: {REWRITE} --tier all")?;
+            writeln!(out, "checks/recorded/thorough.json is out of date: {REWRITE} --tier all")?;
         } else if !stale.is_empty() {
             writeln!(out, "to mend it: {REWRITE}")?;
         }

@@ -12,7 +12,7 @@ use crate::files;
 use crate::report::Outcome;
 use crate::verdict::Judged;
 
-const FILE: &str = "checks/thorough.json";
+const FILE: &str = "checks/recorded/thorough.json";
 
 /// Recorded results, by scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::catalog::{Case, families};
 use crate::command::faults::nearby::{Broken, Nearby};
+use crate::command::faults::package::Mutant;
 use crate::command::simulate::worlds;
 use crate::error::Failure;
 use crate::family::Setting;
@@ -88,7 +88,11 @@ impl Questions {
     ///
     /// # Errors
     /// If the program with the fault cannot be started, or a configuration of the table is none.
-    pub(super) fn missing(&mut self, faulty: &Path, name: &str) -> Result<Option<String>, String> {
+    pub(super) fn missing(
+        &mut self,
+        faulty: &Mutant,
+        name: &str,
+    ) -> Result<Option<String>, String> {
         match self.near(faulty, name)? {
             Some(scenario) => Ok(Some(scenario)),
             None => self.walked(faulty, name),
@@ -96,13 +100,14 @@ impl Questions {
     }
 
     /// The scenario in a world near those of the table.
-    fn near(&mut self, faulty: &Path, name: &str) -> Result<Option<String>, String> {
+    fn near(&mut self, faulty: &Mutant, name: &str) -> Result<Option<String>, String> {
         loop {
-            let mut command = Command::new(faulty);
+            let mut command = faulty.command();
             command.args(["faults", "--seek", name]);
             command
                 .args(self.violated.iter().flat_map(|place| ["--known".to_owned(), place.told()]));
-            let sought = command.current_dir(&self.folder).output().map_err(about(faulty))?;
+            let sought =
+                command.current_dir(&self.folder).output().map_err(about(&faulty.program))?;
             let told = String::from_utf8_lossy(&sought.stdout);
             let Some((place, scenario)) = told.split_once('\n') else { return Ok(None) };
             let place = Place::read(place)?;
@@ -115,7 +120,7 @@ impl Questions {
     }
 
     /// The scenario that random walks find.
-    fn walked(&mut self, faulty: &Path, name: &str) -> Result<Option<String>, String> {
+    fn walked(&mut self, faulty: &Mutant, name: &str) -> Result<Option<String>, String> {
         let Self { folder, known, .. } = self;
         for (words, kept) in known {
             let kept = match kept {
@@ -125,12 +130,15 @@ impl Questions {
             if kept.is_empty() {
                 continue;
             }
-            let mut command = Command::new(faulty);
+            let mut command = faulty.command();
             command.args(["simulate", "--save", name, "--walks", &WALKS.to_string()]);
             command.args(["--steps", &STEPS.to_string()]);
             command.args(kept.iter().flat_map(|property| ["--property", property]));
-            let walked =
-                command.args(words).current_dir(&*folder).output().map_err(about(faulty))?;
+            let walked = command
+                .args(words)
+                .current_dir(&*folder)
+                .output()
+                .map_err(about(&faulty.program))?;
             let saved = String::from_utf8_lossy(&walked.stdout);
             if saved.contains("violated ") {
                 return Ok(Some(without_the_fault(&saved)));

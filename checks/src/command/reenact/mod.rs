@@ -2,7 +2,6 @@
 
 mod directions;
 mod redis;
-mod seen;
 pub mod servers;
 
 use std::fs;
@@ -12,6 +11,7 @@ use std::process::Command;
 
 use clap::Args;
 use holdfast_products::Promise;
+use holdfast_servers::{Search, Wanted, observe, seen};
 
 use super::Limits;
 use super::ask::product::pasted_settings;
@@ -51,20 +51,28 @@ pub struct Reenact {
 
 impl Reenact {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        if self.scenario == servers::observe::NAME && !is_own() {
-            return servers::observe::execute(self.rounds, &self.limits, out);
+        let (families, resources) = (families(), self.limits.of_a_question());
+        let search = Search::new(&families, &resources).within(self.limits.time);
+        if self.scenario == observe::NAME && !is_own() {
+            return observe::execute(self.rounds, &search, out);
         }
         if let Some(product) = holdfast_products::find(&self.scenario).filter(|_| !is_own()) {
             let promises = Promise::ALL.map(|promise| promise.property("single-leader"));
             let (property, lines): (Vec<_>, Vec<_>) =
                 self.property.into_iter().partition(|word| promises.contains(&word.as_str()));
             let chosen = pasted_settings(product, &lines)?;
-            let property = property.first().map(String::as_str);
-            let (rounds, by_hand) = (self.rounds, self.by_hand);
-            let wanted = servers::Wanted { property, rounds, by_hand };
-            return servers::reenact(&self.scenario, product, &chosen, wanted, &self.limits, out);
+            let mut wanted = Wanted::default();
+            (wanted.property, wanted.program) = (property.first().map(String::as_str), program());
+            (wanted.rounds, wanted.by_hand) = (self.rounds, self.by_hand);
+            return holdfast_servers::reenact(
+                &self.scenario,
+                product,
+                &chosen,
+                wanted,
+                &search,
+                out,
+            );
         }
-        let families = families();
         let entry = find(&families, &self.scenario)?;
         let family = family(&families, entry.family)?;
         let property = chosen(entry, self.property.first().map(String::as_str))?;

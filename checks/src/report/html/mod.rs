@@ -8,6 +8,7 @@ use crate::describe::{clients, configuration, faults, network};
 use crate::explore::Trace;
 use crate::verdict::{Finding, Kind, Statement};
 use holdfast_cluster::Verdict;
+use holdfast_text::escaped;
 
 pub use overview::site;
 
@@ -95,10 +96,4 @@ fn whole(title: &str, body: &str) -> String {
          <style>{CSS}</style>\n</head>\n<body>\n{body}<script>{JS}</script>\n</body>\n</html>\n",
         escaped(title)
     )
-}
-
-/// Text with escaped HTML characters and quotes.
-pub(super) fn escaped(words: &str) -> String {
-    let plain = words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-    plain.replace('"', "&quot;")
 }

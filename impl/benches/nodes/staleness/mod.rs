@@ -142,7 +142,7 @@ fn found(number: Option<usize>) -> Outcome {
 impl Counts {
     /// Writes the counts to the file that documents are generated from.
     pub(crate) fn write(&self) -> Result<(), String> {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../checks/staleness.json");
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../checks/recorded/staleness.json");
         std::fs::write(&file, self.to_string())
             .map_err(|error| format!("{}: {error}", file.display()))
     }

@@ -3,7 +3,7 @@
 use holdfast_models::vocabulary::{Key, Outcome, Value};
 
 use super::*;
-use crate::commands::{Expiry, Planner, plan};
+use crate::redis::commands::{Expiry, Planner, plan};
 
 fn push(pipeline: &mut Pipeline, words: &str) {
     pipeline.push(plan(words.split(' ').map(|word| word.as_bytes().to_vec()).collect()));

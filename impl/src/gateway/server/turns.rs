@@ -8,8 +8,8 @@ use crate::config::Users;
 use crate::gateway::Config;
 use crate::gateway::connection::Taken;
 use crate::gateway::counters::Counter;
+use crate::redis::resp::Response;
 use crate::refusals;
-use crate::resp::Response;
 
 /// The number of times a connection reads and answers in one turn.
 const ROUNDS: usize = 8;

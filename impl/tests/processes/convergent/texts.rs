@@ -6,7 +6,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{
     Context, Edit, Key, Operation, Outcome, Place, Refusal, Terms, Value,
 };
-use holdfast_node::client::{Client, Failure, Heard};
+use holdfast_node::native::{Client, Failure, Heard};
 use holdfast_node::random::Random;
 
 use super::workload::{PATIENCE, client_of};

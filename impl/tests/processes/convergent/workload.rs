@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Refusal, Terms, Value};
-use holdfast_node::client::{Client, ClientKey, Failure, Heard};
+use holdfast_node::native::{Client, ClientKey, Failure, Heard};
 use holdfast_node::random::Random;
 
 use crate::processes::cluster::Processes;

@@ -1,6 +1,7 @@
 //! A story as SVG: a lifeline for each participant, labels above arrows, changes in notes below them.
 
 use crate::{Address, Arrow, Moment, Story};
+use holdfast_text::{escaped, wrap_whole};
 
 /// The distance between two lifelines.
 const COLUMN: usize = 220;
@@ -36,7 +37,7 @@ pub(super) fn draw(story: &Story, finding: Option<&str>) -> String {
         let class = if is_bad { "bad" } else { "good" };
         page.open(class, None);
         let (middle, width) = (page.width / 2, page.width - 2 * GAP);
-        page.note(middle, width, &wrapped(finding, width / 7));
+        page.note(middle, width, &wrap_whole(finding, width / 7));
         page.close();
     }
     page.finish(story)
@@ -108,7 +109,7 @@ impl Page {
             0 => format!("{} (sent at the start)", arrow.label),
             before => format!("{} (sent in step {before})", arrow.label),
         };
-        for line in wrapped(&label, (from.abs_diff(to).max(COLUMN) - GAP) / 7) {
+        for line in wrap_whole(&label, (from.abs_diff(to).max(COLUMN) - GAP) / 7) {
             self.text(from.midpoint(to), "label", "middle", &line);
             self.y += LINE;
         }
@@ -164,27 +165,8 @@ fn x(story: &Story, address: Address) -> usize {
     MARGIN + COLUMN / 2 + story.column(address) * COLUMN
 }
 
-fn escaped(words: &str) -> String {
-    words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
-}
-
 fn lines(words: &[impl AsRef<str>]) -> Vec<String> {
-    words.iter().flat_map(|words| wrapped(words.as_ref(), NOTE)).collect()
-}
-
-/// Lines of at most `width` letters; a longer word has a line of its own.
-fn wrapped(words: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in words.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            Some(_) | None => lines.push(word.to_owned()),
-        }
-    }
-    lines
+    words.iter().flat_map(|words| wrap_whole(words.as_ref(), NOTE)).collect()
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Leaderless replication on the command line.
 
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET};
 use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
-use crate::properties::*;
-use crate::witnesses::{A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET};
 use crate::{Agreement, Leaderless, Membership, Safeguard, Safeguards, Versions, scenarios};
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -122,7 +122,7 @@ impl Protocols for Leaderless {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

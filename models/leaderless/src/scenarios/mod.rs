@@ -22,8 +22,8 @@ mod write_back;
 mod writers;
 
 use super::{Agreement, Leaderless, Safeguard, Versions, WriteBack};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{
     add, add_anywhere, client, client_with_context, client_with_token, compare_and_set, delete,
     read, read_anywhere, take, write, write_anywhere,

@@ -3,7 +3,7 @@
 use super::bench::{
     Bench, author, quorums, read, receivers, register, replies, tag, version, write,
 };
-use crate::staleness::{missed_by_quorums_at_random, missed_where_all_are_asked};
+use crate::config::staleness::{missed_by_quorums_at_random, missed_where_all_are_asked};
 use crate::{Leaderless, Message, Register};
 use holdfast_contract::vocabulary::{Outcome, ReplicaId, ReplicaSet, Value, quorums_meet};
 

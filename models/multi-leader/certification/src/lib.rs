@@ -12,46 +12,54 @@
 //! ([`holdfast_contract::vocabulary::Executed`]). This package executes them, submits them, and answers
 //! clients.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each section of
-//! the protocol.
+//! The tour follows the settings of nodes: snapshot isolation over a log by majorities. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `request.rs`: `on_request` waits until this replica has applied what the client has seen.
+//! 2. `execute.rs`: `execute` runs the transaction on the applied store, and `submit` sends its write set to the log's leader.
+//! 3. `order.rs`: `on_submit` appends it. Every replica certifies it when it applies the log: the first committer wins.
+//! 4. `request.rs`: `answer` replies once the asked replica has applied the entry.
+//!
+//! # A failure
+//!
+//! The log elects another leader by itself (`step_log` in `step.rs`). `on_repeat` submits pending transactions again, and the log's
+//! client table counts each once.
+//!
+//! # A read
+//!
+//! `execute` answers from the applied store, which may be stale. With a barrier, `ask_for_end` first asks the leader where the log ends.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod state; // §2 state of replicas, volatile and durable
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod request; // §4 requests that wait, are executed or answered
-mod execute; // §4 execution of transactions
-mod expiry; // §4 keys with deadlines
-mod order; // §4 requests to the log
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §6 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults they are promised
+pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod witnesses; // §6 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §6 predicates of both
-#[cfg(feature = "model-checking")]
-pub mod proof; // §6 a proof for any number of replicas
-#[cfg(feature = "model-checking")]
-mod steps; // §6 whether the machine takes its steps
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use message::Message;
-pub use policy::{Certificate, Certification, SnapshotRule};
-pub use safeguard::{Safeguard, Safeguards};
-pub use state::{Asked, Replica, Timer};
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, witnesses};
+pub use config::policy::{Certificate, Certification, SnapshotRule};
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use machine::message::Message;
+pub use machine::state::{Asked, Replica, Timer};

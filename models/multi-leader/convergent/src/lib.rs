@@ -5,72 +5,65 @@
 //! replicas converge, and in whether acknowledged updates survive (Shapiro et al. 2011, *Conflict-free
 //! replicated data types*). Document: `spec-docs/multi-leader.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each section of
-//! the protocol.
+//! The tour follows the settings of nodes: operations are delivered in causal order. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `update.rs`: `on_update` turns the request into an event with a new dot and its causal context (the paper's *prepare*), applies
+//!    it, syncs and answers.
+//! 2. `delivery.rs`: `tell` sends it to the neighbours. There `on_events` holds it back until its causes have arrived, and `apply` gives
+//!    it to the key's data type (the paper's *effect*): `register.rs`, `counter.rs`, `set.rs` or `text.rs`.
+//!
+//! # A failure
+//!
+//! No replica waits for another. `gossip.rs`: each says from time to time what it has, and gets what it lacks in `on_have`. A replica
+//! whose disk has forgotten something first merges the states of all others (`doubt.rs`).
+//!
+//! # A read
+//!
+//! `update.rs`: `on_read` answers from this replica's state, with the causal context that a later write can replace.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod event; // §2 updates, as replicas exchange them
-mod state; // §2 state of replicas, volatile and durable
-mod message; // §3 messages
-mod coalesce; // §3 message coalescing
-mod transition; // §4 which handler gets which input
-mod update; // §4 updates at the replica that accepts them
-mod edit; // §4 edits of sets and texts
-mod escrow; // §4 escrow rights of counters
-mod delivery; // §4 delivery of other replicas' updates
-mod gossip; // §4 gossip
-mod collection; // §4 tombstones of sets
-mod doubt; // §4 recovery of a disk that has forgotten updates
-mod topology; // §4 topologies
-mod cell; // §5 content of a key
-mod register; // §5 registers and their conflict resolution
-mod counter; // §5 counters
-mod set; // §5 sets
-mod text; // §5 texts and the order of insertions
-mod difference; // §5 differences for disks
-mod obsolete; // §6 messages that exploration may drop
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §6 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults they are promised
+pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod witnesses; // §6 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §6 predicates of both
-#[cfg(feature = "model-checking")]
-mod elements; // §6 what both ask of sets and texts
-#[cfg(feature = "model-checking")]
-pub mod proof; // §6 a proof for any number of replicas
-#[cfg(feature = "model-checking")]
-mod steps; // §6 whether the machine takes its steps
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use cell::{Cell, Kind};
-pub use coalesce::bytes_of;
-pub use counter::{Counter, Sum};
-pub use difference::CellDifference;
-pub use event::{Between, Change, Event, Stamp};
-pub use message::{Message, Told, Want};
-pub use policy::{
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, witnesses};
+pub use config::policy::{
     Clock, Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule,
     SetRule, TextRule, Ties, Topology,
 };
-pub use register::{Register, Version};
-pub use safeguard::{Safeguard, Safeguards};
-pub use set::Set;
-pub use state::{Answered, Durable, Recovery, Replica, Timer};
-pub use text::{Element, Text};
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use machine::cell::{Cell, Kind};
+pub use machine::coalesce::bytes_of;
+pub use machine::counter::{Counter, Sum};
+pub use machine::difference::CellDifference;
+pub use machine::event::{Between, Change, Event, Stamp};
+pub use machine::message::{Message, Told, Want};
+pub use machine::register::{Register, Version};
+pub use machine::set::Set;
+pub use machine::state::{Answered, Durable, Recovery, Replica, Timer};
+pub use machine::text::{Element, Text};

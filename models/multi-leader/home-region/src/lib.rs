@@ -7,47 +7,52 @@
 //! the latest updates (Bernstein & Goodman 1983, multiversion concurrency control; Du et al. 2014,
 //! *GentleRain*). Document: `spec-docs/multi-leader-home-region.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each section of
-//! the protocol.
+//! The tour follows the settings of nodes. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `step.rs`: `on_request` looks up the key's home, and another region sends the client there.
+//! 2. `update.rs`: `on_update` decides at the home. `make` in `replication.rs` appends the change to the region's own log and syncs.
+//! 3. `replication.rs`: `tell` sends the entry to the other regions, which apply each log in order in `on_entries`.
+//!
+//! # A failure
+//!
+//! The keys of a home that is down take no updates. `on_gossip` and `on_have` repeat the entries that a region lacks. Where a region
+//! may take over, `on_silence` in `relocation.rs` does that, and entries that only the old home had are lost. A region whose disk has
+//! forgotten something first copies from the others (`doubt.rs`).
+//!
+//! # A read
+//!
+//! `read.rs`: `on_read` answers by the policy: `read_at_home`, `read_copy` or `read_snapshot`.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod placement; // §1 initial placement of keys
-mod state; // §2 state of replicas, volatile and durable
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod update; // §4 updates at the home
-mod read; // §4 reads: at the home, from a copy or a snapshot
-mod relocation; // §4 moves of a home, and takeover
-mod replication; // §4 log replication between regions
-mod doubt; // §4 recovery of a disk that has forgotten entries
-mod record; // §5 one key: its home and its versions
-mod obsolete; // §6 messages that exploration may drop
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §6 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults they are promised
-#[cfg(feature = "model-checking")]
-pub mod witnesses; // §6 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §6 predicates of both
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use message::{Message, Told};
-pub use policy::{Disaster, HomeRegion, Homing, ReadRule};
-pub use record::{Record, Stamp};
-pub use safeguard::{Safeguard, Safeguards};
-pub use state::{Answered, Change, Durable, Entry, Recovery, Replica, Settled, Timer};
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, witnesses};
+pub use config::policy::{Disaster, HomeRegion, Homing, ReadRule};
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use machine::message::{Message, Told};
+pub use machine::record::{Record, Stamp};
+pub use machine::state::{Answered, Change, Durable, Entry, Recovery, Replica, Settled, Timer};

@@ -6,53 +6,60 @@
 //! price of waiting for all replicas, and for a coordinator that is down. Document:
 //! `spec-docs/multi-leader-locking.md`.
 //!
-//! The modules are in reading order: configuration, state, messages, and then behaviour, one file for each section of
-//! the protocol.
+//! The tour follows the settings of nodes: wait-die, and locks that last until they are released. Paths are below `machine/`.
+//!
+//! # A write
+//!
+//! 1. `coordinate.rs`: `on_update` asks all replicas for the key's lock. In `lock.rs`, `on_lock` grants it, queues an older
+//!    transaction, or refuses a younger one.
+//! 2. With all locks, `prepare` sends the new value. In `participate.rs`, `on_prepare` syncs it and votes (the first phase).
+//! 3. With all votes, `on_prepared` syncs the decision and sends it. `on_decided` applies it and releases the lock (the second phase).
+//!
+//! # A failure
+//!
+//! `recovery.rs`: `on_repeat` repeats what is unanswered, and a prepared replica asks the coordinator (`on_inquire`). It blocks while
+//! the coordinator is down. A replica whose disk has forgotten something first hears from all others (`doubt.rs`).
+//!
+//! # A read
+//!
+//! `on_read` in `step.rs` answers from this replica, unless the key is prepared: another replica may show the new value already.
+//!
+//! # Rooms
+//!
+//! | Folder | Holds |
+//! |---|---|
+//! | `config/` | policies, settings, safeguards, what nodes run |
+//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
+//! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `scenarios/` | the table of scenarios with their verdicts |
 
-mod policy; // §1 the configuration
-pub mod spelling; // §1 its text form
-mod settings; // §1 its settings by name
-mod deployed; // §1 what nodes run
-mod safeguard; // §1 mechanisms that a model can switch off
-mod state; // §2 state of replicas, volatile and durable
-mod message; // §3 messages
-mod transition; // §4 which handler gets which input
-mod coordinate; // §4 coordinators of two-phase commit
-mod lock; // §4 locks and their queues
-mod participate; // §4 participants of two-phase commit
-mod recovery; // §4 recovery
-mod doubt; // §4 recovery of a disk that has forgotten promises
-mod obsolete; // §6 messages that exploration may drop
+mod config;
+mod machine;
 
 #[cfg(feature = "model-checking")]
-pub mod properties; // §6 properties
+mod check;
 #[cfg(feature = "model-checking")]
-pub mod promises; // §5 under which settings and faults they are promised
+pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod witnesses; // §6 witnesses
-#[cfg(feature = "model-checking")]
-mod judging; // §6 predicates of both
-#[cfg(feature = "model-checking")]
-pub mod proof; // §6 a proof for any number of replicas
-#[cfg(feature = "model-checking")]
-mod steps; // §6 whether the machine takes its steps
-#[cfg(feature = "model-checking")]
-pub mod shown; // §6 what states say about it
-#[cfg(feature = "model-checking")]
-pub mod scenarios; // §7 scenarios with their verdicts
-#[cfg(feature = "model-checking")]
-mod narrate; // §8 the protocol in words
+pub mod scenarios;
 
 #[cfg(feature = "command-line")]
-pub mod family; // §9 its settings and questions on a command line
+pub mod family;
 
 #[cfg(test)]
 mod tests;
 
-pub use message::Message;
-pub use policy::{Conflict, LockLife, Locking, ReadRule};
-pub use safeguard::{Safeguard, Safeguards};
-pub use state::{
+#[cfg(feature = "model-checking")]
+pub use check::{promises, properties, witnesses};
+pub use config::policy::{Conflict, LockLife, Locking, ReadRule};
+pub use config::safeguard::{Safeguard, Safeguards};
+pub use config::spelling;
+pub use machine::message::Message;
+pub use machine::state::{
     Answered, Cell, Change, Durable, Lock, Pending, Prepared, Recovery, Replica, Timer, Told,
     Transaction,
 };
+#[cfg(feature = "model-checking")]
+#[doc(hidden)]
+pub use proof::abstraction as shown;

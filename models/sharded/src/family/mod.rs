@@ -1,7 +1,7 @@
 //! Sharded transactions, on the command line.
 
-use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST};
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST};
 use crate::{Safeguard, Safeguards, Sharded, scenarios};
 use holdfast_cluster::Property;
 use holdfast_contract::consistency::Guarantee;

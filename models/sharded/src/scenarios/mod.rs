@@ -8,8 +8,8 @@ mod crashes;
 mod snapshots;
 
 use super::{CommitRule, ReadRule, Safeguard, Sharded};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{client, read, transact, write};
 use holdfast_cluster::workloads::ON_CALL;
 use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};

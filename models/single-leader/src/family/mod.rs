@@ -2,14 +2,15 @@
 
 pub mod repertoire;
 
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_IS_ANSWERED, ALL_IS_QUIET};
 use crate::proof::REPLICATED_LOG;
+use crate::proof::abstraction;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
-use crate::properties::*;
-use crate::witnesses::{A_READ_IS_ANSWERED, ALL_IS_QUIET};
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule,
-    Safeguard, Safeguards, SingleLeader, scenarios, shown,
+    Safeguard, Safeguards, SingleLeader, scenarios,
 };
 use holdfast_cluster::{Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -122,8 +123,11 @@ impl Protocols for SingleLeader {
 
     const THEOREMS: &'static [&'static Theorem] =
         &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS];
-    const SHOWN: &'static [Shown<Self>] =
-        &[Shown { theorem: &REPLICATED_LOG, scenarios: shown::SCENARIOS, facts: shown::facts }];
+    const SHOWN: &'static [Shown<Self>] = &[Shown {
+        theorem: &REPLICATED_LOG,
+        scenarios: abstraction::SCENARIOS,
+        facts: abstraction::facts,
+    }];
 
     fn theorem(
         &self,
@@ -145,7 +149,7 @@ impl Protocols for SingleLeader {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

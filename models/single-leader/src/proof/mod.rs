@@ -7,6 +7,8 @@
 //! Entries form a tree. One leader writes an epoch, so an entry's epoch and position name its whole prefix. A log is a
 //! path in that tree.
 
+pub mod abstraction;
+mod coverage;
 mod actions;
 pub mod in_sync;
 pub mod joint;

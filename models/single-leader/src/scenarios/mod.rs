@@ -36,8 +36,8 @@ mod waiting;
 mod dataless;
 
 use super::{AckRule, Election, ReadRule, Safeguard, SingleLeader};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{
     add, client, client_with_token, compare_and_set, delete, read, read_anywhere, take, transact,
     write, write_anywhere,

@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
-use crate::doubt::REMINDER;
+use crate::machine::recovery::doubt::REMINDER;
 use crate::{Message, Rejoin, Remembered, SingleLeader, Timer, Visibility};
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::messages::{asked, at, mark, opened};
-use crate::spelling::ELECTIONS;
+use crate::config::spelling::ELECTIONS;
 use crate::{AckRule, Message, ReadRule, Registry, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{
     Epoch, LogEntry, LogMark, Operation, ReplicaId, ReplicaSet, StateMachine, Timestamp,

@@ -9,12 +9,12 @@ use holdfast_cluster::{Address, Verdict};
 use super::Report;
 use crate::ask::Answer;
 use crate::catalog::program;
-use crate::decide::safeguards::sizes_in;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Statement};
+use holdfast_ask::safeguards::sizes_in;
 
 /// The width of an answer: that of the narrowest usual terminal.
 const WIDTH: usize = 80;

@@ -5,11 +5,11 @@ use std::io::Write;
 use holdfast_cluster::Verdict;
 
 use crate::ask::Answer;
-use crate::decide::Decision;
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::{Tone, steps, styled};
 use crate::verdict::{Finding, Statement, Status};
+use holdfast_ask::Decision;
 
 pub(super) fn table(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
     let width = answers.iter().map(|answer| answer.name().len()).max().unwrap_or_default();

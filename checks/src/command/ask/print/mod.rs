@@ -11,18 +11,18 @@ use std::time::{Duration, Instant};
 
 use holdfast_contract::consistency::Guarantee;
 
-use super::cure::{Cure, Search};
 use super::options::{Format, Options};
 use super::promise::says;
 use super::words::Words;
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
-use crate::decide::Decision;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Fitted, Tone, styled};
 use crate::schedule::Resources;
 use crate::verdict::{Kind, Statement, Status};
+use holdfast_ask::Decision;
+use holdfast_ask::advice::{Cure, Search};
 
 /// The results, with the options for their output.
 pub(super) struct Report<'a> {
@@ -142,7 +142,7 @@ impl Report<'_> {
         let Self { family, resources, options, .. } = *self;
         let violated_in = self.decision.violated_in(property).filter(|_| !options.no_advice)?;
         let until = Instant::now() + self.time_for_a_cure;
-        (self.cure)(Search { family, property, violated_in, resources, until })
+        (self.cure)(Search::new(family, (property, violated_in), resources, until))
     }
 
     /// The rank of a property; 0 is the most important.

@@ -1,7 +1,7 @@
 //! Certification on the command line.
 
-use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Certification, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 use holdfast_contract::consistency::Guarantee;
@@ -84,7 +84,7 @@ impl Protocols for Certification {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

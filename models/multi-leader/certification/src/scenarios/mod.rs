@@ -12,8 +12,8 @@ mod order;
 mod reads;
 
 use super::{Certificate, Certification, Safeguard, SnapshotRule};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{
     add, client, client_with_token, compare_and_set, delete, read, take, transact, write,
 };

@@ -1,7 +1,7 @@
 //! Replicas that converge, on the command line.
 
-use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::Property;
 
@@ -130,7 +130,7 @@ impl Protocols for Convergent {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

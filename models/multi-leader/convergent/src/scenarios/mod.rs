@@ -18,8 +18,8 @@ mod tombstones;
 mod typing;
 
 use super::{Clock, Convergent, CounterRule, Delivery, RegisterRule, Safeguard, Ties};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{
     add, client, client_with_context, compare_and_set, delete, read, read_anywhere, take, write,
     write_anywhere,

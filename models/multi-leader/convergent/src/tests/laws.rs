@@ -4,8 +4,8 @@
 use proptest::prelude::*;
 
 use super::bench::{Bench, add, erase, exclude, include, insert, key};
-use crate::collection::note_removal;
-use crate::set::Memory;
+use crate::machine::collection::note_removal;
+use crate::machine::set::Memory;
 use crate::{
     Cell, Clock, Convergent, CounterRule, Delivery, Kind, Propagation, RegisterRule, SetRule,
     TextRule, Ties,

@@ -214,7 +214,7 @@ proptest! {
     #[cfg(feature = "model-checking")]
     #[test]
     fn runs_stay_contiguous_after_any_insertions_and_erasures(acts in acts()) {
-        use crate::elements::{runs_backwards, runs_forwards};
+        use crate::check::elements::{runs_backwards, runs_forwards};
         for rule in BOTH {
             for replica in edited(rule, &acts) {
                 let text = replica.cell().text;

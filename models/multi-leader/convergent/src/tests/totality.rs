@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::bench::{Bench, Updates};
-use crate::spelling::REGISTER_RULES;
+use crate::config::spelling::REGISTER_RULES;
 use crate::{Between, Change, Convergent, Delivery, Event, Message, Stamp, Sum, Timer, Told, Want};
 use holdfast_contract::vocabulary::Outcome;
 

@@ -1,7 +1,7 @@
 //! Home regions on the command line.
 
-use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::{Property, Session};
 
@@ -82,7 +82,7 @@ impl Protocols for HomeRegion {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -14,8 +14,8 @@ mod reads;
 mod silence;
 
 use super::{Disaster, HomeRegion, Homing, ReadRule, Safeguard};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{
     add, add_anywhere, client, client_with_token, compare_and_set, delete, read, write,
 };

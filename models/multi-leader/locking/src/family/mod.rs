@@ -1,9 +1,10 @@
 //! Two-phase commit with locks, on the command line.
 
+use crate::check::properties::*;
+use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::proof::TWO_PHASE_LOCKING;
-use crate::properties::*;
-use crate::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
-use crate::{Locking, Safeguard, Safeguards, scenarios, shown};
+use crate::proof::abstraction;
+use crate::{Locking, Safeguard, Safeguards, scenarios};
 use holdfast_cluster::Property;
 
 use holdfast_cluster::Promise;
@@ -43,8 +44,11 @@ impl Protocols for Locking {
     holdfast_family::layout!(Locking::wait_die(replicas));
 
     const THEOREMS: &'static [&'static Theorem] = &[&TWO_PHASE_LOCKING];
-    const SHOWN: &'static [Shown<Self>] =
-        &[Shown { theorem: &TWO_PHASE_LOCKING, scenarios: shown::SCENARIOS, facts: shown::facts }];
+    const SHOWN: &'static [Shown<Self>] = &[Shown {
+        theorem: &TWO_PHASE_LOCKING,
+        scenarios: abstraction::SCENARIOS,
+        facts: abstraction::facts,
+    }];
     const NAME: &'static str = "multi-leader-locking";
     const ALIASES: &'static [&'static str] = &["locking", "2pc", "two-phase-commit"];
     const HEADING: &'static str = "Rules";
@@ -90,7 +94,7 @@ impl Protocols for Locking {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::promises::PROMISES
+        crate::check::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

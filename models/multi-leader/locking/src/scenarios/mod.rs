@@ -12,8 +12,8 @@ mod queues;
 mod reads;
 
 use super::{Conflict, LockLife, Locking, ReadRule, Safeguard};
-use crate::properties::*;
-use crate::witnesses::*;
+use crate::check::properties::*;
+use crate::check::witnesses::*;
 use holdfast_cluster::script::{add, add_anywhere, client, compare_and_set, delete, read, write};
 use holdfast_cluster::workloads::{
     ADD_ANYWHERE, ALL_SORTS, PACKET, THREE_COUNT, TWO_COUNT, WRITE_AND_READ_TWICE,

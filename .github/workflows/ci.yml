@@ -1,0 +1,21 @@
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The released API and the changed handlers are found in the history.
+          fetch-depth: 0
+      - run: rustup update stable
+      - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - run: .ci/run
+        env:
+          BASE: ${{ github.event.pull_request.base.sha }}

@@ -1,0 +1,239 @@
+//! The nearest change of a configuration with which it keeps a promise. Each is tried by exploring.
+
+use std::time::{Duration, Instant};
+
+use holdfast_contract::consistency::Guarantee;
+use holdfast_products::{Change, Chosen, Product};
+
+use crate::Decision;
+use holdfast_family::ask::Workload;
+use holdfast_family::catalog::{Configuration, Family};
+use holdfast_family::error::Failure;
+use holdfast_family::explore::{Sought, Supervisor};
+use holdfast_family::family::Setting;
+use holdfast_family::schedule::Resources;
+use holdfast_family::situations::Way;
+use holdfast_family::verdict::Kind;
+
+/// The settings that decide a promise about updates, in the order in which people think of them.
+const OF_UPDATES: [&str; 12] = [
+    "ack",
+    "ack-timeout",
+    "ack-means",
+    "persistence",
+    "eviction",
+    "election",
+    "truncation",
+    "versions",
+    "register",
+    "w",
+    "agreement",
+    "deletion",
+];
+/// The same for a promise about reads.
+const OF_READS: [&str; 10] = [
+    "read",
+    "snapshot",
+    "visibility",
+    "write-back",
+    "r",
+    "w",
+    "versions",
+    "agreement",
+    "ack-means",
+    "ack",
+];
+
+/// The witness that a write has ended.
+const ACKNOWLEDGED: &str = "an-update-is-acknowledged";
+
+/// The time limit for showing that one change does not help.
+const SHORT: Duration = Duration::from_millis(300);
+
+/// A change with which the promise is kept.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Cure {
+    /// The changes, as their configuration writes them.
+    pub written: Vec<String>,
+    /// What they cost, as far as that is known.
+    pub costs: Vec<String>,
+}
+
+/// The search for a cure.
+pub struct Search<'a> {
+    family: &'a Family,
+    /// The broken promise.
+    property: &'static str,
+    /// A world in which it is violated.
+    violated_in: &'a Workload,
+    resources: &'a Resources,
+    /// When to give up.
+    until: Instant,
+}
+
+impl<'a> Search<'a> {
+    /// A search for changes with which `family` keeps `property`, which is violated in a world. It gives up at `until`.
+    #[must_use]
+    pub const fn new(
+        family: &'a Family,
+        (property, violated_in): (&'static str, &'a Workload),
+        resources: &'a Resources,
+        until: Instant,
+    ) -> Self {
+        Self { family, property, violated_in, resources, until }
+    }
+
+    /// The change of one setting that costs least, among those that are proved or decided in time.
+    pub fn one_setting(&self, configuration: &Configuration) -> Option<Cure> {
+        let price = self.price(configuration);
+        if let Ok(safe) = configuration.with_usual("without")
+            && safe != *configuration
+            && self.keeps(&safe)
+        {
+            let written = vec!["keep all safeguards, by leaving out --without".to_owned()];
+            return Some(Cure { written, costs: Vec::new() });
+        }
+        let neighbours: Vec<_> = configuration.neighbours();
+        let settings: &[&str] =
+            if Guarantee::called(self.property).is_some() { &OF_READS } else { &OF_UPDATES };
+        settings.iter().find_map(|setting| {
+            let changes = neighbours.iter().filter(|(change, _)| change.flag == *setting);
+            let mut changes: Vec<_> = changes
+                .filter(|(_, other)| self.may_keep(other))
+                .map(|(change, other)| (self.price(other), change, other))
+                .collect();
+            changes.sort_by_key(|(price, ..)| *price);
+            let (new, change, _) =
+                changes.into_iter().find(|(.., other)| self.is_decided_so(other))?;
+            let written = vec![format!("--{} {}", change.flag, change.value)];
+            Some(Cure { written, costs: new.above(price).into_iter().collect() })
+        })
+    }
+
+    /// The cheapest change of a product's settings, or the fewest changes that help together.
+    pub fn of_product(
+        &self,
+        product: &Product,
+        chosen: &Chosen<'_>,
+        configured: impl Fn(&Chosen<'_>) -> Result<Configuration, Failure>,
+    ) -> Option<Cure> {
+        let changes = product.changes(chosen);
+        let keeps = |some: &[&Change]| {
+            let changed = some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change));
+            configured(&changed).is_ok_and(|configuration| self.keeps(&configuration))
+        };
+        let mut some: Vec<_> = changes.iter().collect();
+        if let Some(change) = changes.iter().find(|change| keeps(&[*change])) {
+            some = vec![change];
+        } else if some.len() < 2 || !keeps(&some) {
+            return None;
+        } else {
+            // The costliest come last.
+            for at in (0..some.len()).rev() {
+                let mut fewer = some.clone();
+                fewer.remove(at);
+                if keeps(&fewer) {
+                    some = fewer;
+                }
+            }
+        }
+        let written = some.iter().map(|change| change.written.clone()).collect();
+        let mut costs: Vec<String> = Vec::new();
+        for change in some {
+            if !costs.contains(&change.cost) {
+                costs.push(change.cost.clone());
+            }
+        }
+        Some(Cure { written, costs })
+    }
+
+    /// Whether `configuration` keeps the promise, as far as it can be decided in time.
+    pub fn keeps(&self, configuration: &Configuration) -> bool {
+        self.may_keep(configuration) && self.is_decided_so(configuration)
+    }
+
+    /// The same for a configuration that [may keep](Self::may_keep) it.
+    fn is_decided_so(&self, configuration: &Configuration) -> bool {
+        let decision = Decision::about(self.family, configuration, &[self.property]);
+        decision.is_ok_and(|mut decision| {
+            decision.run(self.until.saturating_duration_since(Instant::now()), self.resources);
+            decision.holds(self.property)
+        })
+    }
+
+    /// Whether `configuration` is worth deciding. A proof takes no time, so it counts after the time is over, too.
+    fn may_keep(&self, configuration: &Configuration) -> bool {
+        let has_time = Instant::now() < self.until;
+        self.is_proved(configuration) || has_time && !self.is_violated_again(configuration)
+    }
+
+    fn is_proved(&self, configuration: &Configuration) -> bool {
+        configuration.proved().iter().any(|(name, _)| *name == self.property)
+    }
+
+    /// Whether the promise is broken in the same world.
+    fn is_violated_again(&self, configuration: &Configuration) -> bool {
+        let Workload { environment, clients, .. } = *self.violated_in;
+        let way = Way { scenario: "", property: self.property, environment, clients };
+        let decision = configuration.tried(&[way]);
+        decision.is_ok_and(|worlds| {
+            let mut decision = Decision::of(worlds, &[self.property]);
+            decision.run(SHORT, self.resources);
+            decision.is_violated(self.property)
+        })
+    }
+
+    /// What a request takes, as far as the model shows it.
+    fn price(&self, configuration: &Configuration) -> Price {
+        let last = Setting::replicas(&configuration.settings()).unwrap_or(1) - 1;
+        let while_down = configuration.with("down", &last.to_string()).ok();
+        let never_ends = |down| self.steps_to(Some(ACKNOWLEDGED), &down).is_none();
+        Price {
+            waits: last > 0 && while_down.is_none_or(never_ends),
+            steps: self.steps_to(None, configuration).ok_or(Unanswered),
+            is_unproved: !self.is_proved(configuration),
+        }
+    }
+
+    /// The number of steps to the `preferred` witness, or else to the first: an answered read, where clients read.
+    fn steps_to(&self, preferred: Option<&str>, configuration: &Configuration) -> Option<u16> {
+        let worlds = configuration.own_worlds(&[self.property]).ok()?;
+        let world = worlds.first()?;
+        let witnesses = world.statements.iter().enumerate();
+        let witnesses = witnesses.filter(|(_, statement)| statement.kind == Kind::Witness);
+        let (index, _) = witnesses.min_by_key(|(_, witness)| Some(witness.name) != preferred)?;
+        let supervisor = Supervisor::new(self.resources.memory);
+        let sought = Sought::Nearest(vec![index]);
+        let found = world.cluster.explore(&sought, 1, &supervisor.watch(SHORT));
+        u16::try_from(found.traces.get(index)?.as_ref()?.steps()).ok()
+    }
+}
+
+/// A request is not answered in the world that is explored for it. That costs more than any number of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Unanswered;
+
+/// What a request takes. The cheapest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Price {
+    /// Whether a write waits while a replica is down.
+    waits: bool,
+    /// The steps until it is answered.
+    steps: Result<u16, Unanswered>,
+    /// Of two changes that cost the same, the one with a proof is better.
+    is_unproved: bool,
+}
+
+impl Price {
+    /// The difference from a lower price, in words.
+    fn above(self, other: Self) -> Option<String> {
+        let more = self.steps.and_then(|own| Ok(own.saturating_sub(other.steps?))).unwrap_or(0);
+        match (self.waits && !other.waits, more) {
+            (true, _) => Some("writes wait while a replica is down".to_owned()),
+            (false, 0) => None,
+            (false, 1) => Some("a request waits for 1 more step".to_owned()),
+            (false, more) => Some(format!("a request waits for {more} more steps")),
+        }
+    }
+}

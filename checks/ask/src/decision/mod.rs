@@ -1,0 +1,272 @@
+//! Decides properties of a configuration: violated, with a trace; kept, in worlds that were explored to their end; or
+//! open, with the worlds that were not.
+//!
+//! A scenario that violates a property is a known way to do so. The worlds made for the configuration and those of the
+//! known ways decide. They are explored a few at a time, so that the number of threads changes no answer.
+
+mod alike;
+mod race;
+mod rounds;
+
+use std::collections::BTreeSet;
+
+use holdfast_cluster::Verdict;
+use holdfast_contract::consistency::Guarantee;
+use holdfast_family::proved::Proved;
+
+use crate::safeguards;
+use crate::ways::ways;
+use alike::{Alike, decides};
+use holdfast_family::ask::{Answer, Workload, answers_of};
+use holdfast_family::catalog::{Configuration, Family};
+use holdfast_family::error::Failure;
+use holdfast_family::explore::Cause;
+use holdfast_family::situations::Way;
+use holdfast_family::verdict::{Finding, Judgement, Kind, Status};
+
+/// A question about some properties of a configuration, with the worlds that decide it.
+#[derive(Debug)]
+pub struct Decision {
+    wanted: Vec<&'static str>,
+    worlds: Vec<Workload>,
+    judgements: Vec<Option<Judgement>>,
+    /// Which worlds decide the same.
+    alike: Alike,
+    /// With how many replicas the worlds were made, if they are fewer than asked about.
+    fewer: Option<u8>,
+    violated: BTreeSet<&'static str>,
+    /// What needs no exploring.
+    proved: Vec<Proved>,
+    /// The promise without which the others are worth a first look only.
+    first: Option<&'static str>,
+}
+
+impl Decision {
+    /// The question whether `configuration` keeps `properties`, in the worlds made for it and on all known ways to
+    /// violate them.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn about(
+        family: &Family,
+        configuration: &Configuration,
+        properties: &[&'static str],
+    ) -> Result<Self, Failure> {
+        let proved = configuration.proved();
+        let open =
+            properties.iter().filter(|name| proved.iter().all(|(proved, _)| proved != *name));
+        let open: Vec<_> = open.copied().collect();
+        let decision = if open.is_empty() {
+            Self::of(Vec::new(), properties)
+        } else {
+            Self::except(family, configuration, &open, None)?
+        };
+        Ok(Self { wanted: properties.to_vec(), ..decision }.knowing(configuration))
+    }
+
+    /// The same question, with what is proved of `configuration`.
+    pub fn knowing(self, configuration: &Configuration) -> Self {
+        Self { proved: configuration.proved(), ..self }
+    }
+
+    /// The same question, which ends with a first look at the others if `property` is violated: clients that read later
+    /// miss what was lost.
+    #[must_use]
+    pub fn first(self, property: &'static str) -> Self {
+        Self { first: Some(property), ..self }
+    }
+
+    /// Whether it ended because the first promise is violated.
+    #[must_use]
+    pub fn ended_early(&self) -> bool {
+        self.first.is_some_and(|property| self.is_violated(property))
+    }
+
+    /// The name of the theorem by which `property` holds for any number of replicas.
+    #[must_use]
+    pub fn theorem(&self, property: &str) -> Option<&'static str> {
+        self.proved.iter().find(|(name, _)| *name == property).map(|(_, theorem)| theorem.name)
+    }
+
+    /// The same without the ways that the scenario `except` shows.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn except(
+        family: &Family,
+        configuration: &Configuration,
+        properties: &[&'static str],
+        except: Option<&str>,
+    ) -> Result<Self, Failure> {
+        let mut ways = ways(family, properties);
+        ways.retain(|way| Some(way.scenario) != except);
+        Self::on(&ways, configuration, properties, except.is_none().then_some(family))
+    }
+
+    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where the scenarios of
+    /// `family` show what its missing safeguards are for.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn on(
+        ways: &[Way],
+        configuration: &Configuration,
+        properties: &[&'static str],
+        family: Option<&Family>,
+    ) -> Result<Self, Failure> {
+        let enough = configuration.with_enough_replicas();
+        let fewer = enough.as_ref().map(|(count, _)| *count);
+        let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
+        let other_sizes = match family {
+            Some(family) => safeguards::worlds(family, configuration, properties)?,
+            None => Vec::new(),
+        };
+        let mut worlds = configuration.own_worlds(properties)?;
+        worlds.extend(configuration.tried(ways)?);
+        Ok(Self { fewer, ..Self::with_others(other_sizes, worlds, properties) })
+    }
+
+    /// The question whether `properties` are kept in `worlds`.
+    #[must_use]
+    pub fn of(worlds: Vec<Workload>, properties: &[&'static str]) -> Self {
+        Self::with_others(Vec::new(), worlds, properties)
+    }
+
+    /// The same, also in worlds of configurations with `other` sizes.
+    fn with_others(other: Vec<Workload>, worlds: Vec<Workload>, wanted: &[&'static str]) -> Self {
+        let first = other.len();
+        let worlds: Vec<_> = other.into_iter().chain(worlds).collect();
+        Self {
+            wanted: wanted.to_vec(),
+            alike: Alike::of(&worlds, first),
+            fewer: None,
+            judgements: vec![None; worlds.len()],
+            worlds,
+            violated: BTreeSet::new(),
+            proved: Vec::new(),
+            first: None,
+        }
+    }
+
+    /// Whether world `index` was explored to its end, or another one that decides the same.
+    fn is_over(&self, index: usize) -> bool {
+        self.alike.deciding[index].iter().any(|world| {
+            let judgement = self.judgements[*world].as_ref();
+            judgement.is_some_and(|judgement| judgement.truncated().is_none())
+        })
+    }
+
+    /// With how many replicas it was explored, if they are fewer than asked about.
+    #[must_use]
+    pub const fn fewer(&self) -> Option<u8> {
+        self.fewer
+    }
+
+    /// The explored worlds with their results, each once.
+    pub fn found(&self) -> impl Iterator<Item = (&Workload, &Judgement)> {
+        let worlds = self.worlds.iter().zip(&self.judgements).enumerate();
+        worlds.filter_map(|(index, (world, judgement))| {
+            let judgement = judgement.as_ref()?;
+            let is_done_elsewhere = judgement.truncated().is_some() && self.is_over(index);
+            (!is_done_elsewhere).then_some((world, judgement))
+        })
+    }
+
+    /// One answer for each property.
+    #[must_use]
+    pub fn answers(&self) -> Vec<Answer<'_>> {
+        let mut answers = answers_of(self.found());
+        answers.retain(|answer| {
+            let statement = &answer.judged.statement;
+            self.wanted.contains(&statement.name) || statement.kind == Kind::Witness
+        });
+        answers
+    }
+
+    /// The properties that the question is about.
+    #[must_use]
+    pub fn wanted(&self) -> &[&'static str] {
+        &self.wanted
+    }
+
+    /// The number of worlds.
+    #[must_use]
+    pub const fn worlds(&self) -> usize {
+        self.worlds.len()
+    }
+
+    /// Whether `property` is proved, or any world judges it.
+    #[must_use]
+    pub fn judges(&self, property: &str) -> bool {
+        let mut judged = self.worlds.iter().flat_map(|world| &world.statements);
+        self.theorem(property).is_some() || judged.any(|statement| statement.name == property)
+    }
+
+    /// The world with the shortest trace to a violation of `property`.
+    #[must_use]
+    pub fn violated_in(&self, property: &str) -> Option<&Workload> {
+        let steps = |judgement: &Judgement| {
+            let mut judged = judgement.judged.iter();
+            let judged = judged.find(|judged| judged.statement.name == property)?;
+            match judged.finding {
+                Finding::Decided(Verdict::Violated { steps }) => Some(steps),
+                Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided => None,
+            }
+        };
+        let violated = self.found().filter_map(|(world, found)| Some((steps(found)?, world)));
+        violated.min_by_key(|(steps, _)| *steps).map(|(_, world)| world)
+    }
+
+    /// Whether `property` is violated.
+    #[must_use]
+    pub fn is_violated(&self, property: &str) -> bool {
+        self.violated.contains(property)
+    }
+
+    /// Whether `property` holds: it is proved, or every world was explored to its end, and some put it to the test.
+    #[must_use]
+    pub fn holds(&self, property: &str) -> bool {
+        if self.theorem(property).is_some() && !self.is_violated(property) {
+            return true;
+        }
+        let answers = self.answers();
+        let answer = answers.iter().find(|answer| answer.judged.statement.name == property);
+        !self.is_violated(property)
+            && !self.is_open(property)
+            && answer
+                .is_some_and(|answer| answer.status() == Status::Fine && !answer.is_not_asked())
+    }
+
+    /// Whether a world that could violate `property` was not explored to its end.
+    pub fn is_open(&self, property: &str) -> bool {
+        self.missing(property).next().is_some()
+    }
+
+    /// The worlds that could violate `property` and were not explored to their end, with the reason.
+    pub fn missing(&self, property: &str) -> impl Iterator<Item = (&Workload, Cause)> {
+        let is_proved = self.theorem(property).is_some();
+        let open = (0..self.worlds.len()).filter(move |index| !is_proved && !self.is_over(*index));
+        open.filter_map(move |index| {
+            let world = &self.worlds[index];
+            let mut judged = world.statements.iter();
+            let judges = judged.any(|judged| judged.name == property && decides(world, judged));
+            let judgement = self.judgements[index].as_ref();
+            let cause = judgement.and_then(Judgement::truncated).unwrap_or(Cause::Time);
+            judges.then_some((world, cause))
+        })
+    }
+
+    /// The scenarios that show how to violate one of the properties, in worlds that were explored to their end.
+    #[must_use]
+    pub fn ways(&self) -> BTreeSet<&'static str> {
+        let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());
+        over.flat_map(|(world, _)| world.ways.iter().copied()).collect()
+    }
+}
+
+/// All properties that a question about `family` can name.
+pub fn properties(family: &Family) -> Vec<&'static str> {
+    let own = family.properties.iter().map(|statement| statement.name);
+    let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
+    own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
+}

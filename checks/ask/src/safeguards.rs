@@ -1,0 +1,80 @@
+//! Safeguards that are off: asked about first where their own scenarios show what they are for, in logs and messages of
+//! the same sizes.
+
+use holdfast_cluster::{Environment, Verdict};
+
+use super::ways::ways_of;
+use holdfast_family::ask::Workload;
+use holdfast_family::catalog::{Configuration, Entry, Family};
+use holdfast_family::error::Failure;
+use holdfast_family::family::Setting;
+
+/// Settings that say how much there is of something. A safeguard often matters only with few of them.
+const SIZES: [&str; 4] = ["replicas", "batch", "compact-after", "compact-keeping"];
+
+/// The scenarios without the same safeguards as `configuration`.
+fn scenarios<'a>(
+    family: &'a Family,
+    configuration: &Configuration,
+) -> impl Iterator<Item = &'a Entry> {
+    let settings = configuration.settings().into_iter();
+    let off: Vec<_> =
+        settings.filter(|one| one.flag == "without").map(|setting| setting.value).collect();
+    family.entries().filter(move |entry| !off.is_empty() && entry.without == off)
+}
+
+/// The properties that the scenarios of the missing safeguards violate.
+pub fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static str> {
+    let claims = scenarios(family, configuration).flat_map(|entry| &entry.claims);
+    let violated = claims.filter(|(_, verdict)| matches!(verdict, Verdict::Violated { .. }));
+    violated.map(|(statement, _)| statement.name).collect()
+}
+
+/// The sizes in `entry` that `configuration` leaves open.
+fn sizes(entry: &Entry, configuration: &Configuration) -> Vec<Setting> {
+    let chosen = configuration.settings();
+    let usual = |flag| configuration.with_usual(flag).is_ok_and(|usual| usual == *configuration);
+    let sizes = entry.settings.iter().filter(|setting| SIZES.contains(&setting.flag));
+    sizes.filter(|setting| !chosen.contains(setting) && usual(setting.flag)).cloned().collect()
+}
+
+/// The sizes with which the world called `name` was explored, if they are those of a safeguard's scenario.
+pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
+    let mut entries = scenarios(family, configuration);
+    let entry = entries.find(|entry| entry.name == name);
+    entry.map_or_else(Vec::new, |entry| sizes(entry, configuration))
+}
+
+/// The worlds in which the missing safeguards of `configuration` matter to `properties`.
+///
+/// # Errors
+/// If a limit names a replica that does not exist.
+pub(crate) fn worlds(
+    family: &Family,
+    configuration: &Configuration,
+    properties: &[&'static str],
+) -> Result<Vec<Workload>, Failure> {
+    let mut worlds = Vec::new();
+    for entry in scenarios(family, configuration) {
+        let sizes = sizes(entry, configuration).into_iter();
+        let mut like_it = configuration.clone();
+        for Setting { flag, value } in sizes {
+            // A size that does not fit the other settings is left out.
+            like_it = like_it.with(flag, &value).unwrap_or(like_it);
+        }
+        let mut ways = ways_of(entry, properties);
+        for way in &mut ways {
+            // Some leaders lead again after a crash. Where they do not, another replica has to take over.
+            let environment = &mut way.environment;
+            if environment.faults.allows_crashes() && environment.faults.suspicions == 0 {
+                environment.faults.suspicions = 1;
+                environment.suspecting = Environment::CALM.suspecting;
+            }
+        }
+        worlds.extend(like_it.tried(&ways)?);
+        if like_it != *configuration {
+            worlds.extend(configuration.tried(&ways)?);
+        }
+    }
+    Ok(worlds)
+}

@@ -1,0 +1,184 @@
+//! Known ways to violate a property: one for each scenario that shows it, with the faults and requests that the
+//! shortest trace takes.
+//!
+//! Searching for these traces takes as long as a question may, so they are kept in a table. A row that no longer leads
+//! to the violation is searched for again, so an old table costs time, and no truth.
+
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+use std::str::FromStr;
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use holdfast_cluster::{Address, Client, Environment, FaultBudget, NetworkKind, Subject, Verdict};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::ReplicaSet;
+
+use super::stale::StaleRead;
+use holdfast_family::catalog::{Entry, Family, entries};
+use holdfast_family::explore::{Shrunk, Sought, Supervisor, Trace};
+use holdfast_family::family::Setting;
+use holdfast_family::situations::Way;
+use holdfast_family::verdict::Kind;
+
+/// The most requests in a way that shows a weaker guarantee violated, and is tried for a stronger one, too. Longer ones
+/// take longest to explore, and a stronger guarantee has shorter ways.
+const MOST_REQUESTS: usize = 3;
+
+/// The time limit for a trace that the table lacks.
+const TIME: Duration = Duration::from_secs(10);
+/// The memory limit for it.
+const MEMORY: u64 = 2 << 30;
+
+/// For each scenario and property, the shortest trace to the violation. Written by `check ask ways`.
+static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
+    let rows = include_str!("ways.tsv").lines().filter_map(|row| {
+        let mut fields = row.split('\t');
+        let place = (fields.next()?, fields.next()?);
+        let steps = fields.next()?.split(' ').map(usize::from_str).collect::<Result<_, _>>();
+        Some((place, steps.ok()?))
+    });
+    rows.collect()
+});
+
+/// The known ways to violate `properties`, the shortest first. Those that need no copies of messages come again at the
+/// end, on a network that makes copies: which of the two has fewer states depends on the configuration.
+pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
+    let mut found: Vec<_> =
+        family.entries().flat_map(|entry| steps_of(entry, properties)).collect();
+    found.sort_by_key(|(steps, _)| *steps);
+    let ways: Vec<_> = found.into_iter().map(|(_, way)| way).collect();
+    let once = ways.iter().filter(|way| way.environment.network == NetworkKind::AtMostOnce);
+    let twins = once.map(|way| {
+        let environment = Environment { network: NetworkKind::Datagram, ..way.environment };
+        Way { environment, ..way.clone() }
+    });
+    ways.iter().cloned().chain(twins).collect()
+}
+
+/// The ways that one scenario shows.
+pub(super) fn ways_of(entry: &Entry, properties: &[&'static str]) -> Vec<Way> {
+    steps_of(entry, properties).into_iter().map(|(_, way)| way).collect()
+}
+
+/// The ways that one scenario shows, each with its number of steps.
+fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
+    let guarantees: Vec<_> = properties.iter().filter_map(|name| Guarantee::called(name)).collect();
+    let mut found = Vec::new();
+    for (index, steps) in violated(entry) {
+        let (statement, _) = entry.claims[index];
+        let wanted = properties.iter().filter(|wanted| implies(wanted, statement.name));
+        let wanted: Vec<_> = wanted.copied().collect();
+        let may_be_stale = statement.name == Guarantee::Linearizable.name();
+        let weaker = if may_be_stale { &guarantees[..] } else { &[] };
+        if wanted.is_empty() && weaker.is_empty() {
+            continue;
+        }
+        let Some((environment, clients)) = smallest(entry, index) else { continue };
+        let requests = clients.iter().map(|client| client.script.len()).sum::<usize>();
+        let is_short = requests <= MOST_REQUESTS;
+        let way = |property| Way { scenario: entry.name, property, environment, clients };
+        let wanted = wanted.into_iter().filter(|name| is_short || *name == statement.name);
+        found.extend(wanted.map(|property| (steps, way(property))));
+        let Some(stale) = StaleRead::of(clients) else { continue };
+        for guarantee in weaker {
+            let way = |clients| (steps, Way { clients, ..way(guarantee.name()) });
+            found.extend(stale.against(*guarantee).map(way));
+        }
+    }
+    found
+}
+
+/// The properties that `entry` violates, each with the number of steps.
+pub fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
+    entry.claims.iter().enumerate().filter_map(|(index, (_, verdict))| match verdict {
+        Verdict::Violated { steps } => Some((index, *steps)),
+        Verdict::Holds | Verdict::Reached | Verdict::Unreachable => None,
+    })
+}
+
+/// Whether `wanted` is violated wherever `violated` is.
+fn implies(wanted: &str, violated: &str) -> bool {
+    let both = Guarantee::called(wanted).zip(Guarantee::called(violated));
+    wanted == violated || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
+}
+
+/// The smallest world in which `entry` violates its property `index`.
+fn smallest(entry: &Entry, index: usize) -> Option<(Environment, &'static [Client])> {
+    let (statement, _) = entry.claims[index];
+    // What comes true in the end depends on faults and repetitions that its trace does not show.
+    if statement.kind == Kind::Liveness || entry.subjects[index] == Subject::Rest {
+        return Some((spared(entry, entry.environment), entry.clients));
+    }
+    let retraced = |path: &Vec<usize>| entry.cluster.retrace(path, index);
+    let known = TRACES.get(&(entry.name, statement.name)).and_then(retraced);
+    let trace = known.or_else(|| retraced(&searched(entry, index)?))?;
+    let Shrunk { mut environment, clients, .. } = entry.cluster.shrunk(&trace.path)?;
+    // Copies of messages multiply the states, and most violations need none.
+    let is_repeated = environment.faults.repeats == FaultBudget::UNLIMITED || has_copies(&trace);
+    if environment.network == NetworkKind::Datagram && !is_repeated {
+        environment.network = NetworkKind::AtMostOnce;
+    }
+    // A controller has another number beside more replicas, so where it acts, any participant may.
+    let (acting, replicas) = (acting(&trace), Setting::replicas(&entry.settings));
+    let is_by_replicas = acting.iter().all(|id| replicas.is_none_or(|count| id.0 < count));
+    if environment.faults.suspicions > 0 {
+        environment.suspecting = if is_by_replicas {
+            environment.suspecting.intersection(acting)
+        } else {
+            Environment::CALM.suspecting
+        };
+    }
+    Some((spared(entry, environment), clients))
+}
+
+/// The replicas that do something by themselves, such as to suspect another one.
+fn acting(trace: &Trace) -> ReplicaSet {
+    let alone = trace.story.moments.iter().filter(|moment| moment.arrow.is_none());
+    let places = alone.filter_map(|moment| match moment.place? {
+        Address::Replica(replica) => Some(replica),
+        Address::Client(_) => None,
+    });
+    places.collect()
+}
+
+/// Whether a message arrives twice.
+fn has_copies(trace: &Trace) -> bool {
+    let mut arrived = trace.story.moments.iter().filter_map(|moment| moment.arrow.as_ref());
+    let mut known = Vec::new();
+    arrived.any(|arrow| {
+        let is_known = known.contains(&arrow);
+        known.push(arrow);
+        is_known
+    })
+}
+
+/// `environment` without spared participants that are no replicas, such as a controller: another configuration has
+/// replicas with their numbers.
+fn spared(entry: &Entry, environment: Environment) -> Environment {
+    let Some(count) = Setting::replicas(&entry.settings) else { return environment };
+    let spared = environment.spared.iter().filter(|id| id.0 < count).collect();
+    Environment { spared, ..environment }
+}
+
+/// The shortest trace to the violation of property `index`.
+fn searched(entry: &Entry, index: usize) -> Option<Vec<usize>> {
+    let supervisor = Supervisor::new(MEMORY);
+    let found = entry.cluster.explore(&Sought::Nearest(vec![index]), 1, &supervisor.watch(TIME));
+    found.traces.into_iter().nth(index).flatten().map(|trace| trace.path)
+}
+
+/// Writes the table.
+pub fn write(families: &[Family], out: &mut dyn Write) -> io::Result<()> {
+    for entry in entries(families) {
+        for (index, _) in violated(entry) {
+            let property = entry.claims[index].0.name;
+            let known = TRACES.get(&(entry.name, property));
+            let known = known.filter(|path| entry.cluster.retrace(path, index).is_some());
+            let Some(path) = known.cloned().or_else(|| searched(entry, index)) else { continue };
+            let steps: Vec<_> = path.iter().map(ToString::to_string).collect();
+            writeln!(out, "{}\t{property}\t{}", entry.name, steps.join(" "))?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,11 @@
+//! Values in text: JSON and EDN, what languages print, times, and SQL.
+
+pub(crate) mod atoms;
+pub(crate) mod cells;
+pub(crate) mod dates;
+pub(crate) mod notation;
+pub(crate) mod parts;
+pub(crate) mod printed;
+pub(crate) mod sql;
+pub(crate) mod times;
+pub(crate) mod written;

@@ -1,0 +1,70 @@
+//! One round of a search: all threads expand and judge some thousand states, in pieces of some hundred. Successors
+//! are added in the order of the states, so the result does not depend on threads.
+
+use super::worker::{Findings, Worker};
+use crate::store::batch::Batch;
+use crate::store::visited::Visited;
+use crate::supervisor::Ticket;
+use crate::threads::{CHUNK, Threads};
+
+/// The number of states that one thread expands before their successors are merged: so few that these are still in its
+/// cache then.
+pub(crate) const ROUND: usize = 1 << 12;
+/// The same for several threads, which wait for each other after each round.
+const SHARED_ROUND: usize = 1 << 14;
+
+/// The workers of a search, and the work of one round.
+pub(crate) struct Round<'a> {
+    pub(crate) workers: Vec<Worker<'a>>,
+    pub(crate) threads: Threads,
+    pub(crate) ticket: &'a Ticket,
+    /// The successors.
+    pub(crate) batch: Batch,
+}
+
+impl Round<'_> {
+    /// The number of states in a round.
+    pub(crate) const fn size(&self) -> usize {
+        if self.threads.count() == 1 { ROUND } else { SHARED_ROUND }
+    }
+
+    /// Expands the states from `first` to `end`, judges the properties `open`, given as bits, and adds new
+    /// successors. Returns the findings in the order of the states. `None` if it was stopped.
+    pub(crate) fn run(
+        &mut self,
+        visited: &mut Visited,
+        first: usize,
+        end: usize,
+        open: u32,
+    ) -> Option<Vec<Findings>> {
+        let ticket = self.ticket;
+        ticket.or_stop(visited.open(first..end))?;
+        let alone = Threads::new(1);
+        let threads = if end - first < 4 * CHUNK { &alone } else { &self.threads };
+        let chunks = threads.share(&mut self.workers, first..end, |worker, states| {
+            if ticket.is_stopped() {
+                return None;
+            }
+            ticket.visit(states.len());
+            Some(worker.expand(visited, states, open))
+        })?;
+        self.batch.clear();
+        let mut findings = Vec::new();
+        for (index, (batch, found)) in chunks.into_iter().enumerate() {
+            self.batch.append(&batch);
+            self.workers[index % threads.count()].spare.push(batch);
+            findings.push(found);
+        }
+        ticket.or_stop(visited.add(&self.batch, threads))?;
+        Some(findings)
+    }
+
+    /// Adds the steps since the last call to `counts`, by kind.
+    pub(crate) fn count(&mut self, counts: &mut [usize]) {
+        for worker in &mut self.workers {
+            for (all, new) in counts.iter_mut().zip(&mut *worker.expander.counts) {
+                *all += std::mem::take(new);
+            }
+        }
+    }
+}

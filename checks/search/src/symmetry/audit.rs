@@ -1,0 +1,103 @@
+//! Verification of a declared symmetry, on a sample of the states.
+//!
+//! A state and its renamed copy must have the same successors, renamed, and the same judgements. If that is true for
+//! every representative and every renaming, symmetry reduction changes no verdict and no number of steps. Generators
+//! of the group would not be enough: they compare a representative with only some of its equivalent states. A wrong
+//! symmetry is reported here, or by comparison with a search of all states.
+
+use std::collections::BTreeSet;
+
+use super::orbit::Representatives;
+use super::renamed::Symmetry;
+use crate::step::judge::Judges;
+use crate::step::lessons::Successors;
+use crate::step::parts::Parts;
+
+/// The beginning of every error about a symmetry.
+pub const WRONG: &str = "the declared symmetry is none";
+
+/// All states up to this one are checked.
+const FIRST: usize = 1 << 9;
+/// Of the later ones, one in so many is checked.
+const SAMPLE: usize = 1 << 7;
+/// The greatest number of renamings that are checked for one state. Each state gets different ones.
+const MOST: usize = 24;
+
+/// The checker of one thread.
+pub(crate) struct Doubt<'a> {
+    parts: Parts<'a>,
+    judges: &'a Judges<'a>,
+    symmetry: &'a Symmetry<'a>,
+    successors: Successors<'a>,
+}
+
+/// The properties of a state that a renaming must preserve.
+struct Answers {
+    follow: BTreeSet<Box<[u32]>>,
+    /// The number of successors with a panic, whose message contains names.
+    panics: usize,
+    is_quiescent: bool,
+    found: u32,
+}
+
+impl<'a> Doubt<'a> {
+    pub(crate) fn new(
+        parts: Parts<'a>,
+        judges: &'a Judges<'a>,
+        symmetry: &'a Symmetry<'a>,
+    ) -> Self {
+        Self { parts, judges, symmetry, successors: Successors::new(parts, judges) }
+    }
+
+    /// The difference between state `index` and one of its renamed copies, if the state is in the sample and there is
+    /// one.
+    pub(crate) fn find(
+        &mut self,
+        index: usize,
+        row: &[u32],
+        representatives: &mut Representatives<'_>,
+    ) -> Option<String> {
+        if index >= FIRST && !index.is_multiple_of(SAMPLE) {
+            return None;
+        }
+        let here = self.ask(row);
+        let others = self.symmetry.len() - 1;
+        for by in (0..others.min(MOST)).map(|next| 1 + (index * MOST + next) % others) {
+            let mut renamed = row.to_vec();
+            representatives.renamed(&mut renamed, by);
+            let there = self.ask(&renamed);
+            let follow = here.follow.iter().map(|next| {
+                let mut next = next.clone();
+                representatives.renamed(&mut next, by);
+                next
+            });
+            let follow: BTreeSet<_> = follow.collect();
+            let differs = here.found ^ there.found;
+            let what = if follow != there.follow || here.panics != there.panics {
+                "the steps that are possible in a state change".to_owned()
+            } else if differs != 0 {
+                format!("{} is judged differently", self.judges.name(differs.trailing_zeros()))
+            } else if here.is_quiescent != there.is_quiescent {
+                "whether a state is at rest changes".to_owned()
+            } else {
+                continue;
+            };
+            let renaming = self.symmetry.name(by);
+            return Some(format!("{WRONG}: under {renaming} {what}"));
+        }
+        None
+    }
+
+    fn ask(&mut self, row: &[u32]) -> Answers {
+        let Self { parts, judges, successors, .. } = self;
+        let state = successors.expand(row);
+        let has_panicked = |next: &&[u32]| parts.space.front(next[parts.replicas()]).has_panicked;
+        let next = || successors.batch.rows();
+        Answers {
+            follow: next().filter(|next| !has_panicked(next)).map(Box::from).collect(),
+            panics: next().filter(has_panicked).count(),
+            is_quiescent: state.is_quiescent,
+            found: judges.judge(row, state, judges.all()).found,
+        }
+    }
+}

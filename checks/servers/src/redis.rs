@@ -1,0 +1,224 @@
+//! Redis or Valkey servers with replicas.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::process::{Command, Output};
+
+use holdfast_contract::vocabulary::Operation;
+use holdfast_products::Chosen;
+
+use super::machine::{Machine, free_port, installed, until};
+use super::relay::Relay;
+use super::{Servers, key, text};
+use holdfast_family::error::Failure;
+
+/// The names of the programs of one of the two products.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Variant {
+    /// Pairs of a server and its client. The first that are installed are used.
+    programs: &'static [(&'static str, &'static str)],
+    missing: &'static str,
+}
+
+pub(super) const REDIS: Variant = Variant {
+    programs: &[("redis-server", "redis-cli"), ("valkey-server", "valkey-cli")],
+    missing: "no Redis server is installed here: apt-get install redis-server, or the package of your system",
+};
+
+pub(super) const VALKEY: Variant = Variant {
+    programs: &[("valkey-server", "valkey-cli")],
+    missing: "no Valkey server is installed here: apt-get install valkey-server, or the package of your system",
+};
+
+impl Variant {
+    /// The server and its client.
+    ///
+    /// # Errors
+    /// If they are not installed.
+    pub(super) fn programs(&self) -> Result<(PathBuf, PathBuf), Failure> {
+        let mut pairs = self.programs.iter();
+        let found =
+            pairs.find_map(|(server, client)| installed(server, &[]).zip(installed(client, &[])));
+        found.ok_or_else(|| Failure::Usage(self.missing.to_owned()))
+    }
+}
+
+/// A primary with its replicas.
+#[derive(Debug)]
+pub(super) struct Redis {
+    machine: Machine,
+    server: PathBuf,
+    client: PathBuf,
+    ports: Vec<u16>,
+    /// The connection of each replica to its primary.
+    relays: BTreeMap<usize, Relay>,
+    /// The settings of each server.
+    settings: Vec<String>,
+    /// For how many replicas a client waits after a write.
+    wait: String,
+}
+
+impl Redis {
+    /// Starts a primary with so many replicas, all with these settings.
+    pub(super) fn start(
+        variant: Variant,
+        chosen: &Chosen<'_>,
+        replicas: usize,
+    ) -> Result<Self, Failure> {
+        let (server, client) = variant.programs()?;
+        let settings = chosen.lines();
+        let settings = settings.iter().flat_map(|line| {
+            let (name, value) = line.split_once(' ').unwrap_or((line, ""));
+            [format!("--{name}"), value.to_owned()]
+        });
+        let settings = settings.collect();
+        let (relays, ports, wait) = (BTreeMap::new(), Vec::new(), chosen.get("wait").to_owned());
+        let machine = Machine::new("redis")?;
+        let mut all = Self { machine, server, client, ports, relays, settings, wait };
+        for id in 0..=replicas {
+            all.ports.push(free_port()?);
+            all.run(id)?;
+        }
+        for id in 1..=replicas {
+            all.follow(id, 0)?;
+        }
+        Ok(all)
+    }
+
+    /// Makes a server that runs a replica of `leader`, and waits until it has a copy.
+    fn follow(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
+        let relay = Relay::to(self.ports[leader]);
+        let relay = relay.map_err(Failure::while_doing("starting a relay"))?;
+        self.query(id, &["REPLICAOF", "127.0.0.1", &relay.port.to_string()]);
+        self.relays.insert(id, relay);
+        if until(|| self.query(id, &["INFO", "replication"]).contains("master_link_status:up")) {
+            return Ok(());
+        }
+        Err(Failure::Usage(format!("replica {id} does not follow the primary")))
+    }
+
+    /// Starts the process of a server, and waits until it answers.
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        let folder = self.machine.server_folder(id)?;
+        let mut server = self.machine.command(&self.server);
+        server.args(["--bind", "127.0.0.1", "--port", &self.ports[id].to_string()]);
+        server.arg("--dir").arg(&folder).args(["--repl-diskless-sync-delay", "0"]);
+        if let Some(relay) = self.relays.get(&id) {
+            server.args(["--replicaof", &format!("127.0.0.1 {}", relay.port)]);
+        }
+        self.machine.start(id, server.args(&self.settings))?;
+        let mut client = self.question(id, &["PING"]);
+        let answers = |said: &Output| said.stdout.starts_with(b"PONG");
+        let name = self.server.display().to_string();
+        self.machine.await_answer(id, &name, &mut client, answers)
+    }
+
+    fn question(&self, id: usize, words: &[&str]) -> Command {
+        let mut client = Command::new(&self.client);
+        client.args(["-h", "127.0.0.1", "-p", &self.ports[id].to_string()]).args(words);
+        client
+    }
+
+    fn query(&self, id: usize, words: &[&str]) -> String {
+        self.machine.run(&mut self.question(id, words)).unwrap_or_default()
+    }
+
+    /// How much of the log of updates a server has.
+    fn position(&self, id: usize, name: &str) -> Option<u64> {
+        let told = self.query(id, &["INFO", "replication"]);
+        let line = told.lines().find_map(|line| line.strip_prefix(name));
+        line.and_then(|line| line.trim_start_matches(':').trim().parse().ok())
+    }
+}
+
+impl Servers for Redis {
+    fn version(&self) -> String {
+        let said =
+            self.machine.run(Command::new(&self.server).arg("--version")).unwrap_or_default();
+        let version = said.split_whitespace().find_map(|word| word.strip_prefix("v="));
+        let name = if said.to_lowercase().contains("valkey") { "Valkey" } else { "Redis" };
+        format!("{name} {}", version.unwrap_or_default())
+    }
+
+    fn client(&self, id: usize) -> String {
+        let name = self.client.file_name().unwrap_or_default().to_string_lossy();
+        format!("{name} -p {}", self.ports[id])
+    }
+
+    fn statement(&self, operation: &Operation) -> Option<String> {
+        match operation {
+            Operation::Read { key: wanted } => Some(format!("GET {}", key(wanted))),
+            Operation::Write { key: wanted, value } => {
+                let set = format!("SET {} {}", key(wanted), text(value));
+                // WAIT is about the writes of its own connection.
+                Some(match &*self.wait {
+                    "0" => set,
+                    count => format!("{set}\nWAIT {count} 0"),
+                })
+            }
+            _ => None,
+        }
+    }
+
+    fn shell(&self, id: usize) -> String {
+        // A client that got no answer to WAIT does not know whether its write is there.
+        format!(
+            "said=$(printf '%s\\n' \"$0\" | {})\necho \"$said\"\n\
+             case $0 in *WAIT*) echo \"$said\" | tail -n 1 | grep -q '^[0-9]' ;; esac",
+            self.client(id)
+        )
+    }
+
+    fn is_waiting(&self, id: usize, _: &Operation) -> bool {
+        self.query(id, &["INFO", "clients"]).lines().any(|line| {
+            line.strip_prefix("blocked_clients:").is_some_and(|blocked| blocked.trim() != "0")
+        })
+    }
+
+    fn hold(&mut self, _: usize) {
+        self.relays.values().for_each(Relay::hold);
+    }
+
+    fn replicate(&mut self, to: usize) {
+        let Some(relay) = self.relays.get(&to) else { return };
+        relay.open();
+        until(|| {
+            let there = self.position(to, "slave_repl_offset");
+            let here = self.position(0, "master_repl_offset");
+            self.query(to, &["INFO", "replication"]).contains("master_link_status:up")
+                && there.is_some()
+                && there >= here
+        });
+        relay.hold();
+    }
+
+    fn kill(&mut self, id: usize) {
+        self.machine.kill(id);
+    }
+
+    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
+        self.run(id)
+    }
+
+    fn promote(&mut self, id: usize) -> Result<String, Failure> {
+        self.query(id, &["REPLICAOF", "NO", "ONE"]);
+        self.relays.remove(&id);
+        Ok("REPLICAOF NO ONE".to_owned())
+    }
+
+    fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
+        if !self.machine.is_running(id) {
+            self.run(id)?;
+        }
+        self.follow(id, leader)
+    }
+
+    fn value(&self, name: &str) -> Option<String> {
+        self.query(0, &["CONFIG", "GET", name]).lines().nth(1).map(str::to_owned)
+    }
+
+    fn accepts(&self, line: &str) -> bool {
+        let (name, value) = line.split_once(' ').unwrap_or((line, ""));
+        self.query(0, &["CONFIG", "SET", name, value]) == "OK"
+    }
+}

@@ -1,0 +1,157 @@
+//! The verdict about the clients' history, from `check judge`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
+
+use holdfast_judge::formats::parse;
+use holdfast_judge::history::History;
+use holdfast_judge::input::Unusable;
+use holdfast_judge::judgement::{Judgement, Question, Verdict};
+use holdfast_judge::{judge, report};
+use serde_json::Value;
+
+use holdfast_family::error::Failure;
+use holdfast_family::verdict::{Kind, Statement};
+use holdfast_text::{BAD, OPEN, styled};
+
+/// The beginning of the line that ends the trace. Reads from every replica follow.
+const LOOK: &str = "{\"f\":\"look\"";
+
+/// The beginning of the line that ends the faults.
+const HEAL: &str = "{\"f\":\"heal\"";
+
+/// The beginning of the line for an answer that differs from the trace.
+const DIFFER: &str = "{\"f\":\"differ\"";
+
+/// The beginning of the line for a step that the nodes did not take.
+const STRAY: &str = "{\"f\":\"stray\"";
+
+/// The answer to a command that the protocol does not offer with these policies.
+const NOT_OFFERED: &str = "(error) NOTSUPPORTED";
+
+/// Clients with greater numbers read from every replica after the trace.
+const LAST_CLIENT: u64 = 100;
+
+/// What `check judge` says about `history`, in one line.
+pub fn verdict(history: &str) -> String {
+    let judged = parse(history).and_then(|mut history| judge(&mut history, &Question::default()));
+    judged.map_or_else(|unusable| unusable.to_string(), |judgement| report::line(&judgement))
+}
+
+/// Prints the violation of `statement` that the clients of nodes saw. Whether there is one.
+pub fn tell(history: &str, statement: &Statement, out: &mut dyn Write) -> Result<bool, Failure> {
+    if tell_judged(history, statement, out)? {
+        return Ok(true);
+    }
+    if let Some(seen) = unjudged(history, statement) {
+        writeln!(out, "\n{}", styled(BAD, &format!("✗ {seen}")))?;
+        return Ok(true);
+    }
+    if history.contains(NOT_OFFERED) {
+        let said = "nodes cannot reproduce this: they do not offer a command of the trace with these policies";
+        return Err(Failure::Usage(said.to_owned()));
+    }
+    tell_unseen(history, statement, out)
+}
+
+/// Prints the violation of `statement` that `check judge` finds in `history`. Whether there is one.
+pub(super) fn tell_judged(
+    history: &str,
+    statement: &Statement,
+    out: &mut dyn Write,
+) -> Result<bool, Failure> {
+    // The trace itself is the best evidence, then a violation that remains after the faults.
+    let (trace, looks) = history.split_once(LOOK).unwrap_or((history, ""));
+    let healed = looks.split_once(HEAL).map_or("", |(_, healed)| healed);
+    let healed = healed.split_once('\n').map_or("", |(_, lines)| lines);
+    let parts = [trace.to_owned(), format!("{trace}{healed}"), history.to_owned()];
+    let mut judged = parts.iter().filter_map(|part| judged(part, statement).ok());
+    let broken = judged.find(|(_, judgement)| matches!(judgement.overall(), Verdict::Broken(_)));
+    let Some((history, judgement)) = broken else { return Ok(false) };
+    let verdict = report::line(&judgement);
+    let verdict = verdict.trim_start_matches("broken: ");
+    let seen = format!("✗ Clients saw a violation: {verdict}");
+    writeln!(out, "\n{}", styled(BAD, &seen))?;
+    for line in evidence(&report::text(&history, &judgement)) {
+        writeln!(out, "  {line}")?;
+    }
+    Ok(true)
+}
+
+/// Prints that clients saw no violation of `statement`.
+pub(super) fn tell_unseen(
+    history: &str,
+    statement: &Statement,
+    out: &mut dyn Write,
+) -> Result<bool, Failure> {
+    let unseen = match judged(history, statement) {
+        Ok((_, judgement)) => format!("Clients saw no violation: {}", report::line(&judgement)),
+        Err(unusable) => format!("Clients saw no violation that can be judged: {unusable}"),
+    };
+    writeln!(out, "\n{}", styled(OPEN, &unseen))?;
+    Ok(false)
+}
+
+/// The judgement about a history, by the promise that `statement` makes.
+fn judged(history: &str, statement: &Statement) -> Result<(History, Judgement), Unusable> {
+    let question = Question { guarantee: statement.name.parse().ok(), ..Question::default() };
+    let mut history = parse(history)?;
+    let judgement = judge(&mut history, &question)?;
+    Ok((history, judgement))
+}
+
+/// A violation that no judge of histories knows.
+fn unjudged(history: &str, statement: &Statement) -> Option<String> {
+    let name = statement.name;
+    let is_answered_alike = !history.contains(DIFFER);
+    if statement.kind == Kind::Guarantee {
+        return is_answered_alike.then(|| {
+            format!(
+                "Clients saw a violation: they were answered as in the trace, which violates {name}"
+            )
+        });
+    }
+    if statement.kind == Kind::Liveness {
+        let faulty = history.split_once(HEAL).map_or(history, |(faulty, _)| faulty);
+        if let Some(missed) = missed(faulty) {
+            return Some(format!("Clients saw a violation as long as the faults lasted: {missed}"));
+        }
+    }
+    let is_alike = is_answered_alike && !history.contains(STRAY);
+    is_alike.then(|| format!("The nodes took every step of the trace, which violates {name}"))
+}
+
+/// What did not come true by the end of `history`: the answer to a request, or equal values at all replicas.
+fn missed(history: &str) -> Option<String> {
+    let (mut asked, mut shown) = (BTreeMap::new(), BTreeMap::<String, BTreeSet<String>>::new());
+    for line in history.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
+        let Some(client) = line["process"].as_u64() else { continue };
+        let key = line["key"].as_str().unwrap_or_default().to_owned();
+        if client <= LAST_CLIENT {
+            asked.insert(client, line);
+        } else if line["type"] == "ok" {
+            shown.entry(key).or_default().insert(line["value"].to_string());
+        }
+    }
+    let is_open = |line: &&Value| line["type"] == "invoke" || line["type"] == "info";
+    let open = asked.values().find(is_open).map(|line| {
+        let text = |name: &str| line[name].as_str().unwrap_or_default().to_owned();
+        format!("client {} got no answer to {} {}", line["process"], text("f"), text("key"))
+    });
+    open.or_else(|| {
+        let (key, values) = shown.into_iter().find(|(_, values)| values.len() > 1)?;
+        let values: Vec<_> = values.into_iter().collect();
+        Some(format!("replicas showed different values of {key}: {}", values.join(", ")))
+    })
+}
+
+/// The evidence in a report, without line numbers: the history's file is temporary.
+fn evidence(report: &str) -> impl Iterator<Item = &str> {
+    let lines = report.lines().skip_while(|line| !line.starts_with("Why not")).skip(1);
+    // The lines of this history are not shown.
+    let lines = lines.filter(|line| !line.trim_start().starts_with("All is well until"));
+    lines.take_while(|line| !line.is_empty()).map(|line| {
+        let line = line.trim_start();
+        line.find("client ").filter(|_| line.starts_with("line")).map_or(line, |at| &line[at..])
+    })
+}

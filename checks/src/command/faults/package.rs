@@ -1,0 +1,185 @@
+//! A copy of this program's package, built with mistakes. What it depends on is compiled already.
+
+use std::collections::BTreeMap;
+use std::env;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use holdfast_mutants::{Seeding, Sources};
+use toml::{Table, Value};
+
+use crate::error::Failure;
+use crate::faults::{Fate, Fault, about, build, mirror};
+
+/// The package of this program, and where it was built.
+pub(super) struct Package {
+    pub(super) folder: PathBuf,
+    /// The folder of everything that cargo builds.
+    target: PathBuf,
+    /// The folder there for this way of building.
+    profile: String,
+}
+
+/// A program with one mistake.
+pub(super) struct Mutant {
+    pub(super) program: PathBuf,
+    switch: Option<u32>,
+}
+
+impl Mutant {
+    pub(super) fn switched(program: &Path, switch: u32) -> Self {
+        Self { program: program.to_owned(), switch: Some(switch) }
+    }
+
+    pub(super) fn command(&self) -> Command {
+        let mut command = Command::new(&self.program);
+        command.envs(self.switch.map(|switch| (holdfast_switch::VARIABLE, switch.to_string())));
+        command
+    }
+}
+
+impl Package {
+    pub(super) fn of_this_program() -> Result<Self, Failure> {
+        // Cargo says it to what it runs.
+        let folder = match env::var_os("CARGO_MANIFEST_DIR") {
+            Some(folder) => PathBuf::from(folder),
+            None => env::current_dir()?,
+        };
+        if !folder.join("Cargo.toml").is_file() {
+            let said = format!("{}: there is no package; start it with cargo", folder.display());
+            return Err(Failure::Usage(said));
+        }
+        let program = env::current_exe()?;
+        let built = program.parent().unwrap_or(Path::new(""));
+        let profile = built.file_name().map(|name| name.display().to_string()).unwrap_or_default();
+        let target = built.parent().unwrap_or(built).to_owned();
+        Ok(Self { folder, target, profile })
+    }
+
+    /// Builds the program with switches.
+    pub(super) fn switched(&self, seeding: Seeding) -> Result<(Sources, PathBuf), String> {
+        let (manifest, program) = self.manifest()?;
+        let has_library = manifest.parse::<Table>().is_ok_and(|manifest| {
+            manifest.get("dependencies").is_some_and(|all| all.get("holdfast").is_some())
+        });
+        let library = if has_library { "holdfast" } else { "holdfast_check" };
+        let cargo = || {
+            let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+            cargo.args(["build", "--quiet", "--message-format", "json"]).args(self.flags());
+            cargo.current_dir(self.copy()).env("CARGO_TARGET_DIR", &self.target);
+            cargo
+        };
+        let seeding = seeding.switching_by(format!("::{library}::switch::"));
+        let sources = seeding.build(&self.copy(), |sources| self.write(&sources.texts()), cargo)?;
+        Ok((sources, program))
+    }
+
+    /// Builds the program with a fault that cannot be a switch, or says why not.
+    pub(super) fn with(&self, fault: &Fault) -> Result<Result<Mutant, Fate>, String> {
+        self.write(&BTreeMap::new())?;
+        let unusable = match fault.put_into(&self.copy())? {
+            None => build(&self.copy(), &self.target, &self.flags())?,
+            unusable => unusable,
+        };
+        let (_, program) = self.manifest()?;
+        Ok(unusable.map_or(Ok(Mutant { program, switch: None }), Err))
+    }
+
+    fn copy(&self) -> PathBuf {
+        self.target.join("seeded-faults")
+    }
+
+    fn flags(&self) -> [&str; 2] {
+        ["--profile", if self.profile == "debug" { "dev" } else { &self.profile }]
+    }
+
+    /// The manifest of the copy, and the path of its program.
+    fn manifest(&self) -> Result<(String, PathBuf), String> {
+        let manifest = self.folder.join("Cargo.toml");
+        let text = fs::read_to_string(&manifest).map_err(about(&manifest))?;
+        let (text, program) = moved(&text, &self.folder)?;
+        Ok((text, self.target.join(&self.profile).join(program)))
+    }
+
+    /// Writes the copy, with other `texts` for some files.
+    fn write(&self, texts: &BTreeMap<PathBuf, String>) -> Result<(), String> {
+        let copy = self.copy();
+        for entry in fs::read_dir(&self.folder).map_err(about(&self.folder))? {
+            let entry = entry.map_err(about(&self.folder))?;
+            let name = entry.file_name();
+            let is_built = entry.path() == self.target || name == "target";
+            if !is_built && name != "Cargo.toml" && !name.to_string_lossy().starts_with('.') {
+                mirror(&entry.path(), &copy.join(&name))?;
+            }
+        }
+        let manifest = (PathBuf::from("Cargo.toml"), self.manifest()?.0);
+        for (file, text) in texts.iter().chain([(&manifest.0, &manifest.1)]) {
+            fs::write(copy.join(file), text).map_err(about(file))?;
+        }
+        Ok(())
+    }
+}
+
+/// The manifest of a package for a copy that stands elsewhere, and the name of its program there: another one, so that
+/// it does not replace the program without a fault.
+fn moved(manifest: &str, folder: &Path) -> Result<(String, String), String> {
+    let mut manifest: Table = manifest.parse().map_err(|error| format!("Cargo.toml: {error}"))?;
+    for (name, value) in &mut manifest {
+        lead_back(value, folder, is_about_others(name));
+    }
+    let package = manifest.get_mut("package").and_then(Value::as_table_mut);
+    let package = package.ok_or("Cargo.toml has no package")?;
+    let name = package.get("name").and_then(Value::as_str).ok_or("the package has no name")?;
+    let program = format!("{name}-with-a-fault");
+    package.remove("default-run");
+    package.insert("autobins".to_owned(), Value::Boolean(false));
+    let programs = manifest.entry("bin").or_insert_with(|| {
+        let main = Table::from_iter([("path".to_owned(), Value::String("src/main.rs".to_owned()))]);
+        Value::Array(vec![Value::Table(main)])
+    });
+    let first = programs.as_array_mut().and_then(|programs| programs.first_mut()?.as_table_mut());
+    let first = first.ok_or("[[bin]] in Cargo.toml lists no program")?;
+    first.insert("name".to_owned(), Value::String(program.clone()));
+    let text = toml::to_string(&manifest).map_err(|error| format!("Cargo.toml: {error}"))?;
+    Ok((text, program))
+}
+
+fn is_about_others(table: &str) -> bool {
+    table.ends_with("dependencies") || table == "patch"
+}
+
+/// Lets relative paths to other packages lead there from any folder.
+fn lead_back(value: &mut Value, folder: &Path, is_about_others_here: bool) {
+    let Value::Table(table) = value else { return };
+    for (name, value) in table {
+        match value {
+            Value::String(path) if is_about_others_here && name == "path" => {
+                *path = folder.join(&*path).display().to_string();
+            }
+            _ => lead_back(value, folder, is_about_others_here || is_about_others(name)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_builds_another_program_and_finds_the_packages_beside_the_original() {
+        let manifest = "[package]\nname = \"my-chain\"\n[dependencies]\nserde = \"1\"\n\
+            holdfast = { path = \"../holdfast\" }\n[[test]]\nname = \"all\"\npath = \"tests/all.rs\"\n";
+        let (text, program) =
+            moved(manifest, Path::new("/projects/chain")).expect("it is a manifest");
+        assert_eq!(program, "my-chain-with-a-fault");
+        for part in [
+            "\"/projects/chain/../holdfast\"",
+            "\"tests/all.rs\"",
+            "\"my-chain-with-a-fault\"",
+            "name = \"my-chain\"",
+        ] {
+            assert!(text.contains(part), "{part} is not in {text}");
+        }
+    }
+}

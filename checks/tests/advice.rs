@@ -1,0 +1,23 @@
+//! Tests of the search for a change that keeps a promise.
+
+use std::time::Instant;
+
+use holdfast_ask::advice::Search;
+use holdfast_check::catalog::{families, family};
+use holdfast_check::command::Limits;
+
+#[test]
+fn a_proved_change_is_found_when_the_time_is_over() {
+    let families = families();
+    let family = family(&families, "single-leader").expect("it is compiled");
+    let flags = "ask --ack in-sync=2 --election appointed-unclean --eviction registered";
+    let flags = (family.flags)(clap::Command::new("ask")).get_matches_from(flags.split(' '));
+    let configuration = (family.read)(&flags).expect("the flags fit");
+    let property = "no-acknowledged-update-is-lost";
+    let worlds = configuration.own_worlds(&[property]).expect("it has worlds");
+    let (resources, until) =
+        (&Limits::default().resources(std::iter::empty(), false), Instant::now());
+    let search = Search::new(family, (property, &worlds[0]), resources, until);
+    let cure = search.one_setting(&configuration).expect("clean elections are proved");
+    assert_eq!(cure.written, ["--election appointed"]);
+}

@@ -1,0 +1,98 @@
+//! The cluster that a command talks to: from its file, or from addresses.
+
+use std::net::{SocketAddr, ToSocketAddrs};
+use std::path::PathBuf;
+
+use crate::config::{Cluster, Keys, Named, Port};
+use crate::native::{Client, ClientError, ClientKey};
+use clap::Args;
+
+/// Options that name the cluster.
+#[derive(Args, Debug)]
+pub(crate) struct Whom {
+    /// The cluster file. It has the name of the cluster and the addresses for clients.
+    #[arg(long, value_name = "FILE", env = "HOLDFAST_CLUSTER", global = true)]
+    cluster: Option<PathBuf>,
+    /// The replicas' addresses for clients, from replica 0 on, instead of a cluster file.
+    #[arg(
+        long,
+        value_name = "HOST:PORT,...",
+        value_delimiter = ',',
+        requires = "name",
+        global = true
+    )]
+    nodes: Vec<String>,
+    /// Sends requests to this replica only.
+    #[arg(long, value_name = "ID", global = true)]
+    replica: Option<usize>,
+    /// The name of the cluster, for --nodes.
+    #[arg(long, value_name = "NAME", requires = "nodes", global = true)]
+    name: Option<String>,
+}
+
+/// The addresses and the client key of a cluster.
+#[derive(Clone, Debug)]
+pub(crate) struct Replicas {
+    addresses: Vec<SocketAddr>,
+    key: ClientKey,
+}
+
+impl Whom {
+    /// The replicas to talk to: all, or the one that was named.
+    pub(crate) fn resolve(&self) -> Result<Replicas, String> {
+        let mut found = self.find()?;
+        if let Some(replica) = self.replica {
+            let address = found.addresses.get(replica);
+            let missing = || format!("--replica: there is no replica {replica} that clients reach");
+            found.addresses = vec![*address.ok_or_else(missing)?];
+        }
+        Ok(found)
+    }
+
+    fn find(&self) -> Result<Replicas, String> {
+        match (&self.name, &self.cluster) {
+            (Some(name), _) => {
+                let addresses: Result<_, _> = self.nodes.iter().map(|node| address(node)).collect();
+                Ok(Replicas { addresses: addresses?, key: ClientKey::derive(name, None) })
+            }
+            (None, Some(file)) => {
+                let cluster = Cluster::load(file).map_err(|error| error.to_string())?;
+                // A controller has no clients, and is the last.
+                let members = cluster.members.iter().map(|member| member.client);
+                let addresses: Vec<_> = members.map_while(|address| address).collect();
+                if addresses.is_empty() {
+                    let file = file.display();
+                    return Err(format!("{file}: replica 0 has no address for clients"));
+                }
+                let unfound = |name: &&Named| name.port == Port::Client && !name.is_found();
+                let unfound: Vec<_> =
+                    cluster.names.iter().filter(unfound).map(Named::host).collect();
+                if unfound.len() == addresses.len() {
+                    return Err(format!("no host name can be found: {}", unfound.join(", ")));
+                }
+                let secret = cluster.clients.key.as_deref().map(Keys::load_one).transpose();
+                let secret = secret.map_err(|error| error.to_string())?;
+                let key = ClientKey::derive(&cluster.name, secret.as_ref().map(|of| &of.0[..]));
+                Ok(Replicas { addresses, key: key.encrypting(cluster.tls.is_some()) })
+            }
+            (None, None) => {
+                Err("which cluster? Say --cluster FILE, or --nodes HOST:PORT,... --name NAME"
+                    .to_owned())
+            }
+        }
+    }
+}
+
+impl Replicas {
+    /// A new client.
+    pub(crate) fn client(&self) -> Result<Client, ClientError> {
+        Client::new(self.addresses.clone(), self.key.clone())
+    }
+}
+
+fn address(node: &str) -> Result<SocketAddr, String> {
+    let mut found = node
+        .to_socket_addrs()
+        .map_err(|error| format!("--nodes: {node} is no HOST:PORT: {error}"))?;
+    found.next().ok_or_else(|| format!("--nodes: {node} has no address"))
+}

@@ -1,0 +1,120 @@
+//! Commands for `kv edit`, one a line: for scripts and tests.
+
+use std::io::{BufRead, Write};
+use std::time::Duration;
+
+use super::desk::Desk;
+use crate::cli::kv::Problem;
+
+pub(super) const HELP: &str = "\
+On a terminal the text is on the whole screen, and others see what is typed at once. Ctrl-Q leaves.
+
+From a file or a pipe come commands, one a line; places are counted in characters, from 0:
+  insert PLACE TEXT    types TEXT there; \\n is a new line, \\\\ is \\
+  append TEXT          types TEXT at the end
+  erase PLACE [COUNT]  erases one character there, or as many
+  show                 prints the text as it is on the screen
+  sync                 waits until everything typed is taken, and shows what others typed
+  quit                 the same as the end of the input";
+
+enum Line {
+    Insert(usize, String),
+    Append(String),
+    Erase(usize, usize),
+    Show,
+    Sync,
+    Quit,
+}
+
+/// Runs commands, up to the first invalid one or `quit`.
+pub(super) fn carry_out(
+    desk: &Desk,
+    input: impl BufRead,
+    patience: Duration,
+) -> Result<(), Problem> {
+    if !desk.is_opened(patience)? {
+        eprintln!("kv: no node answers: edits are kept here until one does");
+    }
+    for (number, line) in (1..).zip(input.lines()) {
+        let wrong = |wrong| Problem::Usage(format!("line {number}: {wrong}"));
+        match parse(&line?).map_err(wrong)? {
+            Some(Line::Insert(place, text)) => desk.lock().document.insert(place, &text),
+            Some(Line::Append(text)) => {
+                let mut shared = desk.lock();
+                let end = shared.document.len();
+                shared.document.insert(end, &text);
+            }
+            Some(Line::Erase(place, count)) => desk.lock().document.erase(place, count),
+            Some(Line::Show) => writeln!(std::io::stdout(), "{}", desk.lock().document.text())?,
+            Some(Line::Sync) => {
+                if let Some(pending) = desk.synchronise(patience)? {
+                    eprintln!("kv: {pending} edits are kept here: no node has taken them yet");
+                }
+            }
+            Some(Line::Quit) => return Ok(()),
+            None => {}
+        }
+    }
+    Ok(())
+}
+
+fn parse(line: &str) -> Result<Option<Line>, String> {
+    let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
+    let number = |text: &str| text.parse().map_err(|_| format!("\"{text}\" is no number"));
+    Ok(Some(match word {
+        "" => return Ok(None),
+        "insert" => {
+            let (place, text) = rest.split_once(' ').ok_or("insert PLACE TEXT")?;
+            Line::Insert(number(place)?, unescaped(text))
+        }
+        "append" => Line::Append(unescaped(rest)),
+        "erase" => {
+            let (place, count) = rest.split_once(' ').unwrap_or((rest, "1"));
+            Line::Erase(number(place)?, number(count)?)
+        }
+        "show" => Line::Show,
+        "sync" => Line::Sync,
+        "quit" => Line::Quit,
+        other => return Err(format!("there is no command \"{other}\"; see kv edit --help")),
+    }))
+}
+
+fn unescaped(text: &str) -> String {
+    let mut characters = text.chars();
+    let mut out = String::new();
+    while let Some(character) = characters.next() {
+        match (character, characters.clone().next()) {
+            ('\\', Some('n')) => out.push('\n'),
+            ('\\', Some('\\')) => out.push('\\'),
+            (other, _) => {
+                out.push(other);
+                continue;
+            }
+        }
+        characters.next();
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_line_is_a_command_and_text_is_taken_literally() {
+        for (line, place, text) in
+            [("insert 3 a  b ", 3, "a  b "), ("insert 0 \\n\\\\n\\x", 0, "\n\\n\\x")]
+        {
+            match parse(line) {
+                Ok(Some(Line::Insert(at, typed))) => assert_eq!((at, &*typed), (place, text)),
+                _other => panic!("{line}"),
+            }
+        }
+        assert!(matches!(parse("erase 2"), Ok(Some(Line::Erase(2, 1)))));
+        assert!(matches!(parse("erase 2 7"), Ok(Some(Line::Erase(2, 7)))));
+        assert!(matches!(parse(""), Ok(None)));
+        for wrong in ["insert", "insert x a", "erase a", "type a"] {
+            assert!(parse(wrong).is_err(), "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,313 @@
+//! `kv`: a command-line client with the native protocol.
+
+mod bench;
+mod cluster;
+mod edit;
+mod replace;
+mod watch;
+
+use std::fmt;
+use std::io::Write;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use crate::native::{Client, Failure, context_token, known_by};
+use clap::{Parser, Subcommand};
+use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Terms, Value};
+
+/// Reads and writes the keys of a cluster.
+///
+/// Exit codes: 0 done, 1 not done and nothing was changed, 2 the command line or a file is invalid, 3 unknown whether
+/// an update took effect.
+#[derive(Parser, Debug)]
+#[command(name = "kv", version, max_term_width = 100)]
+pub struct CommandLine {
+    #[command(flatten)]
+    cluster: cluster::Whom,
+    /// The deadline for a request, in milliseconds.
+    #[arg(long, value_name = "MILLISECONDS", default_value_t = 5000, global = true)]
+    deadline: u64,
+    /// The write quorum for this request, instead of the configured one.
+    #[arg(long, value_name = "N", global = true, value_parser = clap::value_parser!(u8).range(1..))]
+    w: Option<u8>,
+    /// The read quorum for this request, instead of the configured one.
+    #[arg(long, value_name = "N", global = true, value_parser = clap::value_parser!(u8).range(1..))]
+    r: Option<u8>,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand, Debug)]
+enum Command {
+    /// Prints the value of a key. Exits with 1 if there is none.
+    Get {
+        /// The key.
+        key: String,
+        /// Prints all siblings (concurrent values), and in the last line a token for --context.
+        #[arg(long)]
+        siblings: bool,
+    },
+    /// Writes a value to a key.
+    Put {
+        /// The key.
+        key: String,
+        /// The new value.
+        #[arg(allow_negative_numbers = true)]
+        value: String,
+        /// Replaces the siblings that this token knows. Other siblings stay.
+        #[arg(long, value_name = "TOKEN")]
+        context: Option<String>,
+    },
+    /// Deletes a key.
+    Delete {
+        /// The key.
+        key: String,
+        /// Deletes the siblings that this token knows.
+        #[arg(long, value_name = "TOKEN")]
+        context: Option<String>,
+    },
+    /// Adds to the number at a key, and prints the sum.
+    Incr {
+        /// The key.
+        key: String,
+        /// The number to add.
+        #[arg(default_value_t = 1, allow_negative_numbers = true)]
+        amount: i64,
+    },
+    /// Compare-and-set: writes a value if the key has the expected one. Exits with 1 if it has another.
+    Cas {
+        /// The key.
+        key: String,
+        /// The expected value.
+        #[arg(required_unless_present = "absent", allow_negative_numbers = true)]
+        expected: Option<String>,
+        /// The new value.
+        #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
+        to: String,
+        /// Expects that the key has no value.
+        #[arg(long, conflicts_with = "expected")]
+        absent: bool,
+    },
+    /// Adds a member to a set.
+    Add {
+        /// The key of the set.
+        key: String,
+        /// The member.
+        #[arg(allow_negative_numbers = true)]
+        member: String,
+    },
+    /// Removes a member from a set. Exits with 1 if it was not there.
+    Remove {
+        /// The key of the set.
+        key: String,
+        /// The member.
+        #[arg(allow_negative_numbers = true)]
+        member: String,
+    },
+    /// Prints the members of a set, one a line. Exits with 1 if it is empty.
+    Members {
+        /// The key of the set.
+        key: String,
+    },
+    /// Opens a shared text in an editor. Others may edit it at the same time, at any node.
+    Edit(edit::Edit),
+    /// Replaces a member that has lost its disk by a new replica, for single-leader replication.
+    Replace(replace::Replace),
+    /// Makes a new replica a member, for single-leader replication. Majorities grow with the members.
+    Join(replace::Join),
+    /// Removes a member for good, for single-leader replication. The others decide without it.
+    Leave(replace::Leave),
+    /// Reads a key at every replica, again and again, and prints which replicas are stale.
+    WatchStale(watch::Watch),
+    /// Runs a load of many concurrent clients, and prints latencies.
+    Bench(bench::Bench),
+}
+
+/// Why a command failed.
+#[derive(Debug)]
+enum Problem {
+    /// The command line names no cluster, or is invalid.
+    Usage(String),
+    /// The answer is negative.
+    No(String),
+    /// There is no answer.
+    Failed(Failure),
+}
+
+impl From<Failure> for Problem {
+    fn from(failure: Failure) -> Self {
+        Self::Failed(failure)
+    }
+}
+
+impl From<std::io::Error> for Problem {
+    fn from(error: std::io::Error) -> Self {
+        Self::No(format!("cannot be printed: {error}"))
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Usage(text) | Self::No(text) => f.write_str(text),
+            Self::Failed(failure) => failure.fmt(f),
+        }
+    }
+}
+
+impl Problem {
+    const fn exit_code(&self) -> u8 {
+        match self {
+            Self::Usage(_) => 2,
+            Self::Failed(Failure::Indeterminate) => 3,
+            Self::No(_) | Self::Failed(_) => 1,
+        }
+    }
+}
+
+impl CommandLine {
+    /// Runs the command, and reports a problem.
+    #[must_use]
+    pub fn run(self) -> ExitCode {
+        match execute(self) {
+            Ok(()) => ExitCode::SUCCESS,
+            Err(problem) => {
+                eprintln!("kv: {problem}");
+                ExitCode::from(problem.exit_code())
+            }
+        }
+    }
+}
+
+fn execute(arguments: CommandLine) -> Result<(), Problem> {
+    let cluster = arguments.cluster.resolve().map_err(Problem::Usage)?;
+    let patience = Duration::from_millis(arguments.deadline);
+    let connect = || cluster.client().map_err(|error| Problem::Usage(error.to_string()));
+    let (write_quorum, read_quorum) = (arguments.w, arguments.r);
+    let mut terms = Terms { write_quorum, read_quorum, ..Terms::knowing(Context::default()) };
+    let mut with_siblings = false;
+    let operation = match arguments.command {
+        Command::Get { key, siblings } => {
+            with_siblings = siblings;
+            Operation::Read { key: Key::from(key.as_str()) }
+        }
+        Command::Put { key, value, context } => {
+            terms.context = Some(known(&key, context.as_deref())?);
+            Operation::Write { key: Key::from(key.as_str()), value: Value::from(value.as_str()) }
+        }
+        Command::Delete { key, context } => {
+            terms.context = Some(known(&key, context.as_deref())?);
+            Operation::Delete { key: Key::from(key.as_str()) }
+        }
+        Command::Incr { key, amount } => Operation::Add { key: Key::from(key.as_str()), amount },
+        Command::Cas { key, expected, to, absent: _ } => Operation::CompareAndSet {
+            key: Key::from(key.as_str()),
+            expected: expected.map(|expected| Value::from(expected.as_str())),
+            value: Value::from(to.as_str()),
+        },
+        Command::Add { key, member } => edited(&key, Edit::Include(Value::from(member.as_str()))),
+        Command::Remove { key, member } => {
+            edited(&key, Edit::Exclude(Value::from(member.as_str())))
+        }
+        Command::Members { key } => Operation::Read { key: Key::from(key.as_str()) },
+        Command::Edit(edit) => return edit.execute(connect()?, patience),
+        Command::Replace(replace) => return replace.execute(&mut connect()?, patience),
+        Command::Join(join) => return join.execute(&mut connect()?, patience),
+        Command::Leave(leave) => return leave.execute(&mut connect()?, patience),
+        Command::WatchStale(watch) => return watch.execute(&mut connect()?),
+        Command::Bench(bench) => return bench.execute(&cluster, patience),
+    };
+    let mut client = connect()?;
+    if with_siblings {
+        read_siblings(&mut client, terms, operation, patience)
+    } else {
+        perform(&mut client, terms, operation, patience)
+    }
+}
+
+fn edited(key: &str, edit: Edit) -> Operation {
+    Operation::Edit { key: Key::from(key), edit }
+}
+
+/// The causal context that a token has for `key`.
+fn known(key: &str, token: Option<&str>) -> Result<Context, Problem> {
+    let known = |token| known_by(&Key::from(key), token);
+    token.map_or(Ok(Context::default()), known).map_err(|wrong| {
+        Problem::Usage(format!("--context: {wrong}; kv get --siblings {key} prints one"))
+    })
+}
+
+/// Prints all siblings of a key, one a line, and then their context token.
+fn read_siblings(
+    client: &mut Client,
+    terms: Terms,
+    operation: Operation,
+    patience: Duration,
+) -> Result<(), Problem> {
+    let key = operation.key().cloned();
+    let heard = client.perform_on(terms, operation, patience)?;
+    let values = match heard.outcome {
+        Outcome::Found(found) => found.into_iter().collect(),
+        Outcome::Siblings(values) => values,
+        other @ (Outcome::Done
+        | Outcome::Counted(_)
+        | Outcome::Swapped(_)
+        | Outcome::Indeterminate
+        | Outcome::Refused(_)
+        | Outcome::Elements(_)
+        | Outcome::Transacted(_)
+        | Outcome::Custom(_)) => return Err(Problem::No(other.to_string())),
+    };
+    let mut out = std::io::stdout().lock();
+    for value in values {
+        out.write_all(value.as_bytes())?;
+        out.write_all(b"\n")?;
+    }
+    let token = key.map(|key| context_token(&key, &heard.context)).unwrap_or_default();
+    writeln!(out, "{token}")?;
+    Ok(())
+}
+
+/// Sends one request, and prints the result.
+fn perform(
+    client: &mut Client,
+    terms: Terms,
+    operation: Operation,
+    patience: Duration,
+) -> Result<(), Problem> {
+    let mut out = std::io::stdout().lock();
+    let heard = client.perform_on(terms, operation, patience)?;
+    // A read of a text also returns a context, and no newline is added; one of a set has none.
+    let after_each: &[u8] = if heard.context.is_empty() { b"\n" } else { b"" };
+    match heard.outcome {
+        Outcome::Done | Outcome::Swapped(true) => {}
+        Outcome::Found(Some(value)) => {
+            out.write_all(value.as_bytes())?;
+            out.write_all(b"\n")?;
+        }
+        Outcome::Siblings(values) => {
+            for value in values {
+                out.write_all(value.as_bytes())?;
+                out.write_all(b"\n")?;
+            }
+            let problem = "there are siblings (concurrent values): get --siblings prints \
+                           a token to replace them";
+            return Err(Problem::No(problem.to_owned()));
+        }
+        Outcome::Counted(number) => writeln!(out, "{number}")?,
+        Outcome::Elements(values) => {
+            for value in values {
+                out.write_all(value.as_bytes())?;
+                out.write_all(after_each)?;
+            }
+            out.write_all(if after_each.is_empty() { b"\n" } else { b"" })?;
+        }
+        other @ (Outcome::Found(None)
+        | Outcome::Swapped(false)
+        | Outcome::Indeterminate
+        | Outcome::Refused(_)
+        | Outcome::Transacted(_)
+        | Outcome::Custom(_)) => return Err(Problem::No(other.to_string())),
+    }
+    Ok(())
+}

@@ -1,0 +1,4 @@
+//! The command lines of the programs `node` and `kv`.
+
+pub mod kv;
+pub mod node;

@@ -1,0 +1,113 @@
+//! Deadlines of keys: where there are any, and how clients give them.
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use holdfast_models::vocabulary::{Timestamp, Until, Value, decimal};
+
+use crate::redis::resp::Response;
+
+/// Whether keys can have deadlines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Expiry {
+    /// Yes.
+    Possible,
+    /// No: no log orders all updates.
+    NoLog,
+    /// No: the leader's clock has other ticks than milliseconds.
+    OtherTicks,
+}
+
+impl Expiry {
+    /// Refuses the command or option `name` where keys cannot expire.
+    pub(super) fn check(self, name: &str) -> Result<(), Response> {
+        let reason = match self {
+            Self::Possible => return Ok(()),
+            Self::NoLog => {
+                "keys expire only where one log has all updates: protocol = \"single-leader\" or \
+                 \"multi-leader/certification\""
+            }
+            Self::OtherTicks => "keys expire only with tick = \"1ms\" in the cluster file",
+        };
+        Err(Response::Error(format!("NOTSUPPORTED {name}: {reason}")))
+    }
+}
+
+/// The form in which a deadline is given or returned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TimeForm {
+    /// Seconds from now.
+    Seconds,
+    /// Milliseconds from now.
+    Milliseconds,
+    /// Seconds since 1970.
+    AtSecond,
+    /// Milliseconds since 1970.
+    AtMillisecond,
+}
+
+impl TimeForm {
+    /// The form of an option of `SET` or `GETEX`.
+    pub(super) fn of(option: &[u8]) -> Option<Self> {
+        Some(match option {
+            b"EX" => Self::Seconds,
+            b"PX" => Self::Milliseconds,
+            b"EXAT" => Self::AtSecond,
+            b"PXAT" => Self::AtMillisecond,
+            _ => return None,
+        })
+    }
+
+    /// The deadline that a command gives. One in the past is 0.
+    pub(super) fn until(self, text: &[u8], name: &str) -> Result<Until, Response> {
+        let number = decimal(text)
+            .ok_or_else(|| Response::error("value is not an integer or out of range"))?;
+        let thousands = match self {
+            Self::Seconds | Self::AtSecond => 1_000,
+            Self::Milliseconds | Self::AtMillisecond => 1,
+        };
+        // As in Redis: also the sum with the present time has to be possible.
+        let most = i64::MAX - i64::try_from(present_time().0).unwrap_or(i64::MAX);
+        let number = number.checked_mul(thousands).filter(|number| *number <= most);
+        let number = number.ok_or_else(|| invalid_time(name))?;
+        let number = u64::try_from(number).unwrap_or(0);
+        Ok(match self {
+            Self::Seconds | Self::Milliseconds => Until::After(number),
+            Self::AtSecond | Self::AtMillisecond => Until::At(Timestamp(number)),
+        })
+    }
+
+    /// The same for a command that accepts no deadline in the past.
+    pub(super) fn until_later(self, text: &[u8], name: &str) -> Result<Until, Response> {
+        match self.until(text, name)? {
+            Until::After(0) | Until::At(Timestamp(0)) => Err(invalid_time(name)),
+            until => Ok(until),
+        }
+    }
+
+    /// The response for a value and its deadline.
+    pub(super) fn answer(self, value: Option<&Value>, deadline: Option<&Value>) -> Response {
+        let now = i64::try_from(present_time().0).unwrap_or(i64::MAX);
+        Response::Integer(match (value, deadline.and_then(Value::as_number)) {
+            (None, _) => -2,
+            (Some(_), None) => -1,
+            // This node's clock may be ahead of the leader's.
+            (Some(_), Some(at)) => match self {
+                Self::Seconds => ((at - now).max(0) + 500) / 1_000,
+                Self::Milliseconds => (at - now).max(0),
+                Self::AtSecond => at / 1_000,
+                Self::AtMillisecond => at,
+            },
+        })
+    }
+}
+
+/// The time of this node, in milliseconds since 1970.
+#[must_use]
+pub fn present_time() -> Timestamp {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    Timestamp(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+}
+
+fn invalid_time(name: &str) -> Response {
+    Response::error(format!("invalid expire time in '{name}' command"))
+}

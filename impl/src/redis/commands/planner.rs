@@ -1,0 +1,226 @@
+//! Commands of one connection in order. Those between `MULTI` and `EXEC` are queued.
+
+use holdfast_models::vocabulary::{Key, decimal};
+
+use super::connection::{no_such_database, pong};
+use super::deadline::Expiry;
+use super::plan::{Plan, Planned, plan_alone};
+use super::table::Meaning;
+use super::task::Task;
+use super::transaction::Queued;
+use crate::redis::resp::{Arguments, Response};
+
+/// The greatest number of commands in a transaction.
+const MOST_COMMANDS: usize = 1_024;
+
+/// The greatest number of keys in a transaction, repetitions included.
+const MOST_KEYS: usize = 2_048;
+
+/// The greatest total length of a transaction's arguments, in bytes.
+const MOST_BYTES: usize = 1 << 20;
+
+/// The planner of one connection, with its open transaction.
+#[derive(Debug)]
+pub struct Planner {
+    transacts: bool,
+    expiry: Expiry,
+    queue: Option<Queue>,
+    /// Whether a database other than 0 is selected: commands about keys are refused then.
+    is_elsewhere: bool,
+}
+
+/// The commands since `MULTI`.
+#[derive(Debug, Default)]
+struct Queue {
+    commands: Vec<Queued>,
+    bytes: usize,
+    keys: usize,
+    /// Whether one of them was refused: then `EXEC` fails.
+    is_refused: bool,
+}
+
+/// Plans a single command without a connection. Its first argument is its name.
+#[must_use]
+pub fn plan(arguments: Arguments) -> Plan {
+    Planner::new(true).expiring(Expiry::Possible).plan(arguments)
+}
+
+impl Planner {
+    /// A planner for a store with or without transactions.
+    #[must_use]
+    pub const fn new(transacts: bool) -> Self {
+        Self { transacts, expiry: Expiry::NoLog, queue: None, is_elsewhere: false }
+    }
+
+    /// The same for a store where keys can have deadlines, or not.
+    #[must_use]
+    pub fn expiring(self, expiry: Expiry) -> Self {
+        Self { expiry, ..self }
+    }
+
+    /// Answers an invalid command. An open transaction fails, too.
+    #[must_use]
+    pub fn refuse(&mut self, response: Response) -> Plan {
+        match &mut self.queue {
+            Some(queue) => queue.refuse(response),
+            None => Plan::Answer(response),
+        }
+    }
+
+    /// Plans the next command. Its first argument is its name.
+    #[must_use]
+    pub fn plan(&mut self, arguments: Arguments) -> Plan {
+        let bytes = arguments.iter().map(Vec::len).sum();
+        let mut planned = plan_alone(arguments, self.expiry);
+        if let Planned::Plan(Plan::Connection(command, arguments)) = &planned {
+            if command.meaning == Meaning::Reset {
+                self.is_elsewhere = false;
+            } else if command.meaning == Meaning::Select
+                && let Some(database) = decimal(&arguments[1])
+            {
+                self.is_elsewhere = database != 0;
+            }
+        } else if self.is_elsewhere && concerns_keys(&planned) {
+            planned = Planned::Plan(Plan::Answer(no_such_database()));
+        }
+        if self.expiry == Expiry::Possible && names_reserved(&planned) {
+            planned = Planned::Plan(Plan::Answer(Response::error(RESERVED)));
+        }
+        if !self.transacts {
+            return alone(planned);
+        }
+        match (planned, &mut self.queue) {
+            (Planned::Multi, queue @ None) => {
+                *queue = Some(Queue::default());
+                Plan::Answer(Response::OK)
+            }
+            (Planned::Multi, Some(_)) => refused("MULTI calls can not be nested"),
+            (Planned::Exec, None) => refused("EXEC without MULTI"),
+            (Planned::Discard, None) => refused("DISCARD without MULTI"),
+            (Planned::Exec, Some(queue)) => {
+                let task = queue.exec(self.expiry);
+                self.queue = None;
+                Plan::Task(task)
+            }
+            (Planned::Discard, Some(_)) => {
+                self.queue = None;
+                Plan::Task(Task::unwatch(Response::OK))
+            }
+            (Planned::Watch(keys), None) => Plan::Task(Task::watch(keys)),
+            (Planned::Watch(_), Some(_)) => refused("WATCH inside MULTI is not allowed"),
+            (Planned::Unwatch, None) => Plan::Task(Task::unwatch(Response::OK)),
+            // `EXEC` drops all watched keys anyway.
+            (Planned::Unwatch, Some(queue)) => queue.keep(Queued::Answer(Response::OK), bytes),
+            (Planned::Plan(Plan::Task(task)), None) => Plan::Task(task.together()),
+            (Planned::Plan(plan), None) => plan,
+            (Planned::Plan(plan), Some(_)) if ends(&plan) => {
+                self.queue = None;
+                plan
+            }
+            (Planned::Plan(plan), Some(queue)) => queue.take(plan, bytes),
+        }
+    }
+}
+
+/// Whether the command depends on the selected database.
+const fn concerns_keys(planned: &Planned) -> bool {
+    match planned {
+        Planned::Plan(Plan::Task(_) | Plan::Look(_))
+        | Planned::Multi
+        | Planned::Exec
+        | Planned::Discard
+        | Planned::Watch(_)
+        | Planned::Unwatch => true,
+        Planned::Plan(Plan::Answer(_) | Plan::Connection(..) | Plan::Wait(_)) => false,
+    }
+}
+
+/// The error for a key with a reserved name.
+const RESERVED: &str = "names that begin with \\0expires are those of deadlines";
+
+/// Whether the command names a register that is not for clients.
+fn names_reserved(planned: &Planned) -> bool {
+    match planned {
+        Planned::Plan(Plan::Task(task)) => task.names().iter().any(Key::is_reserved),
+        Planned::Watch(keys) => keys.iter().any(Key::is_reserved),
+        Planned::Plan(Plan::Answer(_) | Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_))
+        | Planned::Multi
+        | Planned::Exec
+        | Planned::Discard
+        | Planned::Unwatch => false,
+    }
+}
+
+/// Whether the command also ends an open transaction.
+const fn ends(plan: &Plan) -> bool {
+    match plan {
+        Plan::Connection(command, _) => matches!(command.meaning, Meaning::Reset | Meaning::Quit),
+        Plan::Answer(_) | Plan::Task(_) | Plan::Look(_) | Plan::Wait(_) => false,
+    }
+}
+
+/// Plans a command for a store without transactions.
+fn alone(planned: Planned) -> Plan {
+    let name = match planned {
+        Planned::Plan(plan) => return plan,
+        Planned::Multi => "MULTI",
+        Planned::Exec => "EXEC",
+        Planned::Discard => "DISCARD",
+        Planned::Watch(_) => "WATCH",
+        Planned::Unwatch => "UNWATCH",
+    };
+    let text = format!("NOTSUPPORTED {name}: under this protocol each key changes on its own");
+    Plan::Answer(Response::Error(text))
+}
+
+fn refused(text: &str) -> Plan {
+    Plan::Answer(Response::error(text))
+}
+
+impl Queue {
+    /// Queues a command, or refuses it and with it the transaction.
+    fn take(&mut self, plan: Plan, bytes: usize) -> Plan {
+        match plan {
+            Plan::Task(task) if task.may_be_queued() => self.keep(Queued::Task(task), bytes),
+            Plan::Connection(command, arguments) if command.meaning == Meaning::Ping => {
+                self.keep(Queued::Answer(pong(&arguments[1..])), bytes)
+            }
+            Plan::Connection(command, arguments) if command.meaning == Meaning::Echo => {
+                self.keep(Queued::Answer(Response::bulk(&arguments[1])), bytes)
+            }
+            Plan::Answer(response) => self.refuse(response),
+            Plan::Task(_) | Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_) => {
+                self.refuse(Response::error("Command not allowed inside a transaction"))
+            }
+        }
+    }
+
+    fn keep(&mut self, command: Queued, bytes: usize) -> Plan {
+        self.bytes += bytes;
+        self.keys += command.keys();
+        let is_too_long = self.bytes > MOST_BYTES || self.keys > MOST_KEYS;
+        if self.commands.len() == MOST_COMMANDS || is_too_long {
+            let text = format!(
+                "a transaction has at most {MOST_COMMANDS} commands, about {MOST_KEYS} keys, with \
+                 {MOST_BYTES} bytes together"
+            );
+            return self.refuse(Response::error(text));
+        }
+        self.commands.push(command);
+        Plan::Answer(Response::Simple("QUEUED"))
+    }
+
+    /// Drops the queued commands.
+    fn refuse(&mut self, response: Response) -> Plan {
+        *self = Self { is_refused: true, ..Self::default() };
+        Plan::Answer(response)
+    }
+
+    fn exec(&mut self, expiry: Expiry) -> Task {
+        if self.is_refused {
+            let text = "EXECABORT Transaction discarded because of previous errors.";
+            return Task::unwatch(Response::Error(text.to_owned()));
+        }
+        Task::exec(std::mem::take(&mut self.commands), expiry)
+    }
+}

@@ -1,0 +1,22 @@
+//! Steps of a task, and the answers to them.
+
+use holdfast_models::vocabulary::{Operation, Outcome};
+
+use crate::native::Failure;
+use crate::redis::resp::Response;
+
+/// The number of attempts of a transaction after conflicts. One of the conflicting transactions commits each time, so
+/// fewer concurrent ones all succeed.
+pub(super) const MOST_OVERTAKEN: u16 = 1_000;
+
+/// The result of one operation.
+pub type Answered = Result<Outcome, Failure>;
+
+/// The next step of a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// Execute these operations, in any order, and resume with their answers.
+    Ask(Vec<Operation>),
+    /// Send this response.
+    Answer(Response),
+}

@@ -1,0 +1,264 @@
+//! The table of all commands. Lookup, `COMMAND` and the documents use it.
+
+use super::deadline::TimeForm;
+use crate::redis::resp::Response;
+
+/// The kind of a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// Concerns the connection or the node.
+    Connection,
+    /// Reads keys.
+    Read,
+    /// Updates keys; all keys, if it has none among its arguments.
+    Update,
+}
+
+/// The identity of a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the commands, which the table explains")]
+pub enum Meaning {
+    Append,
+    Auth,
+    Call,
+    Client,
+    Command,
+    Config,
+    DbSize,
+    Decr,
+    DecrBy,
+    Del,
+    Discard,
+    Echo,
+    Exec,
+    Exists,
+    Expire(TimeForm),
+    FlushAll,
+    FlushDb,
+    Get,
+    GetDel,
+    GetEx,
+    GetSet,
+    Hello,
+    Incr,
+    IncrBy,
+    Info,
+    MGet,
+    MSet,
+    Multi,
+    Persist,
+    Ping,
+    Quit,
+    Quorum,
+    Reset,
+    Resolve,
+    Role,
+    SAdd,
+    SCard,
+    SIsMember,
+    SMembers,
+    SRem,
+    Scan,
+    Select,
+    Set,
+    SetEx(TimeForm),
+    SetNx,
+    Siblings,
+    StrLen,
+    Time,
+    Touch,
+    Ttl(TimeForm),
+    Type,
+    Unlink,
+    Unwatch,
+    Wait,
+    Watch,
+}
+
+/// A row of the table.
+#[derive(Clone, Copy, Debug)]
+pub struct Command {
+    /// Its name, in small letters.
+    pub name: &'static str,
+    /// Its identity.
+    pub meaning: Meaning,
+    /// The number of arguments with the name; at least so many, if negative.
+    pub arity: i64,
+    /// Its kind.
+    pub kind: Kind,
+    /// The index of the first key, that of the last one (from the end if negative), and the step. All 0 without keys.
+    pub keys: (i64, i64, i64),
+    /// Its arguments, for the documents.
+    pub usage: &'static str,
+    /// Its description, for the documents.
+    pub summary: &'static str,
+}
+
+impl Command {
+    /// Whether it accepts this number of arguments, its name included.
+    #[must_use]
+    pub fn takes(&self, arguments: usize) -> bool {
+        let arguments = i64::try_from(arguments).unwrap_or(i64::MAX);
+        if self.arity < 0 { arguments >= -self.arity } else { arguments == self.arity }
+    }
+}
+
+/// The command with this name, in any case.
+#[must_use]
+pub fn find(name: &[u8]) -> Option<&'static Command> {
+    COMMANDS.iter().find(|command| command.name.as_bytes().eq_ignore_ascii_case(name))
+}
+
+const ONE: (i64, i64, i64) = (1, 1, 1);
+const ALL: (i64, i64, i64) = (1, -1, 1);
+const EVERY_OTHER: (i64, i64, i64) = (1, -1, 2);
+const NONE: (i64, i64, i64) = (0, 0, 0);
+
+const fn command(
+    name: &'static str,
+    meaning: Meaning,
+    (arity, kind, keys): (i64, Kind, (i64, i64, i64)),
+    usage: &'static str,
+    summary: &'static str,
+) -> Command {
+    Command { name, meaning, arity, kind, keys, usage, summary }
+}
+
+/// All commands, by name.
+#[rustfmt::skip]
+pub const COMMANDS: &[Command] = {
+    use Kind::{Connection, Read, Update};
+    use Meaning as M;
+    use TimeForm::{AtMillisecond, AtSecond, Milliseconds, Seconds};
+    &[
+        command("append", M::Append, (3, Update, ONE), "key value",
+            "Appends to the value, atomically, and returns its length."),
+        command("auth", M::Auth, (-2, Connection, NONE), "[user] password",
+            "Authenticates the connection."),
+        command("call", M::Call, (2, Update, NONE), "request",
+            "Sends a request to a protocol of your own. Request and answer are JSON."),
+        command("client", M::Client, (-2, Connection, NONE), "ID | INFO | GETNAME | SETNAME name | SETINFO attribute value | NO-EVICT mode | NO-TOUCH mode",
+            "Returns and sets the name and library of the connection."),
+        command("command", M::Command, (-1, Connection, NONE), "[COUNT | LIST | INFO name ... | DOCS name ...]",
+            "Describes the commands."),
+        command("config", M::Config, (-2, Connection, NONE), "GET pattern ...",
+            "Returns settings. Only the cluster file sets them."),
+        command("dbsize", M::DbSize, (1, Connection, NONE), "",
+            "Counts the keys at this node, which may lag."),
+        command("decr", M::Decr, (2, Update, ONE), "key",
+            "Subtracts one, atomically, and returns the number."),
+        command("decrby", M::DecrBy, (3, Update, ONE), "key amount",
+            "Subtracts, atomically, and returns the number."),
+        command("del", M::Del, (-2, Update, ALL), "key ...",
+            "Deletes keys, and counts those that existed."),
+        command("discard", M::Discard, (1, Connection, NONE), "",
+            "Drops the commands since `MULTI`, and all watched keys."),
+        command("echo", M::Echo, (2, Connection, NONE), "text",
+            "Returns the text."),
+        command("exec", M::Exec, (1, Connection, NONE), "",
+            "Executes the commands since `MULTI` as one transaction; nil if a watched key has changed."),
+        command("exists", M::Exists, (-2, Read, ALL), "key ...",
+            "Counts the keys that exist; repeated keys count repeatedly."),
+        command("expire", M::Expire(Seconds), (-3, Update, ONE), "key seconds [NX | XX | GT | LT]",
+            "Sets the time to live, also conditionally."),
+        command("expireat", M::Expire(AtSecond), (-3, Update, ONE), "key time [condition]",
+            "Sets when the key expires, in seconds since 1970."),
+        command("expiretime", M::Ttl(AtSecond), (2, Read, ONE), "key",
+            "Returns when the key expires, in seconds since 1970."),
+        command("flushall", M::FlushAll, (-1, Update, NONE), "[ASYNC | SYNC]",
+            "Deletes all keys, atomically."),
+        command("flushdb", M::FlushDb, (-1, Update, NONE), "[ASYNC | SYNC]",
+            "Same as `FLUSHALL`: there is one database."),
+        command("get", M::Get, (2, Read, ONE), "key",
+            "Returns the value."),
+        command("getdel", M::GetDel, (2, Update, ONE), "key",
+            "Deletes the key, atomically, and returns its value."),
+        command("getex", M::GetEx, (-2, Update, ONE), "key [expiry | PERSIST]",
+            "Returns the value, and sets or removes the time to live."),
+        command("getset", M::GetSet, (3, Update, ONE), "key value",
+            "Writes a value, atomically, and returns the old one."),
+        command("hello", M::Hello, (-1, Connection, NONE), "[2 | 3 [AUTH user password] [SETNAME name]]",
+            "Chooses the protocol version, and authenticates the connection."),
+        command("incr", M::Incr, (2, Update, ONE), "key",
+            "Adds one, atomically, and returns the number."),
+        command("incrby", M::IncrBy, (3, Update, ONE), "key amount",
+            "Adds, atomically, and returns the number."),
+        command("info", M::Info, (-1, Connection, NONE), "[section ...]",
+            "Describes this node."),
+        command("mget", M::MGet, (-2, Read, ALL), "key ...",
+            "Returns the values of keys."),
+        command("mset", M::MSet, (-3, Update, EVERY_OTHER), "key value ...",
+            "Writes keys."),
+        command("multi", M::Multi, (1, Connection, NONE), "",
+            "Queues the following commands for `EXEC`."),
+        command("persist", M::Persist, (2, Update, ONE), "key",
+            "Removes the time to live."),
+        command("pexpire", M::Expire(Milliseconds), (-3, Update, ONE), "key milliseconds [condition]",
+            "`EXPIRE` in milliseconds."),
+        command("pexpireat", M::Expire(AtMillisecond), (-3, Update, ONE), "key time [condition]",
+            "`EXPIREAT` in milliseconds."),
+        command("pexpiretime", M::Ttl(AtMillisecond), (2, Read, ONE), "key",
+            "`EXPIRETIME` in milliseconds."),
+        command("ping", M::Ping, (-1, Connection, NONE), "[text]",
+            "Replies."),
+        command("psetex", M::SetEx(Milliseconds), (4, Update, ONE), "key milliseconds value",
+            "`SETEX` in milliseconds."),
+        command("pttl", M::Ttl(Milliseconds), (2, Read, ONE), "key",
+            "`TTL` in milliseconds."),
+        command("quit", M::Quit, (-1, Connection, NONE), "",
+            "Replies and closes the connection."),
+        command("quorum", M::Quorum, (-1, Connection, NONE), "[w r]",
+            "Sets the write and read quorum of this connection; 0 is the configured one. Without numbers, returns them."),
+        command("reset", M::Reset, (1, Connection, NONE), "",
+            "Resets the state of the connection."),
+        command("resolve", M::Resolve, (4, Update, ONE), "key value token",
+            "Replaces the siblings that the token knows, and no others."),
+        command("role", M::Role, (1, Connection, NONE), "",
+            "Returns `master`, since every node takes updates, and its last log position."),
+        command("sadd", M::SAdd, (-3, Update, ONE), "key member ...",
+            "Adds members to the set, each separately, and counts the new ones."),
+        command("scan", M::Scan, (-2, Connection, NONE), "cursor [MATCH pattern] [COUNT count] [TYPE type]",
+            "Returns some of the keys at this node, which may lag, and a cursor for the next ones."),
+        command("scard", M::SCard, (2, Read, ONE), "key",
+            "Counts the members of the set."),
+        command("select", M::Select, (2, Connection, NONE), "0",
+            "Accepts only 0: there is one database."),
+        command("set", M::Set, (-3, Update, ONE), "key value [NX | XX] [GET] [expiry | KEEPTTL]",
+            "Writes a value, atomically, also conditionally and with a time to live; with `GET`, returns the old one."),
+        command("setex", M::SetEx(Seconds), (4, Update, ONE), "key seconds value",
+            "Writes a value with a time to live."),
+        command("setnx", M::SetNx, (3, Update, ONE), "key value",
+            "Writes a value if the key does not exist, atomically."),
+        command("siblings", M::Siblings, (2, Read, ONE), "key",
+            "Returns a token for `RESOLVE`, and then all siblings (concurrent values)."),
+        command("sismember", M::SIsMember, (3, Read, ONE), "key member",
+            "Returns whether the set has the member."),
+        command("smembers", M::SMembers, (2, Read, ONE), "key",
+            "Returns the members of the set, in ascending order."),
+        command("srem", M::SRem, (-3, Update, ONE), "key member ...",
+            "Removes members from the set, each separately, and counts those that it had."),
+        command("strlen", M::StrLen, (2, Read, ONE), "key",
+            "Returns the length of the value."),
+        command("time", M::Time, (1, Connection, NONE), "",
+            "Returns the time of this node: seconds and microseconds."),
+        command("touch", M::Touch, (-2, Read, ALL), "key ...",
+            "Same as `EXISTS`: the time of last use has no effect."),
+        command("ttl", M::Ttl(Seconds), (2, Read, ONE), "key",
+            "Returns the time to live in seconds; -1 without one, -2 without the key."),
+        command("type", M::Type, (2, Read, ONE), "key",
+            "Returns `string`, `set`, `text` or `none`: there are no other types."),
+        command("unlink", M::Unlink, (-2, Update, ALL), "key ...",
+            "Same as `DEL`."),
+        command("unwatch", M::Unwatch, (1, Connection, NONE), "",
+            "Stops watching keys."),
+        command("wait", M::Wait, (3, Connection, NONE), "followers milliseconds",
+            "Waits until so many followers hold the updates of this connection, and returns how many do."),
+        command("watch", M::Watch, (-2, Connection, ALL), "key ...",
+            "Watches keys: the next `EXEC` does nothing if one of them changes before it."),
+    ]
+};
+
+/// The Redis error for a wrong number of arguments.
+pub(super) fn wrong_number(name: &str) -> Response {
+    Response::error(format!("wrong number of arguments for '{name}' command"))
+}

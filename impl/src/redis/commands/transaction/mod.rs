@@ -1,0 +1,161 @@
+//! `EXEC`: several commands as one atomic transaction.
+//!
+//! All keys that the commands need are read at one log position. The commands are executed on these values, and their
+//! writes are committed if no key that was read or watched has changed since. After a conflict all begins anew,
+//! unless a watched key has changed. Commands that only write need no reads.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use holdfast_models::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal};
+
+use super::deadline::Expiry;
+use super::failure::failed;
+use super::gather::{MAX_RESPONSE, too_long, unexpected, weight};
+use super::step::{Answered, MOST_OVERTAKEN, Step};
+use super::task::Task;
+use super::view::View;
+use crate::native::{Failure, MAX_VALUE, fits_answer};
+use crate::redis::resp::Response;
+
+/// A command between `MULTI` and `EXEC`.
+#[derive(Clone, Debug)]
+pub(super) enum Queued {
+    /// Answered already.
+    Answer(Response),
+    /// A command about keys.
+    Task(Task),
+}
+
+impl Queued {
+    /// The number of its keys.
+    pub(super) const fn keys(&self) -> usize {
+        match self {
+            Self::Answer(_) => 0,
+            Self::Task(task) => task.keys(),
+        }
+    }
+}
+
+/// Watched keys, each with the log position from which on changes count.
+pub type Watched = BTreeMap<Key, LogPosition>;
+
+/// A transaction during its execution.
+#[derive(Clone, Debug)]
+pub(super) struct Exec {
+    commands: Vec<Queued>,
+    watched: Watched,
+    /// The keys to read.
+    reads: Vec<Key>,
+    /// Their deadlines, where keys can have some.
+    deadlines: Vec<Key>,
+    /// The log position of the reads.
+    read_at: LogPosition,
+    /// The responses of the commands, once their writes are submitted.
+    responses: Option<Vec<Response>>,
+    tries: u16,
+}
+
+impl Exec {
+    pub(super) fn new(commands: Vec<Queued>, expiry: Expiry) -> Self {
+        let tasks = commands.iter().filter_map(|command| match command {
+            Queued::Task(task) => Some(task),
+            Queued::Answer(_) => None,
+        });
+        let reads: BTreeSet<Key> = tasks.flat_map(Task::reads).cloned().collect();
+        let limited = reads.iter().filter(|_| expiry == Expiry::Possible);
+        Self {
+            commands,
+            watched: Watched::new(),
+            deadlines: limited.map(Key::deadline).collect(),
+            reads: reads.into_iter().collect(),
+            read_at: LogPosition::ZERO,
+            responses: None,
+            tries: 0,
+        }
+    }
+
+    /// Sets the watched keys.
+    pub(super) fn watch(&mut self, watched: Watched) {
+        self.watched = watched;
+    }
+
+    /// Notes the log position of the last answer.
+    pub(super) const fn see(&mut self, position: LogPosition) {
+        self.read_at = position;
+    }
+
+    pub(super) fn begin(&mut self) -> Step {
+        if self.reads.is_empty() && self.watched.is_empty() {
+            return self.change(View::of(std::iter::empty()));
+        }
+        Step::Ask(vec![Operation::Transact {
+            reads: self.named().cloned().collect(),
+            writes: Vec::new(),
+            unchanged: self.watched.clone().into_iter().collect(),
+        }])
+    }
+
+    /// The registers to read.
+    fn named(&self) -> impl Iterator<Item = &Key> {
+        self.reads.iter().chain(&self.deadlines)
+    }
+
+    pub(super) fn resume(&mut self, answer: Option<Answered>) -> Step {
+        let conflict = Failure::Refused(Refusal::Conflict);
+        match (answer, self.responses.take()) {
+            // Another node could not send such a long answer, and the result must not depend on the node.
+            (Some(Ok(outcome)), None) if !fits_answer(&outcome) => {
+                Step::Answer(failed(Failure::AnswerTooLong))
+            }
+            (Some(Ok(Outcome::Transacted(found))), None) => {
+                self.change(View::of(self.named().cloned().zip(found)))
+            }
+            (Some(Ok(Outcome::Transacted(_))), Some(responses)) => {
+                Step::Answer(Response::Array(responses))
+            }
+            // Without responses, only watched keys can conflict.
+            (Some(Err(failure)), None) if failure == conflict => Step::Answer(Response::NoArray),
+            (Some(Err(failure)), Some(_)) if failure == conflict && self.tries < MOST_OVERTAKEN => {
+                self.tries += 1;
+                self.begin()
+            }
+            (Some(Err(Failure::TooLong)), _) => {
+                let text = format!("all that a transaction names has at most {MAX_VALUE} bytes");
+                Step::Answer(Response::error(text))
+            }
+            (Some(Err(failure)), _) => Step::Answer(failed(failure)),
+            (Some(Ok(_)) | None, _) => Step::Answer(unexpected()),
+        }
+    }
+
+    /// Executes the commands on their view, and submits their writes.
+    fn change(&mut self, mut view: View) -> Step {
+        let (mut responses, mut length) = (Vec::new(), 0);
+        for command in &self.commands {
+            let response = match command {
+                Queued::Answer(response) => response.clone(),
+                Queued::Task(task) => task.on(&mut view),
+            };
+            length += weight(&response);
+            if length > MAX_RESPONSE {
+                return Step::Answer(too_long());
+            }
+            responses.push(response);
+        }
+        let writes = view.into_written();
+        if writes.is_empty() {
+            return Step::Answer(Response::Array(responses));
+        }
+        self.responses = Some(responses);
+        let mut unchanged = self.watched.clone();
+        for key in &self.reads {
+            // A watched key keeps its older position.
+            unchanged.entry(key.clone()).or_insert(self.read_at);
+        }
+        let unchanged = unchanged.into_iter().collect();
+        Step::Ask(vec![Operation::Transact { reads: Vec::new(), writes, unchanged }])
+    }
+}
+
+#[cfg(test)]
+mod tests;

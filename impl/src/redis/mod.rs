@@ -1,0 +1,4 @@
+//! Redis clients: their protocol, and the meaning of their commands.
+
+pub mod commands;
+pub mod resp;

@@ -1,0 +1,198 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::predicates::{cells, effective, outlives};
+use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
+use crate::{Cell, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
+use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
+
+impl Narrate for Leaderless {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
+        &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Ask { key, .. } => format!("show me {key}"),
+            Message::Answer { register, .. } => content(register),
+            Message::Store { key, register, .. } => format!("store {key} = {}", content(register)),
+            Message::Stored { versions, .. } => format!("stored {}", listed(versions)),
+            Message::Repair { key, register } => format!("repair {key} = {}", content(register)),
+            Message::Keep { owner, key, register, .. } => {
+                format!("keep {key} = {} for {owner}", content(register))
+            }
+            Message::Kept { owner, .. } => format!("kept for {owner}"),
+            Message::HandOver { key, register } => {
+                format!("hint for you: {key} = {}", content(register))
+            }
+            Message::HandedOver { key, .. } => format!("stored the hint of {key}"),
+            Message::Reap { key, .. } => format!("all hold the tombstone of {key}"),
+            Message::Compare { after, parts } => {
+                let last = parts.last().and_then(|part| part.last.clone());
+                let told = range(after, &last);
+                match parts.len() {
+                    0 | 1 => format!("compare {told}"),
+                    several => format!("compare {told} in {several} parts"),
+                }
+            }
+            Message::Summary { versions, .. } => {
+                let told = versions.iter().map(|(key, held)| format!("{key} in {}", listed(held)));
+                let told: Vec<_> = told.collect();
+                if told.is_empty() { "I hold nothing".into() } else { told.join(", ") }
+            }
+            Message::Fetch { keys } => {
+                let keys: Vec<_> = keys.iter().map(Key::to_string).collect();
+                format!("send me {}", keys.join(", "))
+            }
+            Message::Prepare { ballot, .. } => format!("promise me {}", ballot_of(*ballot)),
+            Message::Promise { ballot, register, .. } => {
+                format!("{} is promised; accepted: {}", ballot_of(*ballot), content(register))
+            }
+            Message::Propose { key, register, .. } => {
+                format!("accept {key} = {}", content(register))
+            }
+            Message::Accepted { ballot, .. } => format!("accepted in {}", ballot_of(*ballot)),
+            Message::Preempted { ballot, promised, .. } => {
+                let (ballot, promised) = (ballot_of(*ballot), ballot_of(*promised));
+                format!("{ballot} is less than {promised}, which is promised")
+            }
+            Message::Gather { tag, .. } => {
+                format!("homes are {}; what do you hold?", tag.homes.members)
+            }
+            Message::Gathered { piece, .. } => contents(piece),
+            Message::Settle { piece, .. } => format!("hold {}", contents(piece)),
+            Message::Settled { .. } => "I hold all that".to_owned(),
+            Message::Outdated { homes } => format!("homes are {}", homes.members),
+            Message::Disregard(_) => {
+                "my disk may have forgotten what I stored: do not count on it".to_owned()
+            }
+            Message::Disregarded(_) => "I do not count on it".to_owned(),
+            Message::Recover { .. } => "what do you hold?".to_owned(),
+            Message::Recovered { piece, .. } => contents(piece),
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        let told = match timer {
+            Timer::Resend => "repeats what may have been lost",
+            Timer::Fallback => "turns to stand-ins",
+            Timer::Deadline => "stops waiting",
+            Timer::CommitWait => "checks whether its clock has passed",
+            Timer::Handoff => "offers its hints to their homes",
+            Timer::ExpireHints => "drops expired hints",
+            Timer::Compare => "compares keys with other homes",
+            Timer::Reap => "drops expired tombstones",
+        };
+        told.to_owned()
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let Some(before) = before else { return Vec::new() };
+        let mut told = Vec::new();
+        let (was, is) = (&before.durable, &after.durable);
+        let registers = || was.registers.differences(&is.registers);
+        for (key, register) in registers() {
+            told.extend(register.map(|register| format!("holds {key} = {}", content(register))));
+        }
+        let gone = registers().filter(|(_, now)| now.is_none());
+        told.extend(gone.map(|(key, _)| format!("forgets {key}")));
+        let hints = || was.hints.differences(&is.hints);
+        for (Hint { key, owner }, kept) in hints() {
+            told.extend(kept.map(|kept| format!("keeps {key} = {} for {owner}", content(kept))));
+        }
+        let gone = hints().filter(|(_, now)| now.is_none());
+        told.extend(gone.map(|(hint, _)| format!("drops its hint for {}", hint.owner)));
+        for (key, ballot) in was.promised.differences(&is.promised) {
+            told.extend(ballot.map(|ballot| format!("promises {} for {key}", ballot_of(*ballot))));
+        }
+        if is.homes != was.homes {
+            told.push(format!("homes are {}", is.homes.members));
+        }
+        if was.unsettled.is_some() && is.unsettled.is_none() {
+            told.push("the change is settled".to_owned());
+        }
+        for (author, pending) in &after.pending {
+            let stage = waits_for(&pending.stage);
+            let same = before.pending.get(author).is_some_and(|was| waits_for(&was.stage) == stage);
+            if !same {
+                told.push(format!("waits for {stage}"));
+            }
+        }
+        told
+    }
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        if property != NO_ACKNOWLEDGED_UPDATE_IS_LOST.name {
+            return holdfast_cluster::calm::violation(property, view);
+        }
+        let mut updates = effective(view);
+        let (_, update, key) =
+            updates.find(|(id, record, key)| !outlives(view, *id, record, key))?;
+        let (is_replaced, update) =
+            (cells(view).any(|(at, _)| at == key), named(&update.operation));
+        let (then, why) = if is_replaced {
+            ("an older write replaced it", "an older write with a later timestamp wins")
+        } else {
+            ("no replica has it", "every replica that stored them has lost its disk")
+        };
+        let what = format!("Lost: {update} was acknowledged, and {then}");
+        Some(Violation { what, why: Some(why.to_owned()) })
+    }
+
+    /// A read misses the latest write where an older one has replaced it, too.
+    fn staleness(view: &View<'_, Self>, _: ReplicaId) -> String {
+        let lost = Self::violation(NO_ACKNOWLEDGED_UPDATE_IS_LOST.name, view);
+        let why = lost.and_then(|lost| lost.why);
+        why.unwrap_or_else(|| "a replica answers before it has the latest write".to_owned())
+    }
+}
+
+const fn waits_for(stage: &Stage) -> &'static str {
+    match stage {
+        Stage::Asking { .. } => "answers",
+        Stage::Storing { .. } => "homes to store it",
+        Stage::Preparing { .. } => "promises",
+        Stage::Accepting { .. } => "homes to accept it",
+        Stage::Gathering { .. } => "the registers of the old homes",
+        Stage::Settling { .. } => "the new homes to store them",
+    }
+}
+
+fn content(register: &Register) -> String {
+    joined(register.cells.iter().map(cell), " beside ")
+}
+
+fn contents(piece: &Piece) -> String {
+    let told = piece.registers.iter();
+    joined(told.map(|(key, register)| format!("{key} = {}", content(register))), ", ")
+}
+
+fn cell(cell: &Cell) -> String {
+    match &cell.value {
+        Some(value) => format!("{value} ({})", cell.version),
+        None => format!("deleted ({})", cell.version),
+    }
+}
+
+fn listed(versions: &[Version]) -> String {
+    joined(versions.iter().map(Version::to_string), ", ")
+}
+
+fn joined(parts: impl Iterator<Item = String>, between: &str) -> String {
+    let parts: Vec<_> = parts.collect();
+    if parts.is_empty() { "nothing".to_owned() } else { parts.join(between) }
+}
+
+fn ballot_of(ballot: Version) -> String {
+    format!("ballot {} of {}", ballot.time, ballot.origin)
+}
+
+fn range(after: &Option<Key>, last: &Option<Key>) -> String {
+    match (after, last) {
+        (None, None) => "everything".to_owned(),
+        (Some(after), None) => format!("what comes after {after}"),
+        (None, Some(last)) => format!("everything up to {last}"),
+        (Some(after), Some(last)) => format!("what comes after {after}, up to {last}"),
+    }
+}

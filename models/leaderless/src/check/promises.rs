@@ -1,0 +1,182 @@
+//! Under which settings and faults each property is promised, and what recovery means once faults end.
+
+use super::predicates::{Moment, have_converged};
+use super::properties::*;
+use crate::{
+    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, PartialWrite, Safeguards,
+    TieBreak, Timer, Versions, WriteBack,
+};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::judging::Remembering;
+use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
+
+/// All promises of leaderless replication.
+pub const PROMISES: &[Promise<Leaderless>] = &[
+    Promise::new(&[MAKES_PROGRESS], "where disks remember or are doubted", Leaderless::remembers),
+    Promise::new(
+        &[REPLICAS_RECOVER],
+        "with anti-entropy, where all replicas order versions alike and keep tombstones",
+        |policy, under| policy.orders_alike(under) && policy.anti_entropy == AntiEntropy::Ranges,
+    ),
+    Promise::new(
+        &[NO_ACKNOWLEDGED_UPDATE_IS_LOST],
+        "where later writes get later versions, and fewer than w disks are lost or forget",
+        |policy, under| {
+            policy.orders_writes(under)
+                && under.lost() + usize::from(under.faults().forgets) < policy.write_quorum.into()
+        },
+    ),
+    Promise::new(
+        &[
+            READ_QUORUMS_MEET_WRITE_QUORUMS,
+            ACKNOWLEDGED_UPDATES_ARE_STORED,
+            ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
+        ],
+        "where later writes get later versions, quorums and not majorities decide, and no disk is lost or forgets",
+        |policy, under| {
+            policy.orders_writes(under)
+                && policy.agreement == Agreement::Nothing
+                && under.disks_remember()
+                && under.lost() == 0
+        },
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Linearizable)],
+        "where later writes get later versions, w + r > n, reads write back, and updates that read first are agreed on",
+        Leaderless::is_linearizable,
+    ),
+    Promise::new(
+        &[EQUAL_VERSIONS_ARE_EQUAL, VERSIONS_NEVER_DECREASE, PROMISES_NEVER_DECREASE],
+        "where versions name their authors, and no disk forgets",
+        |policy, under| {
+            policy.orders_alike(under) && policy.ties == TieBreak::Author && under.disks_remember()
+        },
+    ),
+    Promise::new(
+        &[TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE],
+        "where later writes get later versions, tombstones are kept, and no disk is lost or forgets",
+        |policy, under| policy.orders_writes(under) && under.disks_remember() && under.lost() == 0,
+    ),
+    Promise::new(
+        &[HINTS_ARE_KEPT_UNTIL_HANDED_OVER],
+        "where hints do not expire, and no disk is lost or forgets",
+        |policy, under| {
+            policy.orders_alike(under)
+                && policy.hints == HintExpiry::Never
+                && under.disks_remember()
+                && under.lost() == 0
+        },
+    ),
+    Promise::new(
+        &[REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED, WHOEVER_WAITS_IS_WOKEN_AGAIN],
+        "with all safeguards",
+        |policy, _| policy.safeguards == Safeguards::ALL,
+    ),
+    Promise::new(
+        &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| policy.remembers(under) && under.only_delays(),
+    )
+    .in_the_table(),
+    Promise::new(
+        &[
+            STEPS_ARE_PROVED,
+            HOMES_CONVERGE,
+            ROWS_ARE_OF_ONE_WRITER,
+            SIBLINGS_ARE_CONCURRENT,
+            NO_UPDATE_IS_LOST_UNSEEN,
+        ],
+        "only in the scenarios that claim it",
+        |_, _| false,
+    )
+    .in_the_table(),
+    Promise::new(
+        &[
+            CHANGES_LEAD_TO_THE_SAME_HOMES,
+            SETTLED_CHANGES_ARE_KNOWN,
+            SETTLED_CHANGES_ARE_HANDED_OVER,
+        ],
+        "where later writes get later versions, and no disk is lost or forgets",
+        |policy, under| policy.orders_writes(under) && under.disks_remember() && under.lost() == 0,
+    )
+    .in_the_table(),
+];
+
+impl Leaderless {
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL && under.notices_forgetting()
+    }
+
+    const fn intersects(&self) -> bool {
+        self.write_quorum + self.read_quorum > self.copies
+    }
+
+    /// Whether all replicas order any two versions alike, and none forgets a deletion.
+    fn orders_alike(&self, under: &Conditions) -> bool {
+        self.remembers(under)
+            && self.ties != TieBreak::Arrival
+            && self.versions != Versions::SingleWriter
+            && (self.deletion == Deletion::Tombstone || !under.asks(is_deletion))
+    }
+
+    /// Whether a write that begins after another one was acknowledged gets a later version. One that bypasses the agreement
+    /// does not.
+    fn orders_writes(&self, under: &Conditions) -> bool {
+        // A coordinator that restarts takes a late copy of a request for a new one.
+        let happens_once =
+            under.faults().retries == 0 && !(under.repeats_requests() && under.restarts());
+        self.orders_alike(under)
+            && self.versions == Versions::Query
+            && self.ties == TieBreak::Author
+            && self.intersects()
+            && matches!(self.fallback, Fallback::Nobody | Fallback::KeepsHints)
+            && self.agreement != Agreement::Conditional
+            && happens_once
+    }
+
+    fn is_linearizable(&self, under: &Conditions) -> bool {
+        let modifies = |it: &Operation| {
+            it.is_update() && !matches!(it, Operation::Write { .. } | Operation::Delete { .. })
+        };
+        let is_atomic = match self.agreement {
+            Agreement::Nothing => !under.asks(modifies),
+            Agreement::Conditional | Agreement::Everything => true,
+        };
+        self.orders_writes(under)
+            && self.write_back == WriteBack::WriteQuorum
+            && self.partial == PartialWrite::Indeterminate
+            && is_atomic
+    }
+}
+
+const fn is_deletion(operation: &Operation) -> bool {
+    matches!(operation, Operation::Delete { .. } | Operation::Take { .. })
+}
+
+impl Recovering for Leaderless {
+    /// A replica in doubt recovers from all others.
+    fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
+        let policy = view.protocol();
+        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_in_doubt(replica));
+        let homes = policy.homes(&Key::from("x")).intersection(replicas);
+        let majority =
+            if policy.agreement == Agreement::Nothing { 0 } else { policy.copies / 2 + 1 };
+        replicas.len() == view.ids().count()
+            || replicas.iter().all(is_trusted)
+                && homes.len() >= policy.write_quorum.max(policy.read_quorum).max(majority).into()
+    }
+
+    fn suspects_rightly(_: &Moment<'_>, _: ReplicaId, timer: Timer, _: ReplicaSet) -> bool {
+        match timer {
+            Timer::Fallback | Timer::Deadline => true,
+            Timer::ExpireHints | Timer::Reap => false,
+            Timer::Resend | Timer::CommitWait | Timer::Handoff | Timer::Compare => false,
+        }
+    }
+
+    fn has_recovered(view: &Moment<'_>) -> bool {
+        have_converged(view) && view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+    }
+}

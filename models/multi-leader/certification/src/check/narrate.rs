@@ -1,0 +1,99 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::predicates::{leads_to, memories};
+use super::properties::{
+    ABOUT_ACKNOWLEDGED, ABOUT_REST, ABOUT_TRANSACTIONS, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
+    QUIET_MEANS_REMEMBERED,
+};
+use crate::{Certification, Message, Replica, Timer};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
+use holdfast_contract::vocabulary::{Author, Operation, ReplicaId, StateMachine};
+use holdfast_single_leader::SingleLeader;
+
+impl Narrate for Certification {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
+        (Subject::Loss, ABOUT_ACKNOWLEDGED),
+        (Subject::Transactions, ABOUT_TRANSACTIONS),
+        (Subject::Rest, ABOUT_REST),
+        (Subject::Rest, &[QUIET_MEANS_REMEMBERED]),
+    ];
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Log(message) => SingleLeader::message(message),
+            Message::Submit(author, executed) => {
+                let operation = Operation::Certify(Box::new(executed.clone()));
+                format!("{operation}, for {}", requested(*author))
+            }
+            Message::End(author) => format!("where does the log end, for {}?", requested(*author)),
+            Message::EndsAt(author, position) => {
+                format!("the log ends at {position}, for {}", requested(*author))
+            }
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Log(timer) => SingleLeader::timeout(timer),
+            Timer::Repeat => "repeats unanswered messages".to_owned(),
+        }
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let mut told = self.log.change(before.map(|before| &before.log), &after.log);
+        let stores = before.and_then(Replica::copy).zip(after.copy());
+        if let Some((was, is)) = stores {
+            told.extend(decided(&was.exposed, &is.exposed));
+        }
+        for author in after.pending.keys() {
+            if before.is_none_or(|before| !before.pending.contains_key(author)) {
+                told.push(format!("has executed {}", requested(*author)));
+            }
+        }
+        for author in after.asked.keys() {
+            if before.is_none_or(|before| !before.asked.contains_key(author)) {
+                told.push(format!("lets {} wait for what is in the log", requested(*author)));
+            }
+        }
+        told
+    }
+
+    fn title(&self, replica: ReplicaId) -> String {
+        self.log.title(replica)
+    }
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        if property != ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED.name {
+            return holdfast_cluster::calm::violation(property, view);
+        }
+        let mut updates = view.history().acknowledged_updates();
+        let (_, update) = updates.find(|(id, record)| {
+            !memories(view).any(|durable| leads_to(durable, *id, record.outcome()))
+        })?;
+        let update = named(&update.operation);
+        let what = format!("Lost: {update} was acknowledged, and no replica remembers it");
+        let why = "every replica that had them lost what it had not synced";
+        Some(Violation { what, why: Some(why.to_owned()) })
+    }
+}
+
+/// Transactions that readers see decided in `after` and not in `before`, and the registers that changed.
+fn decided(before: &StateMachine, after: &StateMachine) -> Vec<String> {
+    let difference = before.difference(after);
+    let clients = difference.clients.into_iter().filter_map(|(client, last)| {
+        let last = last?;
+        let author = Author { client, request: last.request };
+        Some(format!("decides {}: {}", requested(author), last.outcome))
+    });
+    let registers = difference.registers.into_iter().map(|(key, content)| match content {
+        Some(content) => format!("shows {key} = {}", content.value),
+        None => format!("shows nothing at {key}"),
+    });
+    clients.chain(registers).collect()
+}
+
+fn requested(author: Author) -> String {
+    format!("request {} of client {}", author.request.0, author.client.0)
+}

@@ -1,0 +1,96 @@
+//! Under which settings and faults each property is promised, and what recovery means once faults end.
+
+use super::predicates::Moment;
+use super::properties::*;
+use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_single_leader::recovering::Side;
+
+/// All promises of certification.
+pub const PROMISES: &[Promise<Certification>] = &[
+    Promise::new(
+        &[MAKES_PROGRESS, REPLICAS_RECOVER],
+        "where the log makes progress, and shows committed entries only",
+        |policy, under| policy.certifies(under) && policy.log.promises_progress(under),
+    ),
+    Promise::new(
+        &[
+            ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
+            DECISIONS_AGREE,
+            NO_LONG_FORK,
+            FIRST_COMMITTER_WINS,
+            WATCHED_REGISTERS_ARE_UNCHANGED,
+            COUNTERS_SHOW_NO_MORE_THAN_ASKED,
+            Property::guarantee(Guarantee::SnapshotIsolation),
+        ],
+        "where the log keeps what is committed, and shows nothing else",
+        Certification::certifies,
+    ),
+    Promise::new(
+        &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, Property::guarantee(Guarantee::Serializable)],
+        "where reads are certified, too",
+        |policy, under| {
+            policy.certifies(under) && policy.certificate == Certificate::ReadsAndWrites
+        },
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Linearizable)],
+        "where snapshots are taken behind a barrier, and reads of the log are linearizable",
+        |policy, under| {
+            policy.certifies(under)
+                && policy.snapshot == SnapshotRule::Barrier
+                && policy.log.reads_linearizably(under)
+        },
+    ),
+    Promise::always(&[PARTS_FIT_TOGETHER]),
+    Promise::new(
+        &[
+            QUIET_MEANS_AGREED,
+            QUIET_MEANS_COUNTED,
+            REPLICAS_AGREE_IN_THE_END,
+            EVERY_REQUEST_IS_ANSWERED,
+        ],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| policy.certifies(under) && under.only_delays(),
+    )
+    .in_the_table(),
+    Promise::new(&[STEPS_ARE_PROVED], "only in the scenarios that claim it", |_, _| false)
+        .in_the_table(),
+];
+
+impl Certification {
+    fn certifies(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL && self.log.shows_commits(under)
+    }
+}
+
+impl Recovering for Certification {
+    fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
+        side(view, replicas).suffices()
+    }
+
+    fn suspects_rightly(
+        view: &Moment<'_>,
+        replica: ReplicaId,
+        timer: Timer,
+        reached: ReplicaSet,
+    ) -> bool {
+        match timer {
+            Timer::Log(timer) => side(view, reached).suspects_rightly(replica, timer),
+            Timer::Repeat => false,
+        }
+    }
+
+    fn has_recovered(view: &Moment<'_>) -> bool {
+        let members = side(view, view.running().map(|(id, _)| id).collect()).members();
+        let copies: Vec<_> = members.iter().filter_map(|id| view.replica(id)?.copy()).collect();
+        copies.iter().all(|copy| copy.doubt.is_none() && copy.exposed == copies[0].exposed)
+    }
+}
+
+fn side<'a>(view: &Moment<'a>, replicas: ReplicaSet) -> Side<'a> {
+    Side::new(&view.protocol().log, replicas, |id| view.replica(id).map(|replica| &replica.log))
+}

@@ -1,0 +1,139 @@
+//! Properties of transactions: invariants and liveness. Those of the log are explored with
+//! [`holdfast_single_leader::properties`].
+
+use super::predicates::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};
+pub use super::refinement::STEPS_ARE_PROVED;
+use crate::Certification;
+use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
+use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_contract::consistency::Anomaly;
+use holdfast_contract::vocabulary::{Author, Operation};
+
+common_properties! { for Certification;
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+}
+
+properties! { for Certification;
+
+    /// No two replicas decide differently about the same transaction.
+    pub const DECISIONS_AGREE = invariant("decisions-agree", |view| {
+        view.history().operations().all(|(id, _)| {
+            let decided = || {
+                let last = stores(view).filter_map(|store| store.answered(id.client()));
+                last.filter(|last| last.request == id.request())
+            };
+            decided().all(|one| decided().all(|other| one == other))
+        })
+    });
+
+    /// Of two concurrent transactions that write the same key, at most one commits.
+    pub const FIRST_COMMITTER_WINS = invariant("first-committer-wins", |view| {
+        memories(view).all(|durable| {
+            let decisions = decisions(durable);
+            decisions.iter().all(|later| {
+                let mut written = later.executed.writes.iter();
+                written.all(|(key, _)| !misses(&decisions, later, key, later.executed.snapshot))
+            })
+        })
+    });
+
+    /// A transaction commits only if the keys that it requires unchanged are unchanged.
+    pub const WATCHED_REGISTERS_ARE_UNCHANGED = invariant(
+        "watched-registers-are-unchanged",
+        |view| {
+            memories(view).all(|durable| {
+                let decisions = decisions(durable);
+                view.history().operations().all(|(id, record)| {
+                    let Operation::Transact { unchanged, .. } = &record.operation else {
+                        return true;
+                    };
+                    let author = Author { client: id.client(), request: id.request() };
+                    let mut own = decisions.iter().filter(|decision| decision.author == author);
+                    own.all(|own| {
+                        unchanged.iter().all(|(key, since)| !misses(&decisions, own, key, *since))
+                    })
+                })
+            })
+        }
+    );
+
+    /// Some replica remembers every acknowledged transaction and its result.
+    pub const ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED = invariant(
+        "acknowledged-transactions-are-remembered",
+        |view| {
+            view.history().acknowledged_updates().all(|(id, record)| {
+                memories(view).any(|durable| leads_to(durable, id, record.outcome()))
+            })
+        }
+    );
+
+    /// A replica's log is on its disk.
+    pub const DISKS_HOLD_THE_LOG = invariant("disks-hold-the-log", |view| {
+        view.every_running(is_kept)
+    });
+
+    /// No counter exceeds the sum of the requested additions.
+    pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(
+        "counters-show-no-more-than-asked",
+        |view| {
+            stores(view).all(|store| {
+                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                    counted(store.read(key)) <= asked_at_most(view, key)
+                })
+            })
+        }
+    );
+
+    /// At rest, every counter equals the sum of the acknowledged additions.
+    pub const QUIET_MEANS_COUNTED = invariant("quiet-means-counted", |view| {
+        let is_counted = || {
+            stores(view).all(|store| {
+                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                    counted(store.read(key)) == acknowledged_total(view, key)
+                })
+            })
+        };
+        !view.clients_are_done() || is_counted() || !view.is_quiescent()
+    });
+
+    /// No two committed transactions each read a key that the other writes, and miss that write.
+    pub const NO_WRITE_SKEW = invariant("no-write-skew", |view| {
+        Anomaly::of(view.history()) != Some(Anomaly::WriteSkew)
+    });
+
+    /// No read-only transaction sees a state that no serial order of the writing transactions explains.
+    pub const NO_READ_ONLY_ANOMALY = invariant("no-read-only-anomaly", |view| {
+        Anomaly::of(view.history()) != Some(Anomaly::ReadOnlyAnomaly)
+    });
+
+    /// All readers see transactions in the same order.
+    pub const NO_LONG_FORK = invariant("no-long-fork", |view| {
+        Anomaly::of(view.history()) != Some(Anomaly::LongFork)
+    });
+
+    /// At rest, some replica still has every unanswered request.
+    pub const QUIET_MEANS_REMEMBERED = invariant("quiet-means-remembered", |view| {
+        let mut operations = view.history().operations();
+        operations.all(|(id, record)| record.returned.is_some() || is_in_hand(view, id))
+            || !view.is_quiescent()
+    });
+
+    /// The parts of a replica's state are consistent with each other.
+    pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
+        view.every_running(|_, _, replica| {
+            (replica.leads() || replica.ends.is_empty())
+                && !replica.pending.keys().any(|author| replica.asked.contains_key(author))
+        })
+    });
+}
+
+/// Invariants of acknowledged updates.
+pub const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
+    &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED];
+
+/// Anomalies that transactions over several registers must not show.
+pub const ABOUT_TRANSACTIONS: &[Property<Certification>] =
+    &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, NO_LONG_FORK];
+
+/// Invariants of a cluster at rest.
+pub const ABOUT_REST: &[Property<Certification>] = &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED];

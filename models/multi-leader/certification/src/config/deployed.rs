@@ -1,0 +1,37 @@
+//! What certifying nodes run: the log of single-leader nodes, without the settings that transactions cannot rely on.
+
+use crate::{Certification, SnapshotRule};
+use holdfast_contract::settings::{Deployed, Unfit};
+use holdfast_single_leader::{AckMeans, Election, SingleLeader, Visibility};
+
+impl Deployed for Certification {
+    const PROTOCOL: &'static str = "multi-leader/certification";
+    const ABSENT: &'static [&'static str] = SingleLeader::ABSENT;
+
+    fn of_nodes(nodes: u8) -> Self {
+        Self::over(SingleLeader::of_nodes(nodes))
+    }
+
+    fn completed(self, nodes: u8, chosen: &[&str]) -> Result<Self, Unfit> {
+        let log = self.log.completed(nodes, chosen)?;
+        let changes_leaders = log.election != Election::Never;
+        let undone = "transactions could read entries that the next leader truncates";
+        let misfits = [
+            (changes_leaders && log.ack_means == AckMeans::Applied, "ack-means", undone),
+            (changes_leaders && log.visibility == Visibility::Appended, "visibility", undone),
+            (
+                self.snapshot == SnapshotRule::Barrier && log.reads_anywhere(),
+                "read",
+                "with snapshot=\"barrier\", reads have to go to the leader, which knows the end of the log",
+            ),
+        ];
+        match misfits.into_iter().find(|(does_not_fit, _, _)| *does_not_fit) {
+            Some((_, name, reason)) => Err((name, reason.to_owned())),
+            None => Ok(Self { log, ..self }),
+        }
+    }
+
+    fn scaled_down(self) -> Self {
+        Self { log: self.log.scaled_down(), ..self }
+    }
+}

@@ -1,0 +1,177 @@
+//! Transitions of a replica: starting, and dispatching each input to its section of the protocol.
+
+use std::collections::VecDeque;
+
+use super::state::Replica;
+use crate::{Certification, Message, Timer};
+use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::vocabulary::{Author, Outcome, ReplicaId, Reply, Timestamp, Token};
+use holdfast_single_leader::{Remembered, SingleLeader};
+
+impl Protocol for Certification {
+    type Replica = Replica;
+    type Durable = Remembered;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn replicas(&self) -> u8 {
+        self.log.replicas()
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        match timer {
+            Timer::Log(timer) => self.log.purpose(timer),
+            Timer::Repeat => Purpose::Progress,
+        }
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        remembered: Option<&Remembered>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Replica {
+        let mut of_log = Effects::none();
+        let log = self.log.start(me, remembered, now, &mut of_log);
+        let (asked, pending, ends) = Default::default();
+        let mut replica = Replica { log, asked, pending, ends };
+        let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        turn.pass_on(of_log);
+        turn.effects.arm.push(Timer::Repeat);
+        replica
+    }
+
+    fn doubting(&self, durable: &Remembered, is_short: bool, nonce: u64) -> Option<Remembered> {
+        self.log.doubting(durable, is_short, nonce)
+    }
+
+    fn synced(&self, durable: &Remembered) -> Option<Message> {
+        self.log.synced(durable).map(Message::Log)
+    }
+
+    #[cfg(feature = "model-checking")]
+    fn half_saved(&self, earlier: &Remembered, later: &Remembered) -> Option<Remembered> {
+        self.log.half_saved(earlier, later)
+    }
+
+    fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
+        match message {
+            Message::Log(message) => self.log.is_obsolete(message, from, &receiver.log),
+            // A submission may be repeated, and a question is answered each time.
+            Message::Submit(..) | Message::End(_) | Message::EndsAt(..) => false,
+        }
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn::new(self, me, now, replica, effects).step(input);
+    }
+}
+
+/// One replica handling one input.
+pub(crate) struct Turn<'a> {
+    pub(crate) policy: &'a Certification,
+    pub(crate) me: ReplicaId,
+    pub(crate) now: Timestamp,
+    pub(crate) replica: &'a mut Replica,
+    pub(crate) effects: &'a mut Effects<Certification>,
+    /// Messages to itself, handled before the step ends.
+    own: VecDeque<Message>,
+}
+
+impl<'a> Turn<'a> {
+    const fn new(
+        policy: &'a Certification,
+        me: ReplicaId,
+        now: Timestamp,
+        replica: &'a mut Replica,
+        effects: &'a mut Effects<Certification>,
+    ) -> Self {
+        Self { policy, me, now, replica, effects, own: VecDeque::new() }
+    }
+
+    fn step(&mut self, input: Input<Certification>) {
+        match input {
+            Input::Request { from, request } => self.on_request(from, request),
+            Input::Message { from, message } if !self.is_heard(from, &message) => {
+                // ignored: there is no such other replica.
+            }
+            Input::Message { from, message } => self.on_message(from, message),
+            Input::Timeout(Timer::Log(timer)) => self.step_log(Input::Timeout(timer)),
+            Input::Timeout(Timer::Repeat) => self.on_repeat(),
+        }
+        self.settle();
+        while let Some(message) = self.own.pop_front() {
+            self.on_message(self.me, message);
+            self.settle();
+        }
+    }
+
+    /// Whether a message comes from another replica, or from this one's disk.
+    fn is_heard(&self, from: ReplicaId, message: &Message) -> bool {
+        from.0 < self.policy.replicas() && (from != self.me || matches!(message, Message::Log(_)))
+    }
+
+    fn on_message(&mut self, from: ReplicaId, message: Message) {
+        match message {
+            Message::Log(message) => self.step_log(Input::Message { from, message }),
+            Message::Submit(author, executed) => self.on_submit(author, executed),
+            Message::End(author) => self.on_end(from, author),
+            Message::EndsAt(author, position) => self.on_ends_at(author, position),
+        }
+    }
+
+    /// Gives an input to the log's protocol.
+    pub(crate) fn step_log(&mut self, input: Input<SingleLeader>) {
+        let mut effects = Effects::none();
+        self.policy.log.step(self.me, &mut self.replica.log, self.now, input, &mut effects);
+        self.pass_on(effects);
+        if !self.replica.leads() {
+            // The replicas that asked will ask the new leader.
+            self.replica.ends.clear();
+        }
+    }
+
+    /// Passes the log's effects on as effects of this protocol.
+    fn pass_on(&mut self, effects: Effects<SingleLeader>) {
+        let Effects { persist, send, reply, arm } = effects;
+        if let Some(persist) = persist {
+            self.persist(persist);
+        }
+        let send = send.into_iter().map(|(to, message)| (to, Message::Log(message)));
+        self.effects.send.extend(send);
+        self.effects.arm.extend(arm.into_iter().map(Timer::Log));
+        for (client, reply) in reply {
+            self.on_reply(client, reply);
+        }
+    }
+
+    /// Merges the persistence of several steps: as safe as the most demanding one.
+    fn persist(&mut self, persist: Persist<Remembered>) {
+        let sync = match &self.effects.persist {
+            Some(Persist { sync: SyncPolicy::BeforeRelease, .. }) => SyncPolicy::BeforeRelease,
+            Some(Persist { sync: SyncPolicy::Lazy, .. }) | None => persist.sync,
+        };
+        self.effects.persist = Some(Persist { sync, ..persist });
+    }
+
+    pub(crate) fn send(&mut self, to: ReplicaId, message: Message) {
+        if to == self.me {
+            self.own.push_back(message);
+        } else {
+            self.effects.send.push((to, message));
+        }
+    }
+
+    pub(crate) fn reply(&mut self, author: Author, outcome: Outcome, token: Token) {
+        let reply = Reply { request: author.request, outcome, token, context: None };
+        self.effects.reply.push((author.client, reply));
+    }
+}

@@ -1,0 +1,140 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::predicates::{applied_writes, gives_way_knowingly};
+use super::properties::{
+    NO_ADDITION_IS_REMOVED_UNSEEN, NO_WRITE_GIVES_WAY_UNSEEN, QUIET_MEANS_AGREED,
+    QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED, STOCK_IS_NEVER_OVERDRAWN,
+};
+use crate::machine::event::{Change, Event, Stamp};
+use crate::{Convergent, Message, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_contract::vocabulary::Outcome;
+
+impl Narrate for Convergent {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
+        (
+            Subject::Loss,
+            &[NO_WRITE_GIVES_WAY_UNSEEN, NO_ADDITION_IS_REMOVED_UNSEEN, STOCK_IS_NEVER_OVERDRAWN],
+        ),
+        (
+            Subject::Rest,
+            &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED],
+        ),
+    ];
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Events(events) => {
+                let told = events.iter().map(|event| format!("{} ({})", change(event), event.dot));
+                told.collect::<Vec<_>>().join(", ")
+            }
+            Message::Have(dots) => format!("I have {dots}"),
+            Message::State(told) => format!("complete state: {}", told.delivered),
+            Message::Want(want) => {
+                format!("I lack the right to take {} from {}", want.lacking, want.key)
+            }
+            Message::Recover { told: None, .. } => {
+                "my disk may have forgotten updates: what do you have?".to_owned()
+            }
+            Message::Recover { told: Some(told), .. } => {
+                format!("together we have {}", told.delivered)
+            }
+            Message::Recovered { told: Some(told), .. } => format!("I have {}", told.delivered),
+            Message::Recovered { told: None, .. } => "I have that, too".to_owned(),
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Gossip => "sends which updates it has".to_owned(),
+        }
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let mut told = doubt_change::<Self>(before, after, "updates");
+        for (key, cell) in after.durable.cells.iter() {
+            let was = before.and_then(|before| before.durable.cells.get(key));
+            if was == Some(cell) {
+                continue;
+            }
+            let shown = match cell.shown() {
+                Outcome::Found(None) => format!("shows nothing at {key}"),
+                found => format!("shows {key} = {found}"),
+            };
+            if was.map(crate::Cell::shown) == Some(cell.shown()) {
+                told.push(format!("still {shown}"));
+            } else {
+                told.push(shown);
+            }
+            let versions = cell.register.versions();
+            if versions.len() > 1 {
+                let values = versions.iter().map(|version| match &version.value {
+                    Some(value) => value.to_string(),
+                    None => "nothing".to_owned(),
+                });
+                told.push(format!("keeps {}", values.collect::<Vec<_>>().join(" and ")));
+            }
+        }
+        if before.is_none_or(|before| before.waiting != after.waiting) {
+            let waiting = after.waiting.keys().map(ToString::to_string).collect::<Vec<_>>();
+            if !waiting.is_empty() {
+                told.push(format!("delays {}", waiting.join(", ")));
+            }
+        }
+        told
+    }
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        if property != NO_WRITE_GIVES_WAY_UNSEEN.name {
+            return holdfast_cluster::calm::violation(property, view);
+        }
+        let key = view.running().find_map(|(_, replica)| {
+            let mut writes = applied_writes(view, replica);
+            writes.find(|(dot, key)| !gives_way_knowingly(replica, *dot, key)).map(|(_, key)| key)
+        })?;
+        let what = format!("Lost: a write of {key} gave way to one whose replica had not seen it");
+        let why = "of two concurrent writes, one replaces the other";
+        Some(Violation { what, why: Some(why.to_owned()) })
+    }
+}
+
+fn change(event: &Event) -> String {
+    let key = &event.key;
+    match &event.change {
+        Change::Write(Some(value)) => format!("write {key} = {value}"),
+        Change::Write(None) => format!("delete {key}"),
+        Change::Add(amount) => format!("add {amount} to {key}"),
+        Change::Bring(sum) => {
+            format!("{key}: {} added and {} taken by {}", sum.plus, sum.minus, event.dot.replica)
+        }
+        Change::Include(element) => format!("include {element} in {key}"),
+        Change::Exclude { element, additions } => {
+            let additions = additions.iter().map(ToString::to_string).collect::<Vec<_>>();
+            format!("exclude {element} from {key} ({})", additions.join(", "))
+        }
+        Change::Insert { between, element } => format!(
+            "insert {element} in {key}, {} between {} and {}",
+            event.stamp,
+            end(between.left, "the beginning"),
+            end(between.right, "the end")
+        ),
+        Change::Replace { value, beside } => {
+            let beside = beside.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+            match value {
+                Some(value) => format!("write {key} = {value} beside {beside}"),
+                None => format!("delete {key} but for {beside}"),
+            }
+        }
+        Change::Erase(name) => format!("erase {name} from {key}"),
+        Change::Give { to, rights } => {
+            format!("{key}: {} has given {to} the right to take {rights}", event.dot.replica)
+        }
+    }
+}
+
+fn end(neighbour: Option<Stamp>, otherwise: &str) -> String {
+    neighbour.map_or_else(|| otherwise.to_owned(), |name| name.to_string())
+}

@@ -1,0 +1,145 @@
+//! Under which settings and faults each property is promised, and what recovery means once faults end.
+
+use super::predicates::Moment;
+use super::properties::*;
+use crate::{
+    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, Safeguards,
+    SetRule, TextRule, Ties, Timer, Topology,
+};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::judging::{Converging, Remembering};
+use holdfast_cluster::{Conditions, Promise};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
+
+/// All promises of convergent replication.
+pub const PROMISES: &[Promise<Convergent>] = &[
+    Promise::new(&[MAKES_PROGRESS], "where disks remember or are doubted", Convergent::remembers),
+    Promise::new(
+        &[REPLICAS_RECOVER],
+        "where merging does not depend on the order of arrival, and no relaying replica is lost",
+        |policy, under| {
+            policy.merges(under) && (under.lost() == 0 || policy.topology == Topology::AllToAll)
+        },
+    ),
+    Promise::new(
+        &[EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER],
+        "where merging does not depend on the order of arrival, and disks remember or are doubted",
+        Convergent::merges,
+    ),
+    Promise::new(
+        &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
+        "where merging does not depend on the order of arrival, and a request goes to one replica",
+        |policy, under| policy.merges(under) && !under.retries_elsewhere(),
+    ),
+    Promise::new(
+        &[NO_WRITE_GIVES_WAY_UNSEEN, LATER_WRITES_WIN],
+        "where keys are registers that keep all concurrent writes, and no disk is lost or forgets",
+        |policy, under| {
+            policy.merges(under)
+                && policy.register == RegisterRule::KeepAll
+                && !under.asks(|it| matches!(it, Operation::Add { .. } | Operation::Edit { .. }))
+                && under.disks_remember()
+                && under.lost() == 0
+        },
+    ),
+    Promise::new(
+        &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION, INSERTIONS_STAND_WHERE_ASKED],
+        "where merging does not depend on the order of arrival, and no disk forgets",
+        |policy, under| policy.merges(under) && under.disks_remember(),
+    ),
+    Promise::new(
+        &[NO_INTERLEAVING_FORWARDS],
+        "where runs of text stay together",
+        |policy, under| policy.merges(under) && policy.text == TextRule::RunsTogether,
+    ),
+    Promise::new(
+        &[STOCK_IS_NEVER_OVERDRAWN],
+        "with escrow, where no disk forgets",
+        |policy, under| {
+            policy.merges(under) && policy.limit == Limit::Escrow && under.disks_remember()
+        },
+    ),
+    Promise::new(
+        &[CAUSES_COME_FIRST],
+        "with causal delivery, where no disk forgets",
+        |policy, under| {
+            policy.remembers(under) && policy.delivery == Delivery::Causal && under.disks_remember()
+        },
+    ),
+    Promise::new(
+        &[NAMES_ARE_UNIQUE, NOTHING_APPLIED_IS_FORGOTTEN],
+        "where no disk forgets",
+        |policy, under| policy.remembers(under) && under.disks_remember(),
+    ),
+    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, PARTS_FIT_TOGETHER]),
+    Promise::new(
+        &[
+            QUIET_MEANS_AGREED,
+            QUIET_MEANS_COUNTED,
+            REPLICAS_AGREE_IN_THE_END,
+            EVERY_REQUEST_IS_ANSWERED,
+        ],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| policy.merges(under) && under.only_delays(),
+    )
+    .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_PROVED, NO_INTERLEAVING_BACKWARDS],
+        "only in the scenarios that claim it",
+        |_, _| false,
+    )
+    .in_the_table(),
+];
+
+impl Convergent {
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && (under.disks_remember()
+                || under.notices_forgetting()
+                    && under.fences_forgotten_messages()
+                    && self.can_recover())
+    }
+
+    /// Whether replicas that have the same updates hold the same, in whichever order they arrived.
+    fn merges(&self, under: &Conditions) -> bool {
+        let is_causal = self.delivery == Delivery::Causal;
+        let registers = match self.register {
+            RegisterRule::LastArrived
+            | RegisterRule::LastWriter { ties: Ties::LaterArrival, .. } => false,
+            RegisterRule::LastWriter { ties: Ties::HigherReplica, .. } => true,
+            RegisterRule::HighestReplica | RegisterRule::KeepWinner | RegisterRule::KeepAll => {
+                is_causal
+            }
+        };
+        let counters = match self.counter {
+            CounterRule::PerReplica => true,
+            CounterRule::Additions => self.propagation == Propagation::Events,
+            CounterRule::LargerTotal | CounterRule::SumOfTotals => false,
+        };
+        let sets = matches!(self.set, SetRule::Tombstones | SetRule::Context)
+            && self.collection != Collection::AfterAWhile;
+        self.remembers(under) && is_causal && registers && counters && sets
+    }
+}
+
+impl Recovering for Convergent {
+    // The key of the scripts may hold a counter, a set or a text.
+    const KEY: &'static str = "calm";
+
+    /// A replica in doubt waits for all others.
+    fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
+        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_in_doubt(replica));
+        replicas.len() == view.ids().count()
+            || !replicas.is_empty() && replicas.iter().all(is_trusted)
+    }
+
+    fn suspects_rightly(_: &Moment<'_>, _: ReplicaId, timer: Timer, _: ReplicaSet) -> bool {
+        match timer {
+            Timer::Gossip => false,
+        }
+    }
+
+    fn has_recovered(view: &Moment<'_>) -> bool {
+        Self::has_converged(view) && view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+    }
+}

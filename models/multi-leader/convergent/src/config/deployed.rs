@@ -1,0 +1,76 @@
+//! What convergent nodes run: their defaults, and the settings that they refuse.
+
+use crate::{
+    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule,
+    Topology,
+};
+use holdfast_contract::settings::{Deployed, Unfit};
+
+/// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
+const BATCH: u16 = 1_024;
+
+impl Deployed for Convergent {
+    const PROTOCOL: &'static str = "multi-leader/convergent";
+    const ABSENT: &'static [&'static str] = &["replicas"];
+
+    fn of_nodes(nodes: u8) -> Self {
+        Self { batch: BATCH, ..Self::keeping_all(nodes) }
+    }
+
+    fn completed(self, _: u8, chosen: &[&str]) -> Result<Self, Unfit> {
+        misfit(&self, chosen).map_or(Ok(self), |(name, problem)| Err((name, problem.to_owned())))
+    }
+
+    fn scaled_down(self) -> Self {
+        Self { batch: self.batch.min(2), ..self }
+    }
+}
+
+/// A policy that is named and has no effect together with the others, if there is one.
+fn misfit(policy: &Convergent, chosen: &[&str]) -> Option<(&'static str, &'static str)> {
+    let totals = [CounterRule::LargerTotal, CounterRule::SumOfTotals].contains(&policy.counter);
+    let collects = policy.collection != Collection::Never;
+    let by_states = policy.propagation == Propagation::States;
+    [
+        (
+            totals && !by_states,
+            "counter",
+            "it merges totals, which replicas only exchange with \
+             propagation=states",
+        ),
+        (
+            totals && policy.limit == Limit::Escrow,
+            "limit",
+            "escrow needs the amounts of each replica, and this counter has totals only",
+        ),
+        (
+            collects && policy.set != SetRule::Tombstones,
+            "collection",
+            "only set=tombstones has tombstones to drop",
+        ),
+        (
+            policy.collection == Collection::WhenAllHaveThem
+                && policy.topology != Topology::AllToAll
+                && policy.replicas > 2,
+            "collection",
+            "it needs messages from every replica: topology=all-to-all",
+        ),
+        (
+            policy.register == RegisterRule::KeepAll
+                && !by_states
+                && policy.delivery != Delivery::Causal,
+            "delivery",
+            "with register=keep-all a write replaces earlier siblings, so they must arrive first: \
+             delivery=causal",
+        ),
+        (
+            by_states && policy.delivery != Delivery::Causal,
+            "delivery",
+            "it orders single updates, and propagation=states sends whole states; \
+             use propagation=events",
+        ),
+    ]
+    .into_iter()
+    .find(|(does_not_fit, name, _)| *does_not_fit && chosen.contains(name))
+    .map(|(_, name, problem)| (name, problem))
+}

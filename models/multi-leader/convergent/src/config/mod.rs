@@ -1,0 +1,7 @@
+//! The configuration: policies, their names on command lines and in cluster files, and what nodes run.
+
+pub(crate) mod policy;
+pub mod spelling;
+mod settings;
+mod deployed;
+pub(crate) mod safeguard;

@@ -1,0 +1,22 @@
+//! The state machine: state, messages, and a handler for each input. Nodes compile this and the configuration alone.
+
+pub(crate) mod state;
+pub(crate) mod message;
+pub(crate) mod step;
+pub(crate) mod event;
+pub(crate) mod coalesce;
+pub(crate) mod update;
+pub(crate) mod edit;
+pub(crate) mod escrow;
+pub(crate) mod delivery;
+pub(crate) mod gossip;
+pub(crate) mod collection;
+pub(crate) mod doubt;
+pub(crate) mod topology;
+pub(crate) mod cell;
+pub(crate) mod register;
+pub(crate) mod counter;
+pub(crate) mod set;
+pub(crate) mod text;
+pub(crate) mod difference;
+pub(crate) mod obsolete;

@@ -1,0 +1,100 @@
+//! Sets: how concurrent additions and removals are merged.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use crate::SetRule;
+use holdfast_contract::vocabulary::{Context, Dot, Map, Value};
+
+/// The elements of a set, each with its additions that no removal has taken away.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
+
+/// Memory of additions, beside those that the replica's sets show.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Memory<'a> {
+    /// The updates that it has applied.
+    pub(crate) delivered: &'a Context,
+    /// Additions that were removed, each with the first removal in the order of names.
+    pub(crate) removed: &'a Map<Dot, Dot>,
+}
+
+impl Set {
+    /// Whether it has an element.
+    #[must_use]
+    pub fn is_used(&self) -> bool {
+        !self.0.is_empty()
+    }
+
+    /// The elements, in ascending order.
+    pub fn elements(&self) -> impl Iterator<Item = &Value> {
+        self.0.iter().map(|(element, _)| element)
+    }
+
+    /// The additions of all its elements.
+    pub fn additions(&self) -> impl Iterator<Item = Dot> {
+        self.0.iter().flat_map(|(_, additions)| additions.iter().copied())
+    }
+
+    /// The additions of `element`.
+    #[must_use]
+    pub fn additions_of(&self, element: &Value) -> Vec<Dot> {
+        self.0.get(element).into_iter().flatten().copied().collect()
+    }
+
+    /// Applies an addition, which may arrive after its removal.
+    pub(crate) fn include(&mut self, element: &Value, addition: Dot, memory: Memory<'_>) {
+        if memory.removed.get(&addition).is_none() {
+            self.put(element, [addition]);
+        }
+    }
+
+    /// Applies a removal that had seen `additions`.
+    pub(crate) fn exclude(&mut self, rule: SetRule, element: &Value, additions: &[Dot]) {
+        let left: BTreeSet<_> = match rule {
+            SetRule::Elements => BTreeSet::new(),
+            SetRule::Additions | SetRule::Tombstones | SetRule::Context => {
+                let shown = self.0.get(element).into_iter().flatten();
+                shown.filter(|addition| !additions.contains(addition)).copied().collect()
+            }
+        };
+        self.0.set(element.clone(), (!left.is_empty()).then_some(left));
+    }
+
+    /// Merges another replica's set. `mine` and `theirs` tell which additions have been removed.
+    pub(crate) fn merge(
+        &mut self,
+        rule: SetRule,
+        mine: Memory<'_>,
+        other: &Self,
+        theirs: Memory<'_>,
+    ) {
+        let own = std::mem::take(self);
+        let is_gone = |set: &Self, memory: Memory<'_>, element, addition| match rule {
+            // Removals leave no trace.
+            SetRule::Elements | SetRule::Additions => false,
+            SetRule::Tombstones => memory.removed.get(&addition).is_some(),
+            // A replica that has seen the addition and does not have it has seen its removal.
+            SetRule::Context => memory.delivered.contains(addition) && !set.has(element, addition),
+        };
+        for (element, additions) in own.0.iter() {
+            let stay = additions.iter().copied();
+            self.put(element, stay.filter(|dot| !is_gone(other, theirs, element, *dot)));
+        }
+        for (element, additions) in other.0.iter() {
+            let come = additions.iter().copied();
+            self.put(element, come.filter(|dot| !is_gone(&own, mine, element, *dot)));
+        }
+    }
+
+    fn has(&self, element: &Value, addition: Dot) -> bool {
+        self.0.get(element).is_some_and(|additions| additions.contains(&addition))
+    }
+
+    fn put(&mut self, element: &Value, additions: impl IntoIterator<Item = Dot>) {
+        let mut all = self.0.get(element).cloned().unwrap_or_default();
+        all.extend(additions);
+        self.0.set(element.clone(), (!all.is_empty()).then_some(all));
+    }
+}

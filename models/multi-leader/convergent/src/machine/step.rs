@@ -1,0 +1,144 @@
+//! Transitions of a replica: starting, and dispatching each input to its section of the protocol.
+
+use super::state::{Durable, Replica};
+use crate::{Convergent, Message, Propagation, Timer};
+use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::vocabulary::{
+    ClientId, Context, Outcome, Refusal, ReplicaId, Reply, RequestId, Timestamp, Token,
+};
+
+impl Protocol for Convergent {
+    type Replica = Replica;
+    type Durable = Durable;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn replicas(&self) -> u8 {
+        self.replicas
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        match timer {
+            Timer::Gossip => Purpose::Progress,
+        }
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        durable: Option<&Durable>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Replica {
+        let mut replica = Replica::from_durable(durable.cloned().unwrap_or_default());
+        let mut turn = Turn { policy: self, me, now, replica: &mut replica, effects };
+        if durable.is_none() {
+            // A new disk is synced before anything else.
+            turn.persist();
+        }
+        turn.effects.arm.push(Timer::Gossip);
+        turn.recover();
+        replica
+    }
+
+    fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
+        self.doubts(durable, is_short, nonce)
+    }
+
+    fn is_obsolete(&self, message: &Message, _from: ReplicaId, receiver: &Replica) -> bool {
+        super::obsolete::is_obsolete(self, message, receiver)
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn { policy: self, me, now, replica, effects }.step(input);
+    }
+}
+
+/// One replica handling one input.
+pub(crate) struct Turn<'a> {
+    pub(crate) policy: &'a Convergent,
+    pub(crate) me: ReplicaId,
+    pub(crate) now: Timestamp,
+    pub(crate) replica: &'a mut Replica,
+    pub(crate) effects: &'a mut Effects<Convergent>,
+}
+
+impl Turn<'_> {
+    fn step(&mut self, input: Input<Convergent>) {
+        match input {
+            Input::Request { from, request } if self.replica.durable.doubt.is_some() => {
+                let refused = Outcome::Refused(Refusal::Behind);
+                self.reply_knowing(from, request.id, refused, request.terms.context);
+            }
+            Input::Request { from, request } if request.operation.is_update() => {
+                self.on_update(from, request);
+            }
+            Input::Request { from, request } => self.on_read(from, &request),
+            Input::Message { from, message } => self.on_message(from, message),
+            Input::Timeout(Timer::Gossip) => self.on_gossip(),
+        }
+    }
+
+    fn on_message(&mut self, from: ReplicaId, message: Message) {
+        if from.0 >= self.policy.replicas {
+            // ignored: there is no such replica.
+            return;
+        }
+        match (message, self.policy.propagation) {
+            (Message::Events(events), Propagation::Events) => self.on_events(from, events),
+            (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
+            (Message::State(told), Propagation::States) => self.on_state(from, &told),
+            // ignored: rights are given by an update, and its name could be taken.
+            (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
+            (Message::Want(want), Propagation::Events | Propagation::States) => {
+                self.on_want(from, want);
+            }
+            (Message::Recover { nonce, told }, _) => self.on_recover(from, nonce, told.as_ref()),
+            (Message::Recovered { nonce, told }, _) => {
+                self.on_recovered(from, nonce, told.as_ref());
+            }
+            // ignored: no replica sends this under this policy.
+            (Message::State(_), Propagation::Events)
+            | (Message::Events(_) | Message::Have(_), Propagation::States) => {}
+        }
+    }
+
+    pub(crate) fn persist(&mut self) {
+        let durable = self.replica.durable.clone();
+        self.effects.persist = Some(Persist { durable, sync: SyncPolicy::BeforeRelease });
+    }
+
+    pub(crate) fn send(&mut self, to: ReplicaId, message: Message) {
+        self.effects.send.push((to, message));
+    }
+
+    pub(crate) fn reply(&mut self, to: ClientId, request: RequestId, outcome: Outcome) {
+        self.reply_knowing(to, request, outcome, None);
+    }
+
+    /// Replies with the causal context `context`, to a client that tracks it.
+    pub(crate) fn reply_knowing(
+        &mut self,
+        to: ClientId,
+        request: RequestId,
+        outcome: Outcome,
+        context: Option<Context>,
+    ) {
+        let reply = Reply { request, outcome, token: Token::default(), context };
+        self.effects.reply.push((to, reply));
+    }
+}
+
+impl Replica {
+    fn from_durable(durable: Durable) -> Self {
+        let (waiting, known, recovery) = Default::default();
+        Self { durable, waiting, known, recovery }
+    }
+}

@@ -1,0 +1,83 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
+use crate::machine::state::{Change, Entry};
+use crate::{HomeRegion, Message, Record, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_contract::vocabulary::Key;
+
+impl Narrate for HomeRegion {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
+        &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        holdfast_cluster::calm::violation(property, view)
+    }
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Entries(entries) => entries.iter().map(entry).collect::<Vec<_>>().join(", "),
+            Message::Have { applied, made, time } => {
+                format!("applied {applied} of your entries, made {made} up to time {time}")
+            }
+            Message::Forward { client, request, epoch, .. } => {
+                format!("{client} asks the home of {epoch} to {}", request.operation)
+            }
+            Message::Answer { client, reply } => format!("tell {client}: {}", reply.outcome),
+            Message::Recover { told: None, .. } => {
+                "my disk may have forgotten entries: what do you have?".to_owned()
+            }
+            Message::Recover { told: Some(_), .. } => "together we have this".to_owned(),
+            Message::Recovered { told: Some(_), .. } => "I have this".to_owned(),
+            Message::Recovered { told: None, .. } => "I have that, too".to_owned(),
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Gossip => "sends its progress".to_owned(),
+            Timer::Silence(region) => format!("suspects {region}"),
+        }
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let mut told = doubt_change::<Self>(before, after, "entries");
+        for (key, record) in after.durable.records.iter() {
+            let was = before.map_or_else(
+                || Record::new(self.first_home(key)),
+                |before| before.durable.record(self, key),
+            );
+            if was.home != record.home || was.epoch != record.epoch {
+                told.push(format!(
+                    "knows {} as the home of {key} in {}",
+                    record.home, record.epoch
+                ));
+            }
+            if was.latest() != record.latest() {
+                told.push(holds(key, record));
+            }
+        }
+        told
+    }
+}
+
+fn holds(key: &Key, record: &Record) -> String {
+    match record.latest() {
+        Some((stamp, Some(value))) => format!("holds {key} = {value} (time {stamp})"),
+        Some((stamp, None)) => format!("holds nothing at {key} (time {stamp})"),
+        None => format!("holds nothing at {key}"),
+    }
+}
+
+fn entry(entry: &Entry) -> String {
+    let Entry { number, key, epoch, change, .. } = entry;
+    match change {
+        Change::Put { value: Some(value), .. } => format!("{number}: {key} = {value}"),
+        Change::Put { value: None, .. } => format!("{number}: nothing at {key}"),
+        Change::Keep(_) => format!("{number}: {key} stays"),
+        Change::Move { to, .. } => format!("{number}: {key} moves to {to} in {epoch}"),
+    }
+}

@@ -1,0 +1,100 @@
+//! Under which settings and faults each property is promised, and what recovery means once faults end.
+
+use super::predicates::Moment;
+use super::properties::*;
+use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::judging::Converging;
+use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+/// All promises of home regions.
+pub const PROMISES: &[Promise<HomeRegion>] = &[
+    Promise::new(
+        &[MAKES_PROGRESS, EQUAL_UPDATES_MEAN_EQUAL_STORES],
+        "where disks remember or are doubted",
+        HomeRegion::remembers,
+    ),
+    // A region sends only its own entries, so the last ones of a lost region stay where they have arrived.
+    Promise::new(
+        &[REPLICAS_RECOVER],
+        "where disks remember or are doubted, and no region is lost",
+        |policy, under| policy.remembers(under) && under.lost() == 0,
+    ),
+    Promise::new(
+        &[
+            ONE_HOME_AT_A_TIME,
+            ONE_HOME_PER_EPOCH,
+            HOMES_HAVE_THE_LATEST,
+            THE_LATEST_HOME_HAS_THE_LATEST,
+            HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
+            COUNTERS_SHOW_NO_MORE_THAN_ASKED,
+        ],
+        "where no region takes over from a silent one, and no disk is lost or forgets",
+        HomeRegion::keeps_homes,
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Linearizable)],
+        "where each key has one home, and reads go there",
+        |policy, under| policy.keeps_homes(under) && policy.read == ReadRule::Home,
+    ),
+    Promise::new(
+        &[SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT, NOTHING_APPLIED_IS_FORGOTTEN],
+        "where no disk is lost or forgets",
+        |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
+    ),
+    // A region in doubt passes on what it has gathered from others.
+    Promise::new(&[WHOEVER_IS_HEARD_IS_NOT_SUSPECTED], "where no disk forgets", |_, under| {
+        under.disks_remember()
+    }),
+    Promise::always(&[
+        ONLY_SILENT_HOMES_ARE_REPLACED,
+        DISKS_HOLD_WHAT_IS_APPLIED,
+        PARTS_FIT_TOGETHER,
+    ]),
+    Promise::new(
+        &[QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| policy.remembers(under) && under.only_delays(),
+    )
+    .in_the_table(),
+];
+
+impl HomeRegion {
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && under.notices_forgetting()
+            && under.fences_forgotten_messages()
+    }
+
+    fn keeps_homes(&self, under: &Conditions) -> bool {
+        self.remembers(under)
+            && under.disks_remember()
+            && under.lost() == 0
+            && (self.disaster == Disaster::Wait || under.faults().suspicions == 0)
+    }
+}
+
+impl Recovering for HomeRegion {
+    /// Any region may be the home of a key.
+    fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
+        let is_trusted =
+            |id| view.replica(id).is_some_and(|replica| replica.durable.doubt.is_none());
+        let takes_over = view.protocol().disaster == Disaster::TakeOver;
+        replicas.len() == view.ids().count()
+            || takes_over && !replicas.is_empty() && replicas.iter().all(is_trusted)
+    }
+
+    fn suspects_rightly(_: &Moment<'_>, _: ReplicaId, timer: Timer, reached: ReplicaSet) -> bool {
+        match timer {
+            Timer::Silence(region) => !reached.contains(region),
+            Timer::Gossip => false,
+        }
+    }
+
+    fn has_recovered(view: &Moment<'_>) -> bool {
+        Self::has_converged(view)
+            && view.running().all(|(_, replica)| replica.durable.doubt.is_none())
+    }
+}

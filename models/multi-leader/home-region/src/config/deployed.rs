@@ -1,0 +1,24 @@
+//! What nodes of home regions run.
+
+use crate::HomeRegion;
+use holdfast_contract::settings::{Deployed, Unfit};
+
+/// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
+const BATCH: u16 = 1_024;
+
+impl Deployed for HomeRegion {
+    const PROTOCOL: &'static str = "multi-leader/home-region";
+    const ABSENT: &'static [&'static str] = &["replicas"];
+
+    fn of_nodes(nodes: u8) -> Self {
+        Self { batch: BATCH, ..Self::fixed(nodes) }
+    }
+
+    fn completed(self, _: u8, _: &[&str]) -> Result<Self, Unfit> {
+        Ok(self)
+    }
+
+    fn scaled_down(self) -> Self {
+        Self { batch: self.batch.min(2), ..self }
+    }
+}

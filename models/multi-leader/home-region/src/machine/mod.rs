@@ -1,0 +1,12 @@
+//! The state machine: state, messages, and a handler for each input. Nodes compile this and the configuration alone.
+
+pub(crate) mod state;
+pub(crate) mod message;
+pub(crate) mod step;
+pub(crate) mod update;
+pub(crate) mod read;
+pub(crate) mod relocation;
+pub(crate) mod replication;
+pub(crate) mod doubt;
+pub(crate) mod record;
+pub(crate) mod obsolete;

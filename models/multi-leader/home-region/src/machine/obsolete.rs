@@ -1,0 +1,29 @@
+//! Obsolete messages: those that their receiver will never act on, so that exploration may drop them.
+
+use crate::{Disaster, HomeRegion, Message, Replica};
+use holdfast_contract::vocabulary::ReplicaId;
+
+/// See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+pub(crate) fn is_obsolete(
+    policy: &HomeRegion,
+    message: &Message,
+    from: ReplicaId,
+    receiver: &Replica,
+) -> bool {
+    match message {
+        Message::Entries(entries) => {
+            let applied = receiver.durable.applied(from);
+            let is_sign_of_life = policy.disaster == Disaster::TakeOver;
+            !is_sign_of_life && entries.iter().all(|entry| entry.number <= applied)
+        }
+        // The entries that it asks for may be made later.
+        Message::Have { .. } => false,
+        // It is answered.
+        Message::Recover { .. } => false,
+        Message::Recovered { nonce, .. } => {
+            policy.disaster == Disaster::Wait && receiver.durable.doubt != Some(*nonce)
+        }
+        // Its client may still wait.
+        Message::Forward { .. } | Message::Answer { .. } => false,
+    }
+}

@@ -1,0 +1,155 @@
+//! Transitions of a region: starting, and dispatching each input to its section of the protocol.
+
+use super::state::{Durable, Recovery, Replica};
+use crate::{Disaster, HomeRegion, Message, Timer};
+use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::vocabulary::{
+    ClientId, Epoch, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
+    Timestamp, Token,
+};
+
+impl Protocol for HomeRegion {
+    type Replica = Replica;
+    type Durable = Durable;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn replicas(&self) -> u8 {
+        self.replicas
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        match timer {
+            Timer::Gossip => Purpose::Progress,
+            Timer::Silence(_) => Purpose::Suspicion,
+        }
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        durable: Option<&Durable>,
+        _now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Replica {
+        let mut replica = Replica {
+            durable: durable.cloned().unwrap_or_default(),
+            known: Default::default(),
+            suspected: ReplicaSet::EMPTY,
+            recovery: Recovery::default(),
+        };
+        let mut turn = Turn { policy: self, me, replica: &mut replica, effects };
+        if durable.is_none() {
+            // A new disk is synced before anything else.
+            turn.persist();
+        }
+        turn.effects.arm.push(Timer::Gossip);
+        if self.disaster == Disaster::TakeOver {
+            turn.effects.arm.extend(self.others(me).map(Timer::Silence));
+        }
+        turn.recover();
+        replica
+    }
+
+    fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
+        self.doubts(durable, is_short, nonce)
+    }
+
+    fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
+        super::obsolete::is_obsolete(self, message, from, receiver)
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        _now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn { policy: self, me, replica, effects }.step(input);
+    }
+}
+
+/// One region handling one input.
+pub(crate) struct Turn<'a> {
+    pub(crate) policy: &'a HomeRegion,
+    pub(crate) me: ReplicaId,
+    pub(crate) replica: &'a mut Replica,
+    pub(crate) effects: &'a mut Effects<HomeRegion>,
+}
+
+/// A client's request, and the way it took.
+pub(crate) struct Asked {
+    pub(crate) client: ClientId,
+    pub(crate) request: Request,
+    /// The region that the client has asked.
+    pub(crate) by: ReplicaId,
+    /// The epoch in which this region is the home, as far as the region knew that forwarded the request.
+    pub(crate) epoch: Epoch,
+}
+
+impl Turn<'_> {
+    fn step(&mut self, input: Input<HomeRegion>) {
+        match input {
+            Input::Request { from, request } => {
+                let asked = Asked { client: from, request, by: self.me, epoch: Epoch::default() };
+                self.on_request(asked);
+            }
+            Input::Message { from, message } => self.on_message(from, message),
+            Input::Timeout(Timer::Gossip) => self.on_gossip(),
+            Input::Timeout(Timer::Silence(region)) => self.on_silence(region),
+        }
+    }
+
+    fn on_request(&mut self, asked: Asked) {
+        if self.replica.durable.doubt.is_some() {
+            self.answer(&asked, Outcome::Refused(Refusal::Behind), 0);
+        } else if asked.request.operation.is_update() {
+            self.on_update(asked);
+        } else {
+            self.on_read(asked);
+        }
+    }
+
+    fn on_message(&mut self, from: ReplicaId, message: Message) {
+        if from.0 >= self.policy.replicas || from == self.me {
+            // ignored: there is no such other region.
+            return;
+        }
+        self.on_sign_of_life(from);
+        match message {
+            Message::Recover { nonce, told } => self.on_recover(from, nonce, told.as_ref()),
+            Message::Recovered { nonce, told } => self.on_recovered(from, nonce, told.as_ref()),
+            Message::Entries(entries) => self.on_entries(from, entries),
+            Message::Have { applied, made, time } => self.on_have(from, applied, made, time),
+            Message::Forward { by, .. } if by.0 >= self.policy.replicas => {
+                // ignored: there is no region that could answer the client.
+            }
+            Message::Forward { client, request, by, epoch } => {
+                self.on_request(Asked { client, request, by, epoch });
+            }
+            Message::Answer { client, reply } => self.effects.reply.push((client, reply)),
+        }
+    }
+
+    pub(crate) fn persist(&mut self) {
+        let durable = self.replica.durable.clone();
+        self.effects.persist = Some(Persist { durable, sync: SyncPolicy::BeforeRelease });
+    }
+
+    pub(crate) fn send(&mut self, to: ReplicaId, message: Message) {
+        self.effects.send.push((to, message));
+    }
+
+    /// Answers a client through the region that it has asked.
+    pub(crate) fn answer(&mut self, asked: &Asked, outcome: Outcome, time: u64) {
+        let token = Token(LogPosition(time));
+        let reply = Reply { request: asked.request.id, outcome, token, context: None };
+        if asked.by == self.me {
+            self.effects.reply.push((asked.client, reply));
+        } else {
+            self.send(asked.by, Message::Answer { client: asked.client, reply });
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
+use crate::machine::state::Cell;
+use crate::{Locking, Message, Replica, Timer};
+use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+
+impl Narrate for Locking {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
+        &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        holdfast_cluster::calm::violation(property, view)
+    }
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Lock(transaction, key) => format!("lock {key} for {transaction}"),
+            Message::Granted { transaction, grant } => {
+                format!("locked for {transaction}, by grant {grant}")
+            }
+            Message::Prepare { transaction, key, grant, change } => {
+                let value = change.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+                format!("prepare {key} = {value} for {transaction}, by grant {grant}")
+            }
+            Message::Prepared(transaction) => format!("prepared for {transaction}"),
+            Message::Refused(transaction) => format!("refused for {transaction}"),
+            Message::Decided { transaction, commit: true, .. } => format!("commit {transaction}"),
+            Message::Decided { transaction, commit: false, .. } => format!("abort {transaction}"),
+            Message::Applied(transaction) => format!("applied {transaction}"),
+            Message::Inquire(transaction, _) => {
+                format!("what is the decision about {transaction}?")
+            }
+            Message::Disregard(_) => {
+                "my disk may have forgotten what I promised: do not count on it".to_owned()
+            }
+            Message::Disregarded(_) => "I do not count on it".to_owned(),
+            Message::Recover(_) => "what do you have?".to_owned(),
+            Message::Recovered(..) => "I have this".to_owned(),
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Repeat => "repeats unanswered messages".to_owned(),
+            Timer::Silence(replica) => format!("suspects {replica}"),
+        }
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let mut told = doubt_change::<Self>(before, after, "promises");
+        for (key, cell) in after.durable.cells.iter() {
+            let was = before.map_or_else(Cell::default, |before| before.durable.cell(key));
+            if was.value != cell.value {
+                let value = cell.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+                told.push(format!("holds {key} = {value}"));
+            }
+        }
+        for (key, prepared) in after.durable.prepared.iter() {
+            if before.is_none_or(|before| before.durable.prepared.get(key) != Some(prepared)) {
+                told.push(format!("is prepared for {}", prepared.transaction));
+            }
+        }
+        for (key, lock) in &after.locks {
+            if before.is_none_or(|before| before.locks.get(key) != Some(lock)) {
+                told.push(format!("locks {key} for {}", lock.holder));
+            }
+        }
+        for (key, waiting) in &after.waiting {
+            if before.is_none_or(|before| before.waiting.get(key) != Some(waiting)) {
+                let waiting: Vec<_> = waiting.iter().map(ToString::to_string).collect();
+                told.push(format!("lets {} wait for {key}", waiting.join(" and ")));
+            }
+        }
+        told
+    }
+}

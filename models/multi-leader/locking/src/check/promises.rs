@@ -1,0 +1,102 @@
+//! Under which settings and faults each property is promised, and what recovery means once faults end.
+
+use super::predicates::{Moment, is_free};
+use super::properties::*;
+use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::judging::{Converging, Remembering};
+use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+/// All promises of locking.
+pub const PROMISES: &[Promise<Locking>] = &[
+    Promise::new(
+        &[MAKES_PROGRESS, REPLICAS_RECOVER],
+        "where deadlocks are avoided or end, and disks remember or are doubted",
+        |policy, under| {
+            policy.remembers(under)
+                && (policy.conflict != Conflict::Wait || policy.life != LockLife::UntilReleased)
+        },
+    ),
+    // An older copy may hold a promise that has ended, and so may a replica that an abort has not reached.
+    Promise::new(
+        &[ONE_PROMISE_A_KEY],
+        "where locks do not expire, and no disk forgets",
+        |policy, under| {
+            policy.remembers(under)
+                && under.disks_remember()
+                && policy.life == LockLife::UntilReleased
+        },
+    ),
+    Promise::new(
+        &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
+        "where disks remember or are doubted",
+        Locking::remembers,
+    ),
+    Promise::new(
+        &[EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, GRANTS_ONLY_GROW, DISKS_HOLD_WHAT_IS_APPLIED],
+        "where no disk is lost or forgets",
+        |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Linearizable)],
+        "where reads respect locks, and disks remember or are doubted",
+        |policy, under| policy.remembers(under) && policy.read == ReadRule::Respectful,
+    ),
+    Promise::new(
+        &[ONLY_THE_OLDER_WAIT],
+        "with wait-die, where locks do not expire",
+        |policy, under| {
+            policy.remembers(under)
+                && policy.conflict != Conflict::Wait
+                && policy.life == LockLife::UntilReleased
+        },
+    ),
+    Promise::new(&[PARTS_FIT_TOGETHER], "with all safeguards", |policy, _| {
+        policy.safeguards == Safeguards::ALL
+    }),
+    Promise::new(
+        &[
+            QUIET_MEANS_AGREED,
+            REPLICAS_AGREE_IN_THE_END,
+            EVERY_KEY_IS_FREE_IN_THE_END,
+            DECISIONS_ARE_FORGOTTEN_IN_THE_END,
+            EVERY_REQUEST_IS_ANSWERED,
+        ],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| {
+            policy.remembers(under) && policy.conflict != Conflict::Wait && under.only_delays()
+        },
+    )
+    .in_the_table(),
+    Promise::new(&[STEPS_ARE_PROVED], "only in the scenarios that claim it", |_, _| false)
+        .in_the_table(),
+];
+
+impl Locking {
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL && under.notices_forgetting()
+    }
+}
+
+impl Recovering for Locking {
+    /// Every replica prepares every transaction.
+    fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
+        replicas.len() == view.ids().count()
+    }
+
+    fn suspects_rightly(_: &Moment<'_>, _: ReplicaId, timer: Timer, reached: ReplicaSet) -> bool {
+        match timer {
+            Timer::Silence(other) => !reached.contains(other),
+            Timer::Repeat => false,
+        }
+    }
+
+    fn has_recovered(view: &Moment<'_>) -> bool {
+        let is_settled = |(_, replica): (_, &crate::Replica)| {
+            !Self::is_in_doubt(replica) && replica.durable.decided.is_empty()
+        };
+        Self::has_converged(view) && is_free(view) && view.running().all(is_settled)
+    }
+}

@@ -1,0 +1,123 @@
+//! Properties of replicas: invariants, transition invariants and liveness.
+
+use super::predicates::{holder, is_free, is_on_disk, names, number, promised};
+pub use super::refinement::STEPS_ARE_PROVED;
+use crate::Locking;
+use holdfast_cluster::judging::{
+    acknowledged_total, asked_at_most, durable_of, durables, keys, only_counts,
+};
+use holdfast_cluster::{Property, common_properties, properties};
+
+common_properties! { for Locking;
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+}
+
+properties! { for Locking;
+
+    /// At most one transaction is prepared for a key, across all replicas.
+    pub const ONE_PROMISE_A_KEY = invariant("one-promise-a-key", |view| {
+        let all = || durables(view).flat_map(|(_, durable)| durable.prepared.iter());
+        all().all(|(key, promise)| {
+            all().all(|(other, rival)| key != other || promise.transaction == rival.transaction)
+        })
+    });
+
+    /// Only older transactions wait for younger ones, so there is no cycle.
+    pub const ONLY_THE_OLDER_WAIT = invariant("only-the-older-wait", |view| {
+        view.running().all(|(_, replica)| {
+            replica.waiting.iter().all(|(key, waiting)| {
+                let holder = holder(replica, key);
+                waiting.iter().all(|waits| holder.is_some_and(|holder| *waits < holder))
+            })
+        })
+    });
+
+    /// Every replica holds every acknowledged write, or is prepared to.
+    pub const EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED = invariant(
+        "everybody-has-what-was-acknowledged",
+        |view| {
+            keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                durables(view).all(|(_, durable)| {
+                    let total = acknowledged_total(view, key);
+                    number(durable, key) >= total || promised(durable, key) >= Some(total)
+                })
+            })
+        }
+    );
+
+    /// No counter exceeds the sum of the requested additions.
+    pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(
+        "counters-show-no-more-than-asked",
+        |view| {
+            view.running().all(|(_, replica)| {
+                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                    number(&replica.durable, key) <= asked_at_most(view, key)
+                })
+            })
+        }
+    );
+
+    /// Everything that a replica has applied is on its disk.
+    pub const DISKS_HOLD_WHAT_IS_APPLIED = invariant("disks-hold-what-is-applied", |view| {
+        view.running().all(|(id, replica)| {
+            view.disk(id).synced.as_deref().is_some_and(|kept| {
+                kept.cells == replica.durable.cells
+                    && kept.answered == replica.durable.answered
+                    && kept.decided == replica.durable.decided
+            // A name that is given twice is two transactions in one.
+            }) && names(replica).all(|transaction| is_on_disk(view, transaction))
+        })
+    });
+
+    /// The parts of a replica's state are consistent with each other.
+    pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
+        view.running().all(|(id, replica)| {
+            let durable = &replica.durable;
+            let is_own = |transaction: &crate::Transaction| {
+                transaction.coordinator == id && transaction.time <= durable.time
+            };
+            replica.pending.keys().all(is_own)
+                && durable.decided.iter().all(|(transaction, _)| is_own(transaction))
+                && replica.locks.iter().all(|(key, lock)| {
+                    let cell = durable.cell(key);
+                    let waiting = replica.waiting.get(key);
+                    durable.prepared.get(key).is_none()
+                        && lock.grant == cell.grants
+                        && waiting.is_none_or(|waiting| !waiting.contains(&lock.holder))
+                })
+                && replica.waiting.iter().all(|(key, transactions)| {
+                    !transactions.is_empty()
+                        && (replica.locks.contains_key(key) || durable.prepared.get(key).is_some())
+                })
+        })
+    });
+
+    /// A replica's fencing tokens only grow.
+    pub const GRANTS_ONLY_GROW = transition("grants-only-grow", |before, after| {
+        before.ids().all(|id| {
+            let grants = |view: &super::predicates::Moment<'_>| {
+                let cells = durable_of(view, id).into_iter().flat_map(|durable| durable.cells.iter());
+                cells.map(|(_, cell)| cell.grants).sum::<u64>()
+            };
+            grants(before) <= grants(after)
+        })
+    });
+
+    /// Every lock is released eventually.
+    pub const EVERY_KEY_IS_FREE_IN_THE_END = eventually("every-key-is-free-in-the-end", is_free);
+
+    /// Every decision is dropped eventually, once all replicas have applied it.
+    pub const DECISIONS_ARE_FORGOTTEN_IN_THE_END = eventually(
+        "decisions-are-forgotten-in-the-end",
+        |view| view.running().all(|(_, replica)| replica.durable.decided.is_empty())
+    );
+}
+
+/// Properties of handlers, in every configuration. The table judges them; questions leave them out.
+pub const ABOUT_HANDLERS: &[Property<Locking>] = &[STEPS_ARE_PROVED];
+
+/// Invariants of acknowledged updates.
+pub const ABOUT_ACKNOWLEDGED: &[Property<Locking>] = &[EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED];
+
+/// Invariants of a cluster at rest.
+pub const ABOUT_REST: &[Property<Locking>] = &[QUIET_MEANS_AGREED];

@@ -1,0 +1,34 @@
+//! What locking nodes run: their defaults, and the settings that they refuse.
+
+use crate::{Conflict, LockLife, Locking};
+use holdfast_contract::settings::{Deployed, Unfit};
+
+impl Deployed for Locking {
+    const PROTOCOL: &'static str = "multi-leader/locking";
+    const ABSENT: &'static [&'static str] = &["replicas"];
+
+    fn of_nodes(nodes: u8) -> Self {
+        Self::wait_die(nodes)
+    }
+
+    fn completed(self, _: u8, _: &[&str]) -> Result<Self, Unfit> {
+        match (self.conflict, self.life) {
+            (_, LockLife::Ticks(0)) => Err(("lock-life", "1 at least".to_owned())),
+            (Conflict::Wait, LockLife::UntilReleased) => {
+                let problem = "deadlocks would last for ever, unless lock-life sets the number of ticks after which a \
+                               lock expires";
+                Err(("conflict", problem.to_owned()))
+            }
+            (Conflict::Wait, LockLife::Ticks(_)) | (Conflict::WaitDie | Conflict::Die, _) => {
+                Ok(self)
+            }
+        }
+    }
+
+    fn scaled_down(self) -> Self {
+        match self.life {
+            LockLife::UntilReleased => self,
+            LockLife::Ticks(_) => Self { life: LockLife::Ticks(1), ..self },
+        }
+    }
+}

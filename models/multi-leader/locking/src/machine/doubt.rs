@@ -1,0 +1,149 @@
+//! Recovery of a replica whose disk may have forgotten part of what was synced (Liskov & Cowling 2012, *Viewstamped
+//! Replication Revisited*, §4.3).
+//!
+//! Such a replica may have forgotten that it is prepared, what it has applied, and what it has decided as a coordinator.
+//! So it is in doubt and takes no part. First, no other replica may count on its earlier votes any more: undecided
+//! transactions are aborted. Then no transaction can commit without this replica, and each committed one is prepared or
+//! applied at every other replica. So any of them has all that this one needs.
+
+use std::collections::BTreeMap;
+
+use super::state::{Cell, Durable, Recovery};
+use super::step::Turn;
+use crate::{Locking, Message, Safeguard, Told};
+use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet};
+
+impl Locking {
+    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
+        let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostPromisesRecovered);
+        doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
+    }
+}
+
+impl Turn<'_> {
+    fn others(&self) -> ReplicaSet {
+        ReplicaSet::first(self.policy.replicas).without(self.me)
+    }
+
+    /// Asks the replicas that have not answered, if this one is in doubt.
+    pub(crate) fn recover(&mut self) {
+        let Some(nonce) = self.replica.durable.doubt else { return };
+        let Recovery { disregarding, told } = &self.replica.recovery;
+        let told: ReplicaSet = told.keys().copied().collect();
+        let (silent, message) = if *disregarding == self.others() {
+            (self.others().difference(told), Message::Recover(nonce))
+        } else {
+            (self.others().difference(*disregarding), Message::Disregard(nonce))
+        };
+        for other in silent.iter() {
+            self.send(other, message.clone());
+        }
+    }
+
+    /// Another replica may have forgotten that it is prepared, and what it has applied.
+    pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
+        for (transaction, pending) in self.replica.pending.clone() {
+            // All others may be prepared. If this disk forgets the abort, too, the transaction is committed.
+            let outcome = match pending.change {
+                Some(_) => Outcome::Indeterminate,
+                None => Outcome::Refused(Refusal::Locked),
+            };
+            self.abandon(transaction, Some(outcome));
+        }
+        for heard in self.replica.heard.values_mut() {
+            *heard = heard.without(from);
+        }
+        self.send(from, Message::Disregarded(nonce));
+    }
+
+    pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
+        let others = self.others();
+        let recovery = &mut self.replica.recovery;
+        let is_news = !recovery.disregarding.contains(from);
+        if self.replica.durable.doubt != Some(nonce) || !is_news {
+            // ignored: this replica is not in that doubt.
+            return;
+        }
+        recovery.disregarding = recovery.disregarding.with(from);
+        if recovery.disregarding == others {
+            self.recover();
+        }
+    }
+
+    pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64) {
+        let told = self.replica.durable.told();
+        self.send(from, Message::Recovered(nonce, told));
+    }
+
+    pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
+        let is_asked = self.replica.recovery.disregarding == self.others();
+        if self.replica.durable.doubt != Some(nonce) || !is_asked {
+            // ignored: this replica is not in that doubt.
+            return;
+        }
+        self.replica.recovery.told.insert(from, told);
+        if self.replica.recovery.told.len() == self.others().len() {
+            let told = std::mem::take(&mut self.replica.recovery).told;
+            self.replica.durable.doubt = None;
+            // Where all are in doubt, the cluster returns from a backup, and this disk is as good as the others.
+            if let Some(source) = told.values().find(|told| !told.is_in_doubt) {
+                self.copy(source);
+            }
+            self.decide_own(&told);
+            self.persist();
+        }
+    }
+
+    /// Takes over the state of another replica.
+    fn copy(&mut self, source: &Told) {
+        let Told { time: _, cells, prepared, answered, is_in_doubt: _ } = source;
+        let durable = &mut self.replica.durable;
+        durable.prepared = prepared.clone();
+        for (client, theirs) in answered.iter() {
+            if durable.answered.get(client).is_none_or(|own| own.request < theirs.request) {
+                durable.answered.insert(*client, theirs.clone());
+            }
+        }
+        for (key, theirs) in cells.iter() {
+            let Cell { grants, granted, .. } = durable.cell(key);
+            let mut cell = Cell { grants: grants.max(theirs.grants), ..theirs.clone() };
+            for (coordinator, time) in granted {
+                let youngest = cell.granted.entry(coordinator).or_default();
+                *youngest = (*youngest).max(time);
+            }
+            durable.cells.insert(key.clone(), cell);
+        }
+    }
+
+    /// Decides the transactions of this replica that others are prepared for. One may have been committed if all
+    /// others were prepared: those that no longer are have applied it, and the key cannot have changed since.
+    fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
+        let latest = told.values().map(|told| told.time).max().unwrap_or_default();
+        self.replica.durable.time = self.replica.durable.time.max(latest);
+        let prepared = told.values().flat_map(|told| told.prepared.iter());
+        let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);
+        let own: BTreeMap<_, _> =
+            own.map(|(key, prepared)| (prepared.transaction, (key.clone(), prepared))).collect();
+        for (transaction, (key, prepared)) in own {
+            let has_it = |told: &Told| {
+                let value = told.cells.get(&key).and_then(|cell| cell.value.as_ref());
+                told.prepared.get(&key) == Some(prepared) || value == prepared.change.value.as_ref()
+            };
+            let is_known = self.replica.durable.decided.get(&transaction).is_some();
+            let commit = is_known || told.values().all(has_it);
+            if commit {
+                self.replica.durable.decided.insert(transaction, key.clone());
+            }
+            self.send_to_all(&Message::Decided { transaction, key, commit });
+        }
+    }
+}
+
+impl Durable {
+    /// The state that is sent to a replica in doubt.
+    fn told(&self) -> Told {
+        let Self { time, cells, prepared, answered, decided: _, doubt } = self.clone();
+        Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }
+    }
+}

@@ -1,0 +1,115 @@
+//! Locks of one replica, and the transactions that wait for them.
+
+use super::state::{Lock, Transaction};
+use super::step::Turn;
+use crate::{Conflict, LockLife, Message};
+use holdfast_contract::vocabulary::Key;
+
+impl Turn<'_> {
+    /// Handles a coordinator's request for a lock.
+    pub(crate) fn on_lock(&mut self, transaction: Transaction, key: Key) {
+        let durable = &mut self.replica.durable;
+        durable.time = durable.time.max(transaction.time);
+        if let Some(lock) = self.replica.locks.get(&key)
+            && lock.holder == transaction
+        {
+            // The grant may have been lost. An expired lock is still its holder's until another transaction takes it.
+            let grant = lock.grant;
+            return self.send(transaction.coordinator, Message::Granted { transaction, grant });
+        }
+        let is_over = self.was_granted(transaction, &key);
+        match self.holder(&key) {
+            // ignored: a prepared transaction has received its grant.
+            Some(holder) if holder == transaction => {}
+            None | Some(_) if is_over => {
+                self.send(transaction.coordinator, Message::Refused(transaction));
+            }
+            None => {
+                // Others may have waited for a lock that has expired by now.
+                self.replica.waiting.entry(key.clone()).or_default().insert(transaction);
+                self.pass_on(&key);
+            }
+            Some(holder) if self.may_wait(transaction, holder) => {
+                self.replica.waiting.entry(key).or_default().insert(transaction);
+            }
+            Some(_) => self.send(transaction.coordinator, Message::Refused(transaction)),
+        }
+    }
+
+    /// The transaction that holds `key` here, prepared or by a lock that has not expired.
+    fn holder(&self, key: &Key) -> Option<Transaction> {
+        if let Some(prepared) = self.replica.durable.prepared.get(key) {
+            return Some(prepared.transaction);
+        }
+        let lock = self.replica.locks.get(key)?;
+        let is_over = lock.until.is_some_and(|until| until <= self.now);
+        (!is_over).then_some(lock.holder)
+    }
+
+    /// Whether `key` was granted to `transaction` or to a younger one of its coordinator: it is not
+    /// granted again.
+    fn was_granted(&self, transaction: Transaction, key: &Key) -> bool {
+        let cell = self.replica.durable.cell(key);
+        let youngest = cell.granted.get(&transaction.coordinator);
+        youngest.is_some_and(|youngest| *youngest >= transaction.time)
+    }
+
+    fn may_wait(&self, transaction: Transaction, holder: Transaction) -> bool {
+        match self.policy.conflict {
+            Conflict::Wait => true,
+            Conflict::WaitDie => transaction < holder,
+            Conflict::Die => false,
+        }
+    }
+
+    fn grant(&mut self, transaction: Transaction, key: &Key) {
+        let mut cell = self.replica.durable.cell(key);
+        cell.grants = cell.grants.saturating_add(1);
+        let grant = cell.grants;
+        cell.granted.insert(transaction.coordinator, transaction.time);
+        self.replica.durable.cells.insert(key.clone(), cell);
+        self.persist();
+        let until = match self.policy.life {
+            LockLife::UntilReleased => None,
+            LockLife::Ticks(ticks) => Some(self.now.plus(ticks)),
+        };
+        self.replica.locks.insert(key.clone(), Lock { holder: transaction, grant, until });
+        self.send(transaction.coordinator, Message::Granted { transaction, grant });
+    }
+
+    /// Grants a free key to the oldest transaction that waits for it. The others wait for that one, if
+    /// they may.
+    pub(crate) fn pass_on(&mut self, key: &Key) {
+        let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
+        let Some(next) = waiting.pop_first() else { return };
+        self.grant(next, key);
+        for other in std::mem::take(&mut waiting) {
+            if self.may_wait(other, next) {
+                waiting.insert(other);
+            } else {
+                self.send(other.coordinator, Message::Refused(other));
+            }
+        }
+        if !waiting.is_empty() {
+            self.replica.waiting.insert(key.clone(), waiting);
+        }
+    }
+
+    /// Releases `key`: `transaction` no longer wants it, whether it holds the lock or waits for it.
+    pub(crate) fn let_go(&mut self, transaction: Transaction, key: &Key) {
+        self.stop_waiting(transaction, key);
+        if self.replica.locks.get(key).is_some_and(|lock| lock.holder == transaction) {
+            self.replica.locks.remove(key);
+            self.pass_on(key);
+        }
+    }
+
+    fn stop_waiting(&mut self, transaction: Transaction, key: &Key) {
+        if let Some(waiting) = self.replica.waiting.get_mut(key) {
+            waiting.remove(&transaction);
+            if waiting.is_empty() {
+                self.replica.waiting.remove(key);
+            }
+        }
+    }
+}

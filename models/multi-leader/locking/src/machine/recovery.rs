@@ -1,0 +1,94 @@
+//! Recovery: repetition of lost messages, questions about open transactions, and suspicion.
+
+use super::state::{Replica, Transaction};
+use super::step::Turn;
+use crate::{Message, Safeguard, Timer};
+use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
+
+impl Turn<'_> {
+    pub(crate) fn on_repeat(&mut self) {
+        let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
+        for (transaction, pending) in pending {
+            if pending.change.is_some() {
+                self.send_prepare(transaction);
+            } else {
+                self.send_lock(transaction);
+            }
+        }
+        let decided: Vec<_> =
+            self.replica.durable.decided.iter().map(|(of, key)| (*of, key.clone())).collect();
+        for (transaction, key) in decided {
+            let heard = self.heard(transaction);
+            for replica in self.policy.ids().filter(|id| !heard.contains(*id)) {
+                let key = key.clone();
+                self.send(replica, Message::Decided { transaction, key, commit: true });
+            }
+        }
+        for (transaction, key) in self.involved() {
+            self.send(transaction.coordinator, Message::Inquire(transaction, key));
+        }
+        self.effects.arm.push(Timer::Repeat);
+    }
+
+    /// The transactions that hold a key here or wait for one.
+    fn involved(&self) -> Vec<(Transaction, Key)> {
+        let Replica { durable, locks, waiting, .. } = &*self.replica;
+        let prepared = durable.prepared.iter();
+        let prepared = prepared.map(|(key, prepared)| (prepared.transaction, key.clone()));
+        let locked = locks.iter().map(|(key, lock)| (lock.holder, key.clone()));
+        let waiting = waiting.iter().flat_map(|(key, transactions)| {
+            transactions.iter().map(|transaction| (*transaction, key.clone()))
+        });
+        prepared.chain(locked).chain(waiting).collect()
+    }
+
+    /// Handles the question about a decision. If the transaction is neither pending nor recorded as
+    /// committed, it was aborted, or all replicas have applied it.
+    pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
+        if self.replica.pending.contains_key(&transaction) {
+            // ignored: it is not decided.
+            return;
+        }
+        let commit = self.replica.durable.decided.get(&transaction).is_some();
+        self.send(from, Message::Decided { transaction, key, commit });
+    }
+
+    /// Handles a replica's confirmation that it has applied the decision: once all have, the decision is
+    /// dropped.
+    pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
+        if self.replica.durable.decided.get(&transaction).is_none() {
+            // ignored: all have.
+            return;
+        }
+        let heard = self.heard(transaction).with(from);
+        if heard == ReplicaSet::first(self.policy.replicas) {
+            self.replica.heard.remove(&transaction);
+            self.replica.durable.decided.remove(&transaction);
+            self.persist();
+        } else {
+            self.replica.heard.insert(transaction, heard);
+        }
+    }
+
+    fn heard(&self, transaction: Transaction) -> ReplicaSet {
+        self.replica.heard.get(&transaction).copied().unwrap_or_default()
+    }
+
+    /// Silence timeout of a replica: its locks here are released, unless this replica is prepared. A
+    /// prepared replica does not know whether the others have applied the change.
+    pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
+        self.effects.arm.push(Timer::Silence(silent));
+        for (transaction, key) in self.involved() {
+            if transaction.coordinator != silent {
+                continue;
+            }
+            if !self.replica.durable.is_prepared(transaction, &key) {
+                self.let_go(transaction, &key);
+            } else if !self.policy.has(Safeguard::PreparedWait) {
+                self.replica.durable.prepared.remove(&key);
+                self.persist();
+                self.pass_on(&key);
+            }
+        }
+    }
+}

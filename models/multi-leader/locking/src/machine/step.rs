@@ -1,0 +1,217 @@
+//! Transitions of a replica: starting, reading, and dispatching each input to its section of the protocol.
+
+use std::collections::VecDeque;
+
+use super::state::{Durable, Replica};
+use crate::{Locking, Message, ReadRule, Safeguard, Timer};
+use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::vocabulary::{
+    ClientId, Map, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Timestamp, Token,
+};
+
+impl Protocol for Locking {
+    type Replica = Replica;
+    type Durable = Durable;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn replicas(&self) -> u8 {
+        self.replicas
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        match timer {
+            Timer::Repeat => Purpose::Progress,
+            Timer::Silence(_) => Purpose::Suspicion,
+        }
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        durable: Option<&Durable>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Replica {
+        let mut replica = Replica {
+            durable: durable.cloned().unwrap_or_default(),
+            pending: Default::default(),
+            heard: Default::default(),
+            locks: Default::default(),
+            waiting: Default::default(),
+            recovery: Default::default(),
+        };
+        let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        if durable.is_none() {
+            // A new disk is synced before anything else.
+            turn.persist();
+        }
+        turn.effects.arm.push(Timer::Repeat);
+        turn.effects.arm.extend(self.others(me).map(Timer::Silence));
+        turn.recover();
+        replica
+    }
+
+    fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
+        self.doubts(durable, is_short, nonce)
+    }
+
+    fn is_obsolete(&self, message: &Message, _from: ReplicaId, receiver: &Replica) -> bool {
+        super::obsolete::is_obsolete(message, receiver)
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn::new(self, me, now, replica, effects).step(input);
+    }
+}
+
+/// One replica handling one input.
+pub(crate) struct Turn<'a> {
+    pub(crate) policy: &'a Locking,
+    pub(crate) me: ReplicaId,
+    pub(crate) now: Timestamp,
+    pub(crate) replica: &'a mut Replica,
+    pub(crate) effects: &'a mut Effects<Locking>,
+    /// Messages to itself, handled before the step ends.
+    own: VecDeque<Message>,
+}
+
+impl<'a> Turn<'a> {
+    const fn new(
+        policy: &'a Locking,
+        me: ReplicaId,
+        now: Timestamp,
+        replica: &'a mut Replica,
+        effects: &'a mut Effects<Locking>,
+    ) -> Self {
+        Self { policy, me, now, replica, effects, own: VecDeque::new() }
+    }
+
+    fn step(&mut self, input: Input<Locking>) {
+        let is_in_doubt = self.replica.durable.doubt.is_some();
+        match input {
+            Input::Request { from, request } if is_in_doubt => {
+                self.reply(from, request.id, Outcome::Refused(Refusal::Behind));
+            }
+            Input::Timeout(Timer::Repeat) if is_in_doubt => {
+                self.recover();
+                self.effects.arm.push(Timer::Repeat);
+            }
+            Input::Request { from, request } if request.operation.is_update() => {
+                self.on_update(from, request);
+            }
+            Input::Request { from, request } => self.on_read(from, &request),
+            Input::Message { from, .. } if from.0 >= self.policy.replicas || from == self.me => {
+                // ignored: there is no such other replica.
+            }
+            Input::Message { from, message } => {
+                self.effects.arm.push(Timer::Silence(from));
+                self.on_message(from, message);
+            }
+            Input::Timeout(Timer::Repeat) => self.on_repeat(),
+            Input::Timeout(Timer::Silence(replica)) => self.on_silence(replica),
+        }
+        while let Some(message) = self.own.pop_front() {
+            self.on_message(self.me, message);
+        }
+    }
+
+    fn on_message(&mut self, from: ReplicaId, message: Message) {
+        match message {
+            Message::Disregard(nonce) => self.on_disregard(from, nonce),
+            Message::Disregarded(nonce) => self.on_disregarded(from, nonce),
+            Message::Recover(nonce) => self.on_recover(from, nonce),
+            Message::Recovered(nonce, told) => self.on_recovered(from, nonce, told),
+            Message::Lock(..)
+            | Message::Granted { .. }
+            | Message::Prepare { .. }
+            | Message::Prepared(_)
+            | Message::Refused(_)
+            | Message::Decided { .. }
+            | Message::Applied(_)
+            | Message::Inquire(..)
+                if self.replica.durable.doubt.is_some() =>
+            {
+                // ignored: it is repeated until this replica answers.
+            }
+            Message::Lock(transaction, _)
+            | Message::Prepare { transaction, .. }
+            | Message::Decided { transaction, .. }
+                if transaction.coordinator != from =>
+            {
+                // ignored: only its coordinator decides about it.
+            }
+            Message::Granted { transaction, .. }
+            | Message::Prepared(transaction)
+            | Message::Refused(transaction)
+            | Message::Applied(transaction)
+            | Message::Inquire(transaction, _)
+                if transaction.coordinator != self.me =>
+            {
+                // ignored: it is not coordinated here.
+            }
+            Message::Lock(transaction, key) => self.on_lock(transaction, key),
+            Message::Granted { transaction, grant } => self.on_granted(from, transaction, grant),
+            Message::Prepare { transaction, key, grant, change } => {
+                self.on_prepare(transaction, key, grant, change);
+            }
+            Message::Prepared(transaction) => self.on_prepared(from, transaction),
+            Message::Refused(transaction) => self.on_refused(transaction),
+            Message::Decided { transaction, key, commit } => {
+                self.on_decided(transaction, &key, commit);
+            }
+            Message::Applied(transaction) => self.on_applied(from, transaction),
+            Message::Inquire(transaction, key) => self.on_inquire(from, transaction, key),
+        }
+    }
+
+    /// Handles a client's read of the local value, unless the key is prepared to change.
+    fn on_read(&mut self, client: ClientId, request: &Request) {
+        let Some(key) = request.operation.key() else {
+            return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
+        };
+        let cell = self.replica.durable.cell(key);
+        let outcome = match self.policy.read {
+            ReadRule::Respectful if self.replica.durable.prepared.get(key).is_some() => {
+                Outcome::Refused(Refusal::Locked)
+            }
+            ReadRule::Respectful | ReadRule::Heedless => Outcome::Found(cell.value),
+        };
+        self.reply(client, request.id, outcome);
+    }
+
+    pub(crate) fn persist(&mut self) {
+        let mut durable = self.replica.durable.clone();
+        if !self.policy.has(Safeguard::DecisionsKept) {
+            durable.decided = Map::default();
+        }
+        self.effects.persist = Some(Persist { durable, sync: SyncPolicy::BeforeRelease });
+    }
+
+    pub(crate) fn send(&mut self, to: ReplicaId, message: Message) {
+        if to == self.me {
+            self.own.push_back(message);
+        } else {
+            self.effects.send.push((to, message));
+        }
+    }
+
+    pub(crate) fn send_to_all(&mut self, message: &Message) {
+        for replica in self.policy.ids() {
+            self.send(replica, message.clone());
+        }
+    }
+
+    pub(crate) fn reply(&mut self, to: ClientId, request: RequestId, outcome: Outcome) {
+        self.effects
+            .reply
+            .push((to, Reply { request, outcome, token: Token::default(), context: None }));
+    }
+}

@@ -1,0 +1,86 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::properties::{NO_PART_IS_LOST, ONE_TIME_A_TRANSACTION};
+use crate::{Found, Message, Part, Replica, Sharded, Stamp, Timer};
+use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
+use holdfast_contract::vocabulary::{Author, Key, Outcome, Value};
+
+impl Narrate for Sharded {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
+        &[(Subject::Loss, &[NO_PART_IS_LOST]), (Subject::Transactions, &[ONE_TIME_A_TRANSACTION])];
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Prepare(author, part) => {
+                format!("prepare {} for {}", told(part), name(author))
+            }
+            Message::Prepared { author, stamp, found } if found.is_empty() => {
+                format!("prepared {} for {stamp}", name(author))
+            }
+            Message::Prepared { author, stamp, found } => {
+                format!("prepared {} for {stamp}, found {}", name(author), values(found))
+            }
+            Message::Refused(author, Outcome::Indeterminate) => {
+                format!("refused {}: another coordinator has it", name(author))
+            }
+            Message::Refused(author, _) => format!("refused {}: a key is locked", name(author)),
+            Message::Decided(author, Some(at)) => format!("commit {} at {at}", name(author)),
+            Message::Decided(author, None) => format!("abort {}", name(author)),
+            Message::Read(read) => {
+                let keys: Vec<_> = read.keys.iter().map(ToString::to_string).collect();
+                format!("read {} at {}", keys.join(", "), read.at)
+            }
+            Message::Found { at, found, .. } => format!("found {} at {at}", values(found)),
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Repeat => "repeats unanswered messages".to_owned(),
+        }
+    }
+
+    fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
+        let mut told = Vec::new();
+        for (transaction, prepared) in after.durable.prepared.iter() {
+            if before.is_none_or(|before| before.durable.prepared.get(transaction).is_none()) {
+                told.push(format!("is prepared for {}", name(&transaction.author)));
+                told.push(format!("proposes {}", prepared.stamp));
+            }
+        }
+        for (key, versions) in after.durable.versions.iter() {
+            let known = before.and_then(|before| before.durable.versions.get(key));
+            let is_new = |at: &&Stamp| known.is_none_or(|known| !known.contains_key(at));
+            for at in versions.keys().filter(is_new) {
+                told.push(format!("holds {} from {at}", value((key, &versions[at]))));
+            }
+        }
+        for (_, read) in &after.waiting {
+            if before.is_none_or(|before| before.waiting.iter().all(|(_, other)| other != read)) {
+                told.push(format!("lets the read of {} wait", read.author.client));
+            }
+        }
+        told
+    }
+}
+
+fn name(author: &Author) -> String {
+    format!("transaction {} of {}", author.request.0, author.client)
+}
+
+fn told(part: &Part) -> String {
+    let reads = part.reads.iter().map(|key| format!("read {key}"));
+    let writes = part.writes.iter().map(|(key, new)| value((key, new)));
+    reads.chain(writes).collect::<Vec<_>>().join(", ")
+}
+
+fn values(found: &Found) -> String {
+    found.iter().map(value).collect::<Vec<_>>().join(", ")
+}
+
+fn value((key, value): (&Key, &Option<Value>)) -> String {
+    let value = value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+    format!("{key} = {value}")
+}

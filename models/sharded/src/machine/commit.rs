@@ -1,0 +1,150 @@
+//! Two-phase commit: every shard of a transaction prepares it and proposes a time, and it commits at the latest.
+
+use std::collections::BTreeMap;
+
+use super::part::outcome;
+use super::step::Turn;
+use crate::{CommitRule, Coordinated, Found, Message, Part, Prepared, Stamp, Transaction};
+use holdfast_contract::vocabulary::{Author, Operation, Outcome, Refusal, ReplicaId};
+
+impl Turn<'_> {
+    /// Coordinator: handles a client's update. A duplicate gets the same reply.
+    pub(crate) fn begin_update(&mut self, author: Author, operation: Operation) {
+        match self.replica.durable.coordinated.get(&author) {
+            Some(Coordinated::Preparing { .. }) => {
+                // ignored: it is under way.
+            }
+            Some(Coordinated::Committed { outcome, .. } | Coordinated::Aborted(outcome)) => {
+                self.reply(author, outcome.clone());
+            }
+            None => {
+                let (proposed, found) = Default::default();
+                let update = Coordinated::Preparing { operation, proposed, found };
+                self.replica.durable.coordinated.insert(author, update);
+                self.ask_to_prepare(author);
+            }
+        }
+    }
+
+    /// Coordinator: asks the shards that are not prepared.
+    pub(crate) fn ask_to_prepare(&mut self, author: Author) {
+        let Some(Coordinated::Preparing { operation, proposed, .. }) =
+            self.replica.durable.coordinated.get(&author)
+        else {
+            return;
+        };
+        let mut parts = Part::by_shard(operation, self.policy);
+        parts.retain(|shard, _| !proposed.contains_key(shard));
+        for (shard, part) in parts {
+            self.send(shard, Message::Prepare(author, part));
+        }
+    }
+
+    /// Shard: locks the keys and proposes a time, unless another transaction holds a lock or this one was decided.
+    pub(crate) fn on_prepare(&mut self, coordinator: ReplicaId, author: Author, part: Part) {
+        let transaction = Transaction { author, coordinator };
+        let prepared = &self.replica.durable.prepared;
+        if prepared.get(&transaction).is_none() {
+            let is_late = self.replica.durable.decided.get(&author.client) >= Some(&author.request);
+            if is_late || prepared.iter().any(|(other, _)| other.author == author) {
+                // The client has asked another coordinator, too, which may commit it.
+                return self.send(coordinator, Message::Refused(author, Outcome::Indeterminate));
+            }
+            if prepared.iter().any(|(_, other)| other.part.meets(&part)) {
+                let outcome = Outcome::Refused(Refusal::Locked);
+                return self.send(coordinator, Message::Refused(author, outcome));
+            }
+            let stamp = self.replica.durable.latest.next(self.now);
+            self.replica.durable.prepared.insert(transaction, Prepared { stamp, part });
+        }
+        self.tell_prepared(transaction);
+    }
+
+    /// Shard: tells the coordinator the proposed time and what the transaction reads here. Until it is decided, the
+    /// locks keep both as they are.
+    pub(crate) fn tell_prepared(&mut self, transaction: Transaction) {
+        let durable = &self.replica.durable;
+        let Some(Prepared { stamp, part }) = durable.prepared.get(&transaction) else { return };
+        let found = durable.snapshot(&part.reads, Stamp::LAST);
+        let message = Message::Prepared { author: transaction.author, stamp: *stamp, found };
+        self.send(transaction.coordinator, message);
+    }
+
+    /// Coordinator: commits once every shard is prepared. A shard that asks later is told the decision.
+    pub(crate) fn on_prepared(
+        &mut self,
+        from: ReplicaId,
+        author: Author,
+        stamp: Stamp,
+        read: Found,
+    ) {
+        let at = match self.replica.durable.coordinated.get(&author).cloned() {
+            Some(Coordinated::Preparing { operation, mut proposed, mut found }) => {
+                proposed.insert(from, stamp);
+                found.extend(read);
+                return self.conclude(author, operation, proposed, found);
+            }
+            Some(Coordinated::Committed { at, .. }) => Some(at),
+            // An unknown transaction was never decided (presumed abort).
+            Some(Coordinated::Aborted(_)) | None => None,
+        };
+        self.send(from, Message::Decided(author, at));
+    }
+
+    fn conclude(
+        &mut self,
+        author: Author,
+        operation: Operation,
+        proposed: BTreeMap<ReplicaId, Stamp>,
+        found: Found,
+    ) {
+        let parts = Part::by_shard(&operation, self.policy);
+        let is_prepared = parts.keys().all(|shard| proposed.contains_key(shard));
+        let latest = proposed.values().copied().max();
+        let Some(at) = latest.filter(|_| is_prepared) else {
+            let update = Coordinated::Preparing { operation, proposed, found };
+            return self.replica.durable.coordinated.insert(author, update);
+        };
+        let outcome = outcome(&operation, &found);
+        self.reply(author, outcome.clone());
+        self.replica.durable.coordinated.insert(author, Coordinated::Committed { at, outcome });
+        for shard in parts.into_keys() {
+            self.send(shard, Message::Decided(author, Some(at)));
+        }
+    }
+
+    /// Coordinator: aborts a transaction that a shard refuses.
+    pub(crate) fn on_refused(&mut self, author: Author, outcome: Outcome) {
+        let update = self.replica.durable.coordinated.get(&author);
+        let Some(Coordinated::Preparing { operation, .. }) = update else {
+            // ignored: it is decided.
+            return;
+        };
+        let parts = Part::by_shard(operation, self.policy);
+        self.replica.durable.coordinated.insert(author, Coordinated::Aborted(outcome.clone()));
+        self.reply(author, outcome);
+        for shard in parts.into_keys() {
+            self.send(shard, Message::Decided(author, None));
+        }
+    }
+
+    /// Shard: applies the writes at the commit time, or forgets them, and frees the keys.
+    pub(crate) fn on_decided(&mut self, coordinator: ReplicaId, author: Author, at: Option<Stamp>) {
+        let durable = &mut self.replica.durable;
+        let Some(prepared) = durable.prepared.take(&Transaction { author, coordinator }) else {
+            // ignored: it has heard the decision before.
+            return;
+        };
+        let last = durable.decided.get(&author.client).copied().max(Some(author.request));
+        durable.decided.insert(author.client, last.unwrap_or_default());
+        let Some(at) = at else { return };
+        let at = match self.policy.commit {
+            CommitRule::Latest => at,
+            CommitRule::Own => prepared.stamp,
+        };
+        durable.latest = durable.latest.max(at);
+        for (key, value) in prepared.part.writes {
+            durable.write(key, value, at);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Properties of epochs, votes and leases. Each tries inputs on a copy of a replica, so it judges a rule also in a
+//! scenario that is too small for the harm.
+
+use super::predicates::replica;
+use super::probe::changes_nothing;
+use crate::{FIRST_EPOCH, Message, ReadRule, Replica, SingleLeader, Timer};
+use holdfast_cluster::{View, properties};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
+
+properties! { for SingleLeader;
+
+    /// A message of an earlier epoch changes nothing.
+    pub const EARLIER_EPOCHS_ARE_IGNORED = invariant("earlier-epochs-are-ignored", |view| {
+        view.every_running(|view, me, participant| {
+            let mut stale = replica(participant).into_iter().flat_map(stale_messages);
+            stale.all(|message| others(view, me).all(|from| ignores(view, me, from, message.clone())))
+        })
+    });
+
+    /// A replica that has voted gives no other candidate its vote in that epoch.
+    pub const REPLICAS_VOTE_ONCE = invariant("replicas-vote-once", |view| {
+        view.every_running(|view, me, participant| {
+            let Some(Replica { durable, .. }) = replica(participant) else { return true };
+            let (epoch, last) = (durable.epoch, durable.log.last_mark());
+            let is_rival = |id: &ReplicaId| durable.vote.is_some_and(|vote| vote != *id);
+            let mut rivals = others(view, me).filter(is_rival);
+            rivals.all(|from| ignores(view, me, from, Message::RequestVote { epoch, last }))
+        })
+    });
+
+    /// A replica that has just promised a lease does not stand for election.
+    pub const PROMISED_LEASES_ARE_HONOURED = invariant("promised-leases-are-honoured", |view| {
+        view.every_running(|view, me, participant| {
+            let Some(Replica { promised_at, .. }) = replica(participant) else { return true };
+            !matches!(view.protocol().read, ReadRule::Lease { promise: 1.., .. })
+                || changes_nothing(view, me, *promised_at, Input::Timeout(Timer::Suspect))
+        })
+    });
+}
+
+fn others(view: &View<'_, SingleLeader>, me: ReplicaId) -> impl Iterator<Item = ReplicaId> {
+    view.protocol().replica_ids().filter(move |id| *id != me)
+}
+
+/// Whether `me` ignores `message`, so late that no lease is the reason.
+fn ignores(
+    view: &View<'_, SingleLeader>,
+    me: ReplicaId,
+    from: ReplicaId,
+    message: Message,
+) -> bool {
+    changes_nothing(view, me, Timestamp(u64::MAX), Input::Message { from, message })
+}
+
+/// Messages of the epoch before that of `replica`, which would count in its own.
+fn stale_messages(replica: &Replica) -> Vec<Message> {
+    let (durable, log) = (&replica.durable, &replica.durable.log);
+    if durable.epoch == FIRST_EPOCH {
+        return Vec::new();
+    }
+    let (epoch, last) = (Epoch(durable.epoch.0 - 1), log.last_mark());
+    let (snapshot, entries) = (durable.snapshot.clone(), log.entries().clone());
+    vec![
+        Message::RequestVote { epoch, last },
+        Message::Vote { epoch, granted: true },
+        Message::Append { epoch, previous: last, entries: Vec::new(), commit: last.position },
+        Message::Snapshot { epoch, snapshot, entries, commit: last.position },
+        Message::Appended { epoch, position: last.position, incarnation: 0 },
+        Message::Confirm { epoch, round: 1, asked_at: Timestamp(0) },
+        Message::Confirmed { epoch, round: 1, asked_at: Timestamp(0) },
+    ]
+}

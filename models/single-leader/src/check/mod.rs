@@ -1,0 +1,15 @@
+//! What the checker asks of the machine: properties, witnesses, and the words for its traces.
+
+pub mod properties;
+mod succession;
+mod fencing;
+mod quorums;
+pub mod recovering;
+pub mod promises;
+pub mod witnesses;
+pub(crate) mod predicates;
+mod well_formed;
+mod probe;
+mod refinement;
+mod narrate;
+mod violations;

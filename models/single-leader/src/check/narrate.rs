@@ -1,0 +1,216 @@
+//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+
+use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_REST, QUIET_MEANS_WAITED_FOR};
+use super::violations;
+use crate::machine::recovery::doubt::REMINDER;
+use crate::{Message, Participant, Replica, Role, SingleLeader, Timer};
+use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
+
+impl Narrate for SingleLeader {
+    derived_kinds!();
+
+    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
+        (Subject::Loss, ABOUT_ACKNOWLEDGED),
+        (Subject::Reads, ABOUT_READS),
+        (Subject::Rest, ABOUT_REST),
+        (Subject::Rest, &[QUIET_MEANS_WAITED_FOR]),
+    ];
+
+    fn message(message: &Message) -> String {
+        match message {
+            Message::Append { previous, entries, commit, .. } => {
+                let after = previous.position;
+                if entries.is_empty() {
+                    format!("heartbeat after {after} (commit {commit})")
+                } else {
+                    format!("append {} after {after}", list(previous.epoch, entries))
+                }
+            }
+            Message::Appended { position, .. } => format!("appended up to {position}"),
+            Message::AppendedInDoubt { position, nonce: REMINDER, .. } => {
+                format!("reminder: you have acknowledged up to {position}")
+            }
+            Message::AppendedInDoubt { position, .. } => {
+                format!("appended up to {position}, in doubt: do not count it")
+            }
+            Message::NotAppended { resume: Some(position), .. } => {
+                format!("not appended: go back to {position}")
+            }
+            Message::NotAppended { resume: None, .. } => "not appended: send a snapshot".to_owned(),
+            Message::Snapshot { snapshot, entries, .. } => {
+                format!("snapshot up to {}", snapshot.applied.position.plus(entries.len()))
+            }
+            Message::RequestVote { epoch, last } => {
+                format!("vote for me in {epoch} (my log ends at {})", last.position)
+            }
+            Message::Vote { epoch, granted: true } => format!("yes, in {epoch}"),
+            Message::Vote { epoch, granted: false } => format!("no, not in {epoch}"),
+            Message::PreVote { epoch, last } => {
+                format!("I miss the leader of {epoch}: do you? (my log ends at {})", last.position)
+            }
+            Message::PreVoted { epoch } => format!("I miss the leader of {epoch}, too"),
+            Message::TakeOver { epoch, .. } => format!("I leave {epoch}: take over"),
+            Message::Confirm { epoch, .. } => format!("do I still lead {epoch}?"),
+            Message::Confirmed { epoch, .. } => format!("you lead {epoch}"),
+            Message::Propose { in_sync, .. } => format!("propose {in_sync} as in sync"),
+            Message::Register { unclean: true, .. } => {
+                "I restarted and may have lost entries".into()
+            }
+            Message::Register { unclean: false, .. } => "I restarted and lost nothing".into(),
+            Message::Announce(registry) => {
+                let leader = registry.leader.map_or("no replica".to_owned(), |id| id.to_string());
+                format!("{leader} leads {}, {} in sync", registry.epoch, registry.in_sync)
+            }
+        }
+    }
+
+    fn timeout(timer: Timer) -> String {
+        match timer {
+            Timer::Heartbeat => "repeats what may have been lost".to_owned(),
+            Timer::Suspect => "suspects the leader".to_owned(),
+            Timer::Decide => "stops waiting for votes".to_owned(),
+            Timer::AckTimeout => "stops waiting for acknowledgements".to_owned(),
+            Timer::Evict(follower) => format!("suspects {follower}"),
+            Timer::CheckQuorum => "checks whether a majority answers".to_owned(),
+            Timer::HandOver(successor) => format!("is about to stop, and chooses {successor}"),
+            Timer::Appoint(replica) => format!("suspects the leader and chooses {replica}"),
+        }
+    }
+
+    fn change(&self, before: Option<&Participant>, after: &Participant) -> Vec<String> {
+        match (before, after) {
+            (Some(Participant::Replica(before)), Participant::Replica(after)) => {
+                changes(Some(before), after)
+            }
+            (None, Participant::Replica(after)) => changes(None, after),
+            (before, Participant::Witness(after)) => marks(before, after),
+            (_, Participant::Controller(controller)) => {
+                let registry = &controller.registry;
+                let eligible = if registry.eligible.is_empty() {
+                    String::new()
+                } else {
+                    format!(", {} eligible", registry.eligible)
+                };
+                vec![format!("registers {} in sync{eligible}", registry.in_sync)]
+            }
+            (Some(Participant::Monitor(before)), Participant::Monitor(after))
+                if before.seen.version != after.seen.version =>
+            {
+                vec![format!("sees version {} of the registry", after.seen.version)]
+            }
+            (_, Participant::Replica(_) | Participant::Monitor(_)) => Vec::new(),
+        }
+    }
+
+    fn title(&self, replica: ReplicaId) -> String {
+        if self.controller() == Some(replica) {
+            "Controller".to_owned()
+        } else if self.second_monitor() == Some(replica) {
+            "Monitor".to_owned()
+        } else if !self.without_data().contains(replica) {
+            format!("Replica {}", replica.0)
+        } else if self.arbiters.contains(replica) {
+            format!("Arbiter {}", replica.0)
+        } else {
+            format!("Witness {}", replica.0)
+        }
+    }
+
+    fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
+        violations::told(property, view)
+    }
+
+    fn staleness(view: &View<'_, Self>, replica: ReplicaId) -> String {
+        violations::staleness(view, replica)
+    }
+}
+
+fn changes(before: Option<&Replica>, after: &Replica) -> Vec<String> {
+    let mut told = Vec::new();
+    let epoch = after.durable.epoch;
+    let was = before.map(|before| role_name(&before.role));
+    let epoch_changed = before.is_some_and(|before| before.durable.epoch != epoch);
+    if was != Some(role_name(&after.role)) || epoch_changed {
+        told.push(format!("is {} in {epoch}", role_name(&after.role)));
+    }
+    let Some(before) = before else {
+        told.push(format!("its log is {}", log(after)));
+        if after.doubt.is_some() {
+            told.push("is in doubt: its disk may have forgotten something".to_owned());
+        }
+        return told;
+    };
+    if after.durable.log != before.durable.log {
+        told.push(format!("its log is {}", log(after)));
+    }
+    if after.commit_position != before.commit_position {
+        told.push(format!("knows that {} is acknowledged", up_to(after.commit_position)));
+    }
+    if after.doubt != before.doubt {
+        let is = if after.doubt.is_some() {
+            "is in doubt: its disk has forgotten something"
+        } else {
+            "is no longer in doubt"
+        };
+        told.push(is.to_owned());
+    }
+    if after.members != before.members {
+        told.push(format!("members are {}", after.members));
+    }
+    told
+}
+
+/// What a witness has noted since `before`.
+fn marks(before: Option<&Participant>, after: &Replica) -> Vec<String> {
+    let mark = after.durable.log.last_mark();
+    let known = match before {
+        Some(Participant::Witness(before)) => before.durable.log.last_mark(),
+        Some(Participant::Replica(_) | Participant::Controller(_) | Participant::Monitor(_))
+        | None => LogMark::default(),
+    };
+    let LogMark { epoch, position } = mark;
+    if mark == known { Vec::new() } else { vec![format!("notes position {position} of {epoch}")] }
+}
+
+const fn role_name(role: &Role) -> &'static str {
+    match role {
+        Role::Follower => "follower",
+        Role::Candidate(_) => "candidate",
+        Role::Leader(_) => "leader",
+    }
+}
+
+fn up_to(position: LogPosition) -> String {
+    if position == LogPosition::ZERO {
+        "nothing".to_owned()
+    } else {
+        format!("everything up to {position}")
+    }
+}
+
+fn log(replica: &Replica) -> String {
+    let log = &replica.durable.log;
+    let LogMark { epoch, position: base } = log.base();
+    let entries: Vec<_> = log.iter().map(|(_, entry)| entry.clone()).collect();
+    match (base, entries.is_empty()) {
+        (LogPosition::ZERO, true) => "empty".to_owned(),
+        (LogPosition::ZERO, false) => list(epoch, &entries),
+        (_, true) => format!("a snapshot up to {base}"),
+        (_, false) => format!("a snapshot up to {base}, then {}", list(epoch, &entries)),
+    }
+}
+
+/// The entries after one of `epoch`.
+fn list(epoch: Epoch, entries: &[LogEntry]) -> String {
+    let before = std::iter::once(epoch).chain(entries.iter().map(|entry| entry.epoch));
+    let told = entries.iter().zip(before).map(|(entry, before)| match &entry.command {
+        Command::NewEpoch if entry.epoch == before => "(members have changed)".to_owned(),
+        Command::NewEpoch => format!("({})", entry.epoch),
+        Command::Update { client, operation, .. } => match client.replica() {
+            Some(replica) => format!("({replica} has returned)"),
+            None => operation.to_string(),
+        },
+    });
+    format!("[{}]", told.collect::<Vec<_>>().join(", "))
+}

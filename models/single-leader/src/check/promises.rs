@@ -1,0 +1,284 @@
+//! Under which settings and faults each property is promised.
+
+use super::properties::*;
+use crate::{
+    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
+    Safeguards, SingleLeader, Truncation, Visibility,
+};
+use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::majority;
+
+/// All promises of single-leader replication.
+pub const PROMISES: &[Promise<SingleLeader>] = &[
+    Promise::new(
+        &[MAKES_PROGRESS, REPLICAS_RECOVER],
+        "where logs match, committed entries stay, and replicas join as learners if a member is lost",
+        SingleLeader::promises_progress,
+    ),
+    Promise::new(
+        &[NO_ACKNOWLEDGED_UPDATE_IS_LOST, LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE],
+        "where the replicas that acknowledge include one that elects, and disks remember or are doubted",
+        SingleLeader::keeps_commits,
+    ),
+    Promise::new(
+        &[NO_READ_IS_UNDONE, READERS_SEE_A_PREFIX],
+        "where committed entries stay, and readers see no others",
+        SingleLeader::shows_commits,
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Linearizable)],
+        "where readers see committed entries, and a majority confirms each read or promises a lease by good clocks",
+        SingleLeader::reads_linearizably,
+    ),
+    Promise::new(
+        &[ONE_LEADER_PER_EPOCH, LOGS_MATCH, REQUESTS_ARE_APPENDED_ONCE],
+        "where a majority or a controller chooses leaders, followers truncate, and disks remember or are doubted",
+        SingleLeader::keeps_logs,
+    ),
+    Promise::new(
+        &[SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE],
+        "where committed entries stay, and logs are written to disk",
+        |policy, under| policy.keeps_commits(under) && policy.writes_log(),
+    ),
+    Promise::new(
+        &[ACKNOWLEDGED_UPDATES_ARE_ON_DISK],
+        "where committed entries stay, are synced before they count, and no disk is lost or forgets",
+        |policy, under| {
+            policy.keeps_commits(under)
+                && policy.syncs(under)
+                && under.lost() == 0
+                && policy.ack_timeout != AckTimeout::Degrade
+                && matches!(policy.eviction, Eviction::Never | Eviction::Registered)
+                && !under.changes_members()
+        },
+    ),
+    Promise::new(
+        &[COMMITS_HAVE_A_QUORUM, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE, DISKS_HOLD_WHAT_WAS_SAID],
+        "where logs match, everything is synced before it counts, and no disk forgets",
+        |policy, under| policy.keeps_logs(under) && policy.syncs(under),
+    ),
+    Promise::new(
+        &[ELECTIONS_HAVE_A_QUORUM, CHANGES_WAIT_FOR_A_COMMIT, EPOCHS_NEVER_DECREASE],
+        "where a majority elects, members change one by one, everything is synced, and no disk forgets",
+        |policy, under| {
+            policy.elects_by_majority() && !policy.changes_jointly() && policy.syncs(under)
+        },
+    ),
+    Promise::new(
+        &[CANDIDACIES_HAVE_A_QUORUM],
+        "with pre-vote, where members change one by one and no leader hands over",
+        |policy, _| {
+            policy.election == Election::PreVote
+                && !policy.changes_jointly()
+                && !policy.hands_over()
+        },
+    ),
+    Promise::new(
+        &[READS_HAVE_A_QUORUM],
+        "where logs match, and members change one by one",
+        |policy, under| policy.keeps_logs(under) && !policy.changes_jointly(),
+    ),
+    Promise::new(
+        &[ACKNOWLEDGED_POSITIONS_NEVER_DECREASE],
+        "where committed entries stay, and no disk forgets",
+        |policy, under| policy.keeps_commits(under) && under.disks_remember(),
+    ),
+    Promise::new(
+        &[NEW_MEMBERS_HOLD_THE_LOG],
+        "where replicas join as learners, committed entries stay, and no disk forgets",
+        |policy, under| {
+            policy.joining == Joining::AsLearner
+                && policy.keeps_commits(under)
+                && under.disks_remember()
+        },
+    ),
+    Promise::new(
+        &[WHOEVER_MAY_LEAD_IS_COMPLETE, LEADERS_WAIT_FOR_THE_REGISTERED],
+        "where committed entries stay, and a registry knows the replicas in sync",
+        |policy, under| policy.keeps_commits(under) && policy.appoints_from_in_sync_set(),
+    ),
+    Promise::new(
+        &[REPLICAS_ARE_WELL_FORMED, UNHEARD_LEADERS_LEAVE],
+        "with all safeguards",
+        |policy, _| policy.safeguards == Safeguards::ALL,
+    ),
+    Promise::new(
+        &[
+            LEADERS_ARE_REMEMBERED,
+            EARLIER_EPOCHS_ARE_IGNORED,
+            REPLICAS_VOTE_ONCE,
+            PROMISED_LEASES_ARE_HONOURED,
+            SILENCE_IS_COUNTED_ANEW,
+            VOTERS_COMPARE_LOGS,
+            DUPLICATES_HEAR_THE_SAME,
+            MESSAGES_COPY_THE_LOG,
+            CLIENTS_ARE_SENT_ON,
+            DISKS_CAN_KEEP_DIFFERENCES,
+            VERSIONS_DIFFER,
+        ],
+        "where committed entries stay, everything is synced, and no disk forgets",
+        |policy, under| policy.keeps_commits(under) && policy.syncs(under),
+    )
+    .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_PROVED],
+        "where a theorem covers the settings and faults",
+        |policy, under| {
+            policy.proved(ONE_LEADER_PER_EPOCH.name, &under.environment, under.clients).is_some()
+        },
+    )
+    .in_the_table(),
+    Promise::new(
+        &[HEARD_LEADERS_ARE_KEPT, LEADERS_CAN_BE_REPLACED, DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING],
+        "only in the scenarios that claim it",
+        |_, _| false,
+    )
+    .in_the_table(),
+    Promise::new(
+        &[
+            CONVERGES,
+            EVERY_REQUEST_IS_ANSWERED,
+            CAN_ALWAYS_RECOVER,
+            QUIET_MEANS_CONVERGED,
+            QUIET_MEANS_WAITED_FOR,
+            QUIET_MEANS_APPOINTED,
+            QUIET_MEANS_DECIDED,
+            QUIET_MEANS_REGISTERED,
+        ],
+        "where messages are repeated until they arrive, and nothing else goes wrong",
+        |policy, under| policy.keeps_commits(under) && under.only_delays(),
+    )
+    .in_the_table(),
+];
+
+impl SingleLeader {
+    /// Whether all safeguards are on, and everything that a replica says is on a disk that remembers it.
+    fn syncs(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && self.persists_before_acknowledging()
+            && self.truncation != Truncation::HighWatermark
+            && under.disks_remember()
+    }
+
+    const fn writes_log(&self) -> bool {
+        !matches!(self.persistence, Persistence::EpochOnly | Persistence::Nothing)
+    }
+
+    fn persists_before_acknowledging(&self) -> bool {
+        let is_synced = self.persistence == Persistence::BeforeAck
+            || self.sends_first() && self.can_send_first();
+        is_synced && self.ack_means != AckMeans::Received
+    }
+
+    /// Whether a replica that restarts has all that it has promised, or is in doubt.
+    fn remembers(&self, under: &Conditions) -> bool {
+        let is_written = self.persists_before_acknowledging()
+            || under.faults().unclean_crashes == 0
+                && self.writes_log()
+                && self.persistence != Persistence::LogOnly;
+        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting();
+        !under.restarts()
+            || is_written
+                && self.truncation != Truncation::HighWatermark
+                && (under.disks_remember() || is_doubted)
+    }
+
+    /// Whether each epoch has one leader, and followers take its log.
+    #[must_use]
+    pub fn keeps_logs(&self, under: &Conditions) -> bool {
+        let has_one_leader = self.elects_by_majority()
+            || matches!(self.election, Election::Never | Election::Appointed { .. });
+        self.safeguards == Safeguards::ALL
+            && has_one_leader
+            && self.truncation != Truncation::Never
+            && self.remembers(under)
+    }
+
+    fn appoints_from_in_sync_set(&self) -> bool {
+        self.election == Election::Appointed { unclean: false }
+            && matches!(self.ack, AckRule::InSync { .. })
+            && self.eviction == Eviction::Registered
+    }
+
+    /// Whether every later leader has every committed entry.
+    #[must_use]
+    pub fn keeps_commits(&self, under: &Conditions) -> bool {
+        // The members may grow to all replicas.
+        let most = if under.changes_members() { self.replicas.into() } else { self.members.len() };
+        let meets_majorities = match self.ack {
+            AckRule::Majority => true,
+            AckRule::Followers(count) => {
+                usize::from(count) + 1 + majority(most) > most && !under.changes_members()
+            }
+            AckRule::All => self.eviction == Eviction::Never,
+            AckRule::Asynchronous | AckRule::InSync { .. } => false,
+        };
+        let are_inherited = self.election == Election::Never
+            || self.elects_by_majority()
+                && meets_majorities
+                && self.ack_timeout != AckTimeout::Degrade
+            || self.appoints_from_in_sync_set() && self.ack_timeout != AckTimeout::Degrade;
+        // Followers would take what a majority holds for committed, and the next leader need not be among it.
+        let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
+        self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
+    }
+
+    /// Whether more replicas keep the data of an acknowledged update than may be lost, or may forget.
+    fn outlasts_losses(&self, under: &Conditions) -> bool {
+        let members = if under.changes_members() {
+            self.members.len().max(3) - 1
+        } else {
+            self.members.len()
+        };
+        let copies = match self.ack {
+            _ if self.ack_timeout == AckTimeout::Degrade => 1,
+            AckRule::All if self.eviction == Eviction::Never => members,
+            AckRule::Asynchronous | AckRule::All => 1,
+            AckRule::Followers(count) => usize::from(count) + 1,
+            AckRule::InSync { at_least } => at_least.into(),
+            AckRule::Majority => majority(members).saturating_sub(self.witnesses.len()).max(1),
+        };
+        under.lost() + usize::from(under.faults().forgets) < copies
+    }
+
+    /// Whether readers see only entries that every later leader has.
+    #[must_use]
+    pub fn shows_commits(&self, under: &Conditions) -> bool {
+        self.keeps_commits(under)
+            && self.visibility != Visibility::Appended
+            && self.ack_means != AckMeans::Applied
+            && self.ack_timeout != AckTimeout::Expose
+    }
+
+    /// Whether a read returns the latest acknowledged update.
+    #[must_use]
+    pub fn reads_linearizably(&self, under: &Conditions) -> bool {
+        let is_confirmed = match self.read {
+            ReadRule::ReadIndex => true,
+            ReadRule::Lease { duration, promise } => {
+                duration + 2 * under.environment.clock_skew <= promise
+                    && under.faults().clock_jumps == 0
+            }
+            ReadRule::LeaderLocal | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => false,
+        };
+        let is_shown = self.visibility == Visibility::Acknowledged || self.ack == AckRule::Majority;
+        self.shows_commits(under)
+            && self.elects_by_majority()
+            && is_confirmed
+            && is_shown
+            && !under.expires_keys()
+    }
+
+    /// Whether the cluster serves again once faults end.
+    #[must_use]
+    pub fn promises_progress(&self, under: &Conditions) -> bool {
+        let checks_changes = self.joining == Joining::AsLearner
+            && self.ack == AckRule::Majority
+            && self.elects_by_majority()
+            && self.without_data().is_empty()
+            && self.lag_limit.is_none();
+        self.keeps_commits(under)
+            && (checks_changes || !under.changes_members() || under.lost() == 0)
+    }
+}

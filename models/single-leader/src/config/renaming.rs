@@ -1,0 +1,12 @@
+//! The configuration under other replica names. States and messages derive their renaming.
+
+use crate::SingleLeader;
+use holdfast_contract::renaming::{Rename, Renaming};
+
+impl Rename for SingleLeader {
+    fn renamed(&self, by: &Renaming) -> Self {
+        let [members, witnesses, arbiters] =
+            [self.members, self.witnesses, self.arbiters].map(|set| set.renamed(by));
+        Self { members, witnesses, arbiters, ..*self }
+    }
+}

@@ -1,0 +1,5 @@
+//! Leader election.
+
+mod vote;
+mod pre_vote;
+mod transfer;

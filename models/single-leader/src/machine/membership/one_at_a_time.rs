@@ -1,0 +1,157 @@
+//! Membership changes, by entries of the log: one member at a time, or [jointly](super::joint).
+
+use crate::machine::turn::Leading;
+use crate::{Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
+use holdfast_contract::vocabulary::{
+    LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
+};
+
+impl SingleLeader {
+    /// Whether a leader refuses a change of members unless a majority of the new ones answers.
+    pub(crate) const fn checks_changes(&self) -> bool {
+        matches!(self.joining, Joining::AsLearner)
+    }
+
+    /// Whether a leader keeps track of the followers that answer: for that, or for check-quorum.
+    pub(crate) const fn counts_answers(&self) -> bool {
+        self.checks_changes() || matches!(self.election, Election::PreVote)
+    }
+}
+
+impl Leading<'_> {
+    /// Two majorities intersect if their sets differ by one member. So a change waits until the last one
+    /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
+    /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
+    /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
+    pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
+        if !self.is_possible(operation) {
+            return Some(Refusal::ChangeImpossible);
+        }
+        let waits = if self.policy.changes_jointly() {
+            self.awaits_own_commit() && self.policy.is_joint(self.replica, self.leader.epoch_start)
+        } else {
+            self.is_changing() && self.policy.has(Safeguard::OneChangeAtATime)
+                || self.awaits_own_commit()
+        };
+        if waits {
+            return Some(Refusal::ChangeUnderWay);
+        }
+        (!terms.is_forced() && !self.could_go_on(operation)).then_some(Refusal::Unavailable)
+    }
+
+    /// Whether a majority of the members after `change` answers. Otherwise the change would never commit, and no other one
+    /// could undo it (etcd's `strict-reconfig-check`). A follower in doubt answers, and acknowledges nothing.
+    fn could_go_on(&self, change: &Operation) -> bool {
+        let mut members = self.replica.members;
+        if let Operation::AddReplica(added) = *change {
+            members = members.with(added);
+        } else if let Operation::RemoveReplica(removed) = *change {
+            members = members.without(removed);
+        }
+        let is_empty = self.replica.commit_position == LogPosition::ZERO;
+        let acknowledges =
+            |id: &ReplicaId| is_empty || self.leader.matched(*id) > LogPosition::ZERO;
+        let answering: ReplicaSet = self.leader.heard.iter().filter(acknowledges).collect();
+        !self.policy.checks_changes() || is_majority(answering.with(self.me), members)
+    }
+
+    /// Whether this leader has committed no entry of its own epoch, and has to before it changes who decides.
+    pub(crate) fn awaits_own_commit(&self) -> bool {
+        self.replica.commit_position < self.leader.epoch_start
+            && self.policy.has(Safeguard::ChangesAfterOwnCommit)
+    }
+
+    /// Whether a change of members is not committed yet.
+    pub(crate) fn is_changing(&self) -> bool {
+        let Durable { log, .. } = &self.replica.durable;
+        let first = self.replica.commit_position.max(log.base().position).0 + 1;
+        let uncommitted = (first..=log.last_position().0).map(LogPosition);
+        uncommitted.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
+    }
+
+    /// Whether the members can acknowledge updates after the change. Where a controller
+    /// appoints leaders, members do not change: the registry's sets decide.
+    fn is_possible(&self, change: &Operation) -> bool {
+        let members = self.replica.members;
+        let is_enough =
+            |members| members != ReplicaSet::EMPTY && self.policy.validate_with(members).is_ok();
+        self.policy.controller().is_none()
+            && match change {
+                Operation::AddReplica(added) => {
+                    added.0 < self.policy.replicas && is_enough(members.with(*added))
+                }
+                Operation::RemoveReplica(removed) => {
+                    let has_successor =
+                        *removed != self.me || self.policy.election != Election::Never;
+                    has_successor && is_enough(members.without(*removed))
+                }
+                Operation::Read { .. }
+                | Operation::Write { .. }
+                | Operation::Delete { .. }
+                | Operation::Add { .. }
+                | Operation::CompareAndSet { .. }
+                | Operation::Take { .. }
+                | Operation::Clear
+                | Operation::Edit { .. }
+                | Operation::Transact { .. }
+                | Operation::Certify(_)
+                | Operation::Custom(_) => true,
+            }
+    }
+
+    /// Whether the replica that `change` adds still has to copy the log. From then on it is a learner (Ongaro,
+    /// *Consensus*, 2014, §4.2.1).
+    pub(crate) fn has_to_learn(&mut self, change: &Operation) -> bool {
+        let Operation::AddReplica(added) = *change else { return false };
+        let is_member = self.replica.members.with(self.me).contains(added);
+        if self.policy.joining == Joining::AtOnce || is_member || !self.is_possible(change) {
+            return false;
+        }
+        let committed = self.replica.commit_position;
+        let learns = self.leader.learners.contains(added);
+        if learns && self.leader.matched(added) >= committed {
+            return false;
+        }
+        self.leader.learners = self.leader.learners.with(added);
+        if !learns {
+            self.send_entries(added);
+        }
+        true
+    }
+
+    /// A removed leader steps down once its removal is acknowledged (Ongaro, *Consensus*, 2014, §4.2.2):
+    /// by then the others hold the entry, and hear that it is committed.
+    pub(crate) fn leave_if_removed(&mut self) {
+        let exposed = &self.replica.exposed;
+        let is_removed = !self.replica.members.union(exposed.members).contains(self.me)
+            && !self.replica.awaiting_removal().contains(self.me);
+        let is_committed = exposed.applied.position <= self.replica.commit_position;
+        if is_removed && is_committed && !self.awaits_end() {
+            self.replicate();
+            self.step_down(None);
+        }
+    }
+}
+
+impl Replica {
+    /// The replicas that the log removes by entries that are not known to be committed. The store cannot tell: after a
+    /// restart it is the snapshot, which may be from before they joined.
+    pub(crate) fn awaiting_removal(&self) -> ReplicaSet {
+        let all = ReplicaSet::first(ReplicaSet::CAPACITY);
+        let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);
+        uncommitted
+            .flat_map(|(_, entry)| all.difference(entry.command.members_after(all)).iter())
+            .collect()
+    }
+}
+
+impl Leader {
+    /// After a membership change, the leader waits for members that joined since `before`, and no longer
+    /// for removed ones.
+    pub(crate) fn wait_for_members(&mut self, before: ReplicaSet) {
+        let after = self.tip.members;
+        self.learners = self.learners.difference(after);
+        self.in_sync =
+            self.in_sync.union(after.difference(before)).difference(before.difference(after));
+    }
+}

@@ -1,0 +1,14 @@
+//! The state machine: state, messages, and a handler for each input. Nodes compile this and the configuration alone.
+
+pub(crate) mod state;
+pub(crate) mod message;
+mod step;
+pub(crate) mod turn;
+pub(crate) mod replication;
+mod election;
+mod read;
+mod serving;
+mod membership;
+mod in_sync;
+pub(crate) mod recovery;
+mod obsolete;

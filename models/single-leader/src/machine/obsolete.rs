@@ -1,0 +1,137 @@
+//! Obsolete messages: those that their receiver will never act on.
+
+use super::recovery::doubt::REMINDER;
+use crate::{
+    AckTimeout, Election, Eviction, Message, Participant, Persistence, Replica, Role, Safeguard,
+    SingleLeader, Truncation,
+};
+use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, RequestId};
+
+/// See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+pub(crate) fn is_obsolete(
+    policy: &SingleLeader,
+    message: &Message,
+    from: ReplicaId,
+    receiver: &Participant,
+) -> bool {
+    // Only a replica whose epoch never decreases can be sure never to act on an older one.
+    let keeps_epochs = matches!(
+        policy.persistence,
+        Persistence::BeforeAck | Persistence::WhileSending | Persistence::InParallel
+    );
+    let epochs_only_grow = keeps_epochs && policy.has(Safeguard::StaleEpochsRejected);
+    match receiver {
+        Participant::Replica(replica) | Participant::Witness(replica) if epochs_only_grow => {
+            message.epoch().is_some_and(|epoch| is_past(policy, message, epoch, from, replica))
+        }
+        Participant::Replica(_)
+        | Participant::Witness(_)
+        | Participant::Controller(_)
+        | Participant::Monitor(_) => false,
+    }
+}
+
+fn is_past(
+    policy: &SingleLeader,
+    message: &Message,
+    epoch: Epoch,
+    from: ReplicaId,
+    replica: &Replica,
+) -> bool {
+    if epoch != replica.durable.epoch {
+        return epoch < replica.durable.epoch;
+    }
+    // Once this epoch's leader or follower, a replica is no candidate of it again; and where votes
+    // elect, a leader that restarts does not lead its epoch again.
+    let leads_once = policy.elects_by_majority() || policy.election == Election::Fenced;
+    // Where an acknowledgement can only advance the commit index.
+    // A leader that keeps entries compacts its log one step at a time, with any message that arrives.
+    let compacts_at_once = policy.compact_after.is_none() || policy.compact_keeping == 0;
+    let answers_count = policy.counts_answers();
+    let acks_only_count = compacts_at_once
+        && !answers_count
+        && policy.eviction == Eviction::Never
+        && policy.ack_timeout != AckTimeout::Degrade;
+    match (message, &replica.role) {
+        (Message::Vote { .. }, Role::Follower | Role::Leader(_)) => true,
+        (Message::Vote { granted: true, .. }, Role::Candidate(candidate)) => {
+            candidate.granted.contains(from)
+        }
+        (Message::Appended { position, incarnation, .. }, Role::Leader(leader)) => {
+            let tells_nothing = leader
+                .followers
+                .get(&from)
+                .is_some_and(|of| *position <= of.matched && *incarnation <= of.incarnation);
+            leads_once && acks_only_count && tells_nothing
+        }
+        (Message::AppendedInDoubt { position, incarnation, nonce: REMINDER, .. }, _) => {
+            // With these rules a log never gets shorter than it was acknowledged in its epoch.
+            let only_grows = policy.truncation != Truncation::HighWatermark && !policy.may_forget();
+            only_grows && !replica.has_forgotten(*position, *incarnation)
+        }
+        (Message::AppendedInDoubt { position, incarnation, nonce, .. }, Role::Leader(leader)) => {
+            let is_told = leader
+                .tip
+                .answered(ClientId::of(from))
+                .is_some_and(|last| last.request == RequestId(*nonce));
+            let tells_nothing = leader
+                .followers
+                .get(&from)
+                .is_some_and(|of| *position <= of.held && *incarnation <= of.incarnation);
+            leads_once && acks_only_count && tells_nothing && is_told
+        }
+        (Message::Confirmed { round, asked_at, .. }, Role::Leader(leader)) => {
+            let progress = leader.followers.get(&from);
+            let tells_nothing =
+                progress.is_some_and(|of| *round <= of.round && *asked_at <= of.asked_at);
+            leads_once && !answers_count && tells_nothing
+        }
+        (
+            Message::Appended { .. }
+            | Message::AppendedInDoubt { .. }
+            | Message::Confirmed { .. }
+            | Message::NotAppended { .. },
+            Role::Follower | Role::Candidate(_),
+        ) => leads_once,
+        (Message::RequestVote { .. }, Role::Follower | Role::Candidate(_) | Role::Leader(_)) => {
+            policy.elects_by_majority()
+                && policy.has(Safeguard::OneVoteAnEpoch)
+                && replica.durable.vote.is_some_and(|vote| vote != from)
+        }
+        (
+            Message::Append { .. }
+            | Message::NotAppended { .. }
+            | Message::Snapshot { .. }
+            | Message::Vote { .. }
+            | Message::PreVote { .. }
+            | Message::PreVoted { .. }
+            | Message::TakeOver { .. }
+            | Message::Confirm { .. }
+            | Message::Propose { .. }
+            | Message::Register { .. }
+            | Message::Announce(_),
+            Role::Follower | Role::Candidate(_) | Role::Leader(_),
+        ) => false,
+    }
+}
+
+impl Message {
+    /// The epoch that a message between replicas belongs to.
+    const fn epoch(&self) -> Option<Epoch> {
+        match self {
+            Self::Append { epoch, .. }
+            | Self::Appended { epoch, .. }
+            | Self::AppendedInDoubt { epoch, .. }
+            | Self::NotAppended { epoch, .. }
+            | Self::Snapshot { epoch, .. }
+            | Self::RequestVote { epoch, .. }
+            | Self::Vote { epoch, .. }
+            | Self::PreVote { epoch, .. }
+            | Self::PreVoted { epoch }
+            | Self::TakeOver { epoch, .. }
+            | Self::Confirm { epoch, .. }
+            | Self::Confirmed { epoch, .. } => Some(*epoch),
+            Self::Propose { .. } | Self::Register { .. } | Self::Announce(_) => None,
+        }
+    }
+}

@@ -1,0 +1,155 @@
+//! Replicas whose disk may have forgotten part of what was synced.
+//!
+//! A majority counts on promises that disks keep: acknowledgements, votes, confirmations. A replica that may have
+//! forgotten some is in doubt. It copies the log as any follower, and promises nothing, until an entry that a leader
+//! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
+//! that they helped has lost, or this replica holds its log.
+//!
+//! A disk that looks whole gives no reason for doubt. But the leader knows what each follower has acknowledged: one that
+//! claims less is reminded, and compares. Nothing reminds a replica once that leader has stopped leading.
+
+use crate::machine::turn::Leading;
+use crate::machine::turn::Turn;
+use crate::{AckRule, Message, Rejoin, Remembered, Replica, Safeguard, SingleLeader};
+use holdfast_contract::protocol::SyncPolicy;
+use holdfast_contract::vocabulary::{
+    ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
+};
+
+/// The nonce of no return. With it, [`Message::AppendedInDoubt`] goes the other way: a leader reminds a follower of its
+/// acknowledgement. Earlier releases ignore that, as any answer to a replica that does not lead.
+pub(crate) const REMINDER: u64 = 0;
+
+impl SingleLeader {
+    /// Whether replicas can be in doubt: the others have to be a majority, and to go on as one. The members may grow to
+    /// all replicas.
+    #[must_use]
+    pub fn can_doubt(&self) -> bool {
+        // A witness would not learn that its return is in the log.
+        self.ack == AckRule::Majority
+            && self.elects_by_majority()
+            && self.replicas >= 3
+            && self.without_data().is_empty()
+    }
+
+    /// Whether `me` takes part although its disk may have forgotten: its log has it as one of fewer than three `members`,
+    /// who could never end its doubt. In a cluster that began with three, such a log may be from the middle of a replacement.
+    #[must_use]
+    pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
+        self.members.len() < 3 && members.len() < 3 && members.contains(me)
+    }
+
+    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    pub(crate) fn doubts(
+        &self,
+        remembered: &Remembered,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<Remembered> {
+        let doubts = match self.rejoin {
+            Rejoin::Trusted => false,
+            Rejoin::InDoubt => is_short,
+            Rejoin::AlwaysInDoubt => true,
+        };
+        let mut durable = remembered.durable().filter(|_| doubts && self.can_doubt())?.clone();
+        // Later than any that a leader knows, so that it believes no older acknowledgement.
+        durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
+        Some(Remembered::InDoubt { durable, nonce })
+    }
+}
+
+impl Replica {
+    /// Whether it lacks something that it has acknowledged in `incarnation` and in its present epoch.
+    pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
+        (self.durable.incarnation, self.durable.log.last_position()) < (incarnation, position)
+    }
+}
+
+impl Turn<'_> {
+    /// The leader says that this replica has acknowledged its log up to `position`.
+    pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
+        if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
+        {
+            // ignored: the leader has changed, or the message that claimed less was late.
+            return;
+        }
+        // No earlier return has had this nonce: an incarnation is at least the nonce of its return.
+        let nonce = incarnation.saturating_add(1);
+        let remembered = Remembered::Replica(self.replica.durable.clone());
+        if let Some(Remembered::InDoubt { durable, nonce }) =
+            self.policy.doubts(&remembered, true, nonce)
+            && !self.policy.is_indispensable(self.me, self.replica.members)
+        {
+            (self.replica.durable, self.replica.doubt) = (durable, Some(nonce));
+            self.keep(SyncPolicy::BeforeRelease);
+        }
+    }
+
+    /// Whether this replica is in doubt, so that `safeguard` withholds its votes, acknowledgements or
+    /// confirmations.
+    pub(crate) fn keeps_back(&self, safeguard: Safeguard) -> bool {
+        self.replica.doubt.is_some() && self.policy.has(safeguard)
+    }
+
+    /// Ends the doubt once the entry that tells of this return is known to be committed.
+    pub(crate) fn end_doubt(&mut self) {
+        let Some(nonce) = self.replica.doubt else { return };
+        let committed = self.replica.commit_position;
+        let returned = self.replica.exposed.answered(ClientId::of(self.me));
+        let is_told = returned
+            .is_some_and(|last| last.request == RequestId(nonce) && last.token.0 <= committed);
+        let is_any_enough = !self.policy.has(Safeguard::FreshEntryAwaited);
+        if is_told || is_any_enough && committed > self.replica.durable.log.base().position {
+            self.replica.doubt = None;
+            self.persist(SyncPolicy::BeforeRelease);
+        }
+    }
+}
+
+impl Leading<'_> {
+    /// Reminds a follower whose log ends at `position` in `incarnation`, if it has acknowledged more.
+    pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
+        let Some(known) = self.leader.followers.get(&follower) else { return };
+        if self.policy.rejoin != Rejoin::Trusted
+            && (incarnation, position) < (known.incarnation, known.matched)
+        {
+            let (epoch, position, incarnation) =
+                (self.replica.durable.epoch, known.matched, known.incarnation);
+            self.send(
+                follower,
+                Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER },
+            );
+        }
+    }
+
+    /// A follower in doubt holds our log up to `position`. This is no acknowledgement, and the log has to
+    /// record the follower's return.
+    pub(crate) fn on_appended_in_doubt(
+        &mut self,
+        from: ReplicaId,
+        position: LogPosition,
+        incarnation: u64,
+        nonce: u64,
+    ) {
+        let last = self.replica.durable.log.last_position();
+        let Some(progress) = self.heard_from(from, incarnation) else { return };
+        let held = position.min(last);
+        let is_news = held > progress.held;
+        progress.held = progress.held.max(held);
+        progress.next = progress.next.max(progress.held.next());
+        if is_news && progress.next <= last {
+            self.send_entries(from);
+        }
+        self.watch_follower(from);
+        let (client, request) = (ClientId::of(from), RequestId(nonce));
+        if self.leader.tip.answered(client).is_none_or(|last| last.request != request) {
+            self.append(Command::Update { client, request, operation: NOTHING });
+            self.advance_commit_index();
+            self.replicate();
+        }
+    }
+}
+
+/// Changes nothing. The entry matters, not what it does.
+const NOTHING: Operation =
+    Operation::Transact { reads: Vec::new(), writes: Vec::new(), unchanged: Vec::new() };

@@ -1,0 +1,7 @@
+//! Log replication: the path of a write, from the request to the reply.
+
+mod leader;
+mod follower;
+mod quorum;
+mod snapshot;
+mod coalesce;

@@ -1,0 +1,109 @@
+//! Snapshots: compacting the log, and sending the store to a follower that is behind the compaction.
+
+use crate::machine::turn::{Leading, Turn};
+use crate::{Message, Replayed};
+use holdfast_contract::protocol::SyncPolicy;
+use holdfast_contract::vocabulary::{
+    Epoch, Log, LogEntry, LogPosition, ReplicaId, Sequence, StateMachine,
+};
+
+impl Leading<'_> {
+    /// Sends `follower` a snapshot and the whole log after it.
+    pub(crate) fn send_snapshot(&mut self, follower: ReplicaId) {
+        let commit = self.shared_position();
+        let durable = &self.replica.durable;
+        let message = Message::Snapshot {
+            epoch: durable.epoch,
+            snapshot: durable.snapshot.clone(),
+            entries: durable.log.entries().clone(),
+            commit,
+        };
+        let next = durable.log.last_position().next();
+        if let Some(progress) = self.leader.followers.get_mut(&follower) {
+            progress.next = next;
+        }
+        self.send(follower, message);
+    }
+}
+
+impl Turn<'_> {
+    pub(crate) fn ask_for_snapshot(&mut self, leader: ReplicaId) {
+        self.reject_entries(leader, None);
+    }
+
+    /// Installs a snapshot from the leader, unless this log already holds everything in it.
+    ///
+    /// A delayed snapshot may be a prefix of a log that has grown since under the same leader. It must
+    /// not undo the rest.
+    pub(crate) fn on_snapshot(
+        &mut self,
+        from: ReplicaId,
+        epoch: Epoch,
+        snapshot: StateMachine,
+        entries: Sequence<LogEntry>,
+        commit: LogPosition,
+    ) {
+        if !self.follow(from, epoch) {
+            return;
+        }
+        let log = Log::new(snapshot.applied, entries);
+        if self.keeps_no_data() {
+            return self.bear_witness(from, epoch, log.last_mark());
+        }
+        let position = log.last_position();
+        if self.replica.durable.log.agrees_with(log.last_mark()) != Some(true) {
+            self.replace_log(snapshot, log);
+        }
+        let commit = commit.min(position);
+        self.replica.commit_position = self.replica.commit_position.max(commit);
+        self.expose();
+        self.confirm_appended(from, epoch, position);
+    }
+
+    /// Replaces this replica's log and store by a copy of the leader's. A snapshot holds only
+    /// acknowledged entries.
+    pub(crate) fn replace_log(&mut self, snapshot: StateMachine, log: Log) {
+        let base = log.base().position;
+        let replica = &mut *self.replica;
+        replica.commit_position = replica.commit_position.clamp(base, log.last_position());
+        replica.exposed = snapshot.clone();
+        replica.compacts_to = None;
+        replica.replayed = Replayed::default();
+        replica.durable.snapshot = snapshot;
+        replica.durable.log = log;
+        replica.members = replica.durable.members();
+        self.persist(SyncPolicy::BeforeRelease);
+    }
+}
+
+impl<L> Turn<'_, L> {
+    /// Replaces applied entries by a snapshot, once there are enough of them and enough follow. Only
+    /// what is acknowledged is compacted: the rest may have to be truncated.
+    pub(crate) fn compact(&mut self, sync: SyncPolicy) {
+        let Some(limit) = self.policy.compact_after else { return };
+        let replica = &mut *self.replica;
+        let applied = replica.exposed.applied.position;
+        let base = replica.durable.log.base().position;
+        let is_enough = applied.0 - base.0 >= limit
+            && applied <= replica.commit_position
+            && !self.policy.is_joint(replica, applied);
+        if replica.compacts_to.is_none() && is_enough {
+            replica.compacts_to = Some(replica.exposed.clone());
+        }
+        let keeping = self.policy.compact_keeping;
+        let is_followed =
+            |store: &mut StateMachine| applied.0 - store.applied.position.0 >= keeping;
+        let Some(store) = replica.compacts_to.take_if(is_followed) else { return };
+        replica.durable.log.compact_to(store.applied.position);
+        replica.durable.snapshot = store;
+        self.persist(sync);
+    }
+}
+
+impl Leading<'_> {
+    /// How safe a compacted log must be before the replica goes on. The entries that it replaces are on disk until it is
+    /// synced, so a leader need not wait.
+    pub(crate) const fn sync_of_compaction(&self) -> SyncPolicy {
+        if self.policy.awaits_own_disk() { SyncPolicy::Lazy } else { SyncPolicy::BeforeRelease }
+    }
+}

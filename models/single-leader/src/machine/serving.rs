@@ -1,0 +1,40 @@
+//! Whether a leader can serve clients, by the members that answer it.
+
+use crate::{Accepting, AckRule, AckTimeout, Leader, ReadRule, Replica, Role, SingleLeader};
+use holdfast_contract::vocabulary::ReplicaSet;
+
+impl SingleLeader {
+    /// Whether `replica` can acknowledge updates and answer reads while of all members only `heard` answer each other,
+    /// itself included. Always, if it does not lead: then that is for its leader to know.
+    #[must_use]
+    pub fn can_serve(&self, replica: &Replica, heard: ReplicaSet) -> bool {
+        let Role::Leader(leader) = &replica.role else { return true };
+        self.can_acknowledge(replica, leader, heard)
+            && (!self.leads_by_consent() || self.can_decide(replica, heard))
+    }
+
+    fn can_acknowledge(&self, replica: &Replica, leader: &Leader, heard: ReplicaSet) -> bool {
+        if leader.degraded || self.ack_timeout == AckTimeout::Degrade {
+            return true;
+        }
+        match self.ack {
+            AckRule::Asynchronous => true,
+            AckRule::Followers(count) => {
+                heard.intersection(replica.members).len() > usize::from(count)
+            }
+            AckRule::All => leader.in_sync.is_subset(heard),
+            AckRule::InSync { at_least } => {
+                leader.surely_in_sync().len() >= usize::from(at_least)
+                    && leader.in_sync.is_subset(heard)
+            }
+            // Arbiters vote and do not acknowledge.
+            AckRule::Majority => self.can_decide(replica, heard.difference(self.arbiters)),
+        }
+    }
+
+    /// Whether a leader needs a majority for reads, or to accept updates.
+    const fn leads_by_consent(&self) -> bool {
+        matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
+            || matches!(self.accepting, Accepting::WhileLeased)
+    }
+}

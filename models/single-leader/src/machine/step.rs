@@ -1,0 +1,194 @@
+//! Transitions of a participant: starting, and dispatching each input to its section of the protocol.
+
+use super::recovery::doubt::REMINDER;
+use super::state::{Controller, Durable, Replica, Role};
+use super::turn::Turn;
+use crate::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, SyncPolicy};
+#[cfg(feature = "model-checking")]
+use holdfast_contract::renaming::Renamer;
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
+
+impl Protocol for SingleLeader {
+    type Replica = Participant;
+    type Durable = Remembered;
+    type Message = Message;
+    type Timer = Timer;
+
+    #[cfg(feature = "model-checking")]
+    const RENAMER: Option<Renamer<Self>> = Some(Renamer::of_each());
+
+    fn replicas(&self) -> u8 {
+        self.replicas + self.controller().is_some() as u8 + self.second_monitor().is_some() as u8
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        match timer {
+            Timer::Heartbeat => Purpose::Progress,
+            Timer::Suspect
+            | Timer::Decide
+            | Timer::AckTimeout
+            | Timer::Evict(_)
+            | Timer::Appoint(_)
+            | Timer::CheckQuorum
+            | Timer::HandOver(_) => Purpose::Suspicion,
+        }
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        remembered: Option<&Remembered>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Participant {
+        if self.controller() == Some(me) {
+            let registry = match remembered {
+                Some(Remembered::Controller(registry)) => registry.clone(),
+                Some(Remembered::Replica(_) | Remembered::InDoubt { .. }) | None => {
+                    Registry::first(self)
+                }
+            };
+            let controller = Controller { registry };
+            controller.start(self, effects);
+            return Participant::Controller(controller);
+        }
+        if self.second_monitor() == Some(me) {
+            return Participant::Monitor(Monitor::start(self, effects));
+        }
+        let durable = remembered.and_then(Remembered::durable);
+        let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
+        let mut replica = Replica::from_durable(durable, now);
+        // Where disks are trusted again, an operator has decided so.
+        let doubt = remembered.and_then(Remembered::doubt);
+        replica.doubt = doubt.filter(|_| self.rejoin != Rejoin::Trusted);
+        let is_needed =
+            replica.doubt.take_if(|_| self.is_indispensable(me, replica.members)).is_some();
+        let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        if is_needed {
+            turn.keep(SyncPolicy::BeforeRelease);
+        }
+        match remembered {
+            None => turn.start_first(),
+            Some(_) => turn.start_again(),
+        }
+        if self.without_data().contains(me) {
+            return Participant::Witness(Box::new(replica));
+        }
+        Participant::Replica(Box::new(replica))
+    }
+
+    fn doubting(&self, durable: &Remembered, is_short: bool, nonce: u64) -> Option<Remembered> {
+        self.doubts(durable, is_short, nonce)
+    }
+
+    fn synced(&self, durable: &Remembered) -> Option<Message> {
+        self.own_acknowledgement(durable)
+    }
+
+    #[cfg(feature = "model-checking")]
+    fn half_saved(&self, earlier: &Remembered, later: &Remembered) -> Option<Remembered> {
+        super::recovery::half_saved::half_saved(self, earlier, later)
+    }
+
+    fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Participant) -> bool {
+        super::obsolete::is_obsolete(self, message, from, receiver)
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        participant: &mut Participant,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        match participant {
+            Participant::Controller(controller) => controller.step(self, input, effects),
+            Participant::Monitor(monitor) => monitor.step(self, input, effects),
+            Participant::Replica(replica) | Participant::Witness(replica) => {
+                Turn::new(self, me, now, replica, effects).step(input);
+            }
+        }
+    }
+}
+
+impl Turn<'_> {
+    fn step(&mut self, input: Input<SingleLeader>) {
+        match input {
+            Input::Request { from, request } => self.on_request(from, request),
+            Input::Message { from, message } => self.on_message(from, message),
+            Input::Timeout(timer) => self.on_timeout(timer),
+        }
+    }
+
+    fn on_request(&mut self, client: ClientId, request: Request) {
+        match self.replica.role {
+            Role::Leader(_) => self.as_leader(|turn| turn.on_request(client, request)),
+            Role::Follower | Role::Candidate(_) if request.operation.is_update() => {
+                self.redirect(client, request.id);
+            }
+            Role::Follower | Role::Candidate(_) => self.on_read(client, &request),
+        }
+    }
+
+    fn on_message(&mut self, from: ReplicaId, message: Message) {
+        if from.0 >= self.policy.replicas() {
+            // ignored: there is no such participant.
+            return;
+        }
+        match message {
+            Message::Append { epoch, previous, entries, commit } => {
+                self.on_append(from, epoch, previous, entries, commit);
+            }
+            Message::Appended { epoch, position, .. } if from == self.me => {
+                self.as_leader(|turn| turn.on_synced(epoch, position));
+            }
+            Message::Appended { epoch, position, incarnation } => {
+                self.on_answer(from, epoch, |turn| turn.on_appended(from, position, incarnation));
+            }
+            Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER } => {
+                self.on_reminder(epoch, position, incarnation);
+            }
+            Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
+                self.on_answer(from, epoch, |turn| {
+                    turn.on_appended_in_doubt(from, position, incarnation, nonce);
+                });
+            }
+            Message::NotAppended { epoch, resume, incarnation } => {
+                self.on_answer(from, epoch, |turn| turn.on_not_appended(from, resume, incarnation));
+            }
+            Message::Snapshot { epoch, snapshot, entries, commit } => {
+                self.on_snapshot(from, epoch, snapshot, entries, commit);
+            }
+            Message::RequestVote { epoch, last } => self.on_request_vote(from, epoch, last),
+            Message::Vote { epoch, granted } => self.on_vote(from, epoch, granted),
+            Message::PreVote { epoch, last } => self.on_pre_vote(from, epoch, last),
+            Message::PreVoted { epoch } => self.on_pre_voted(from, epoch),
+            Message::TakeOver { epoch, last } => self.on_take_over(epoch, last),
+            Message::Confirm { epoch, round, asked_at } => {
+                self.on_confirm(from, epoch, round, asked_at);
+            }
+            Message::Confirmed { epoch, round, asked_at } => {
+                self.on_answer(from, epoch, |turn| turn.on_confirmed(from, round, asked_at));
+            }
+            Message::Announce(registry) => self.on_announce(&registry),
+            // ignored: only the controller keeps the registry.
+            Message::Propose { .. } | Message::Register { .. } => {}
+        }
+    }
+
+    fn on_timeout(&mut self, timer: Timer) {
+        match timer {
+            Timer::Heartbeat => self.as_leader(|turn| turn.on_heartbeat()),
+            Timer::Suspect => self.on_suspect(),
+            Timer::Decide => self.on_decide(),
+            Timer::AckTimeout => self.as_leader(|turn| turn.on_ack_timeout()),
+            Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
+            Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),
+            Timer::HandOver(successor) => self.as_leader(|turn| turn.on_hand_over(successor)),
+            // ignored: only the controller appoints.
+            Timer::Appoint(_) => {}
+        }
+    }
+}
