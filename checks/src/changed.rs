@@ -53,6 +53,11 @@ impl Changed {
         changed
     }
 
+    /// Whether a file below `folder` has changed.
+    pub(crate) fn touches(&self, folder: &Path) -> bool {
+        self.0.keys().any(|file| file.starts_with(folder))
+    }
+
     /// Whether one of `lines` of `file` has changed.
     #[must_use]
     pub fn meets(&self, file: &Path, lines: &RangeInclusive<usize>) -> bool {

@@ -9,10 +9,12 @@ pub mod atlas;
 #[cfg(feature = "documents")]
 pub mod bench;
 pub mod catalog;
+mod change;
 pub mod changed;
 pub mod command;
 pub mod decide;
 pub mod describe;
+mod explorer;
 pub mod faults;
 mod files;
 pub mod generated;

@@ -6,11 +6,12 @@ use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
 
 use crate::catalog::{Entry, is_own};
-use crate::explore::Storage;
+use crate::explore::{Sought, Storage, Supervisor};
 use crate::files::size_field;
 use crate::report::Outcome;
-use crate::schedule::{self, Allowance, Job, Resources};
+use crate::schedule::{self, Allowance, Job, Observer, Resources};
 use crate::units::{duration, size};
+use crate::verdict::Judgement;
 
 /// A selection of scenarios, by how long they take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -103,15 +104,16 @@ fn threads(text: &str) -> Result<usize, String> {
 
 /// Explores scenarios within `limits`.
 pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
-    explore_storing(entries, limits, fail_fast, Storage::PLAIN)
+    explore_storing(entries, limits, fail_fast, Storage::PLAIN, &mut ())
 }
 
-/// The same with another storage of states.
+/// The same with another storage of states, and an observer.
 pub(crate) fn explore_storing<'a>(
     entries: Vec<&'a Entry>,
     limits: &Limits,
     fail_fast: bool,
     storage: Storage,
+    observer: &mut dyn Observer,
 ) -> Vec<Outcome<'a>> {
     let jobs: Vec<_> = entries
         .iter()
@@ -125,10 +127,23 @@ pub(crate) fn explore_storing<'a>(
         .collect();
     let tiers = entries.iter().map(|entry| entry.tier);
     let resources = Resources { storage, ..limits.resources(tiers, fail_fast) };
-    let judgements = schedule::run(&jobs, resources);
+    let judgements = schedule::run_observed(&jobs, resources, observer);
     entries
         .into_iter()
         .zip(judgements)
         .map(|(entry, judgement)| Outcome { entry, judgement })
         .collect()
+}
+
+/// Searches for the shortest trace to a violation or witness of `property`.
+pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
+    let resources = limits.resources(std::iter::once(entry.tier), false);
+    let supervisor = Supervisor::new(resources.memory);
+    let ticket = supervisor.watch(limits.time(entry.tier));
+    let (sought, threads) = (Sought::Nearest(vec![property]), resources.threads);
+    entry.judgement(if resources.whole {
+        entry.cluster.explore_whole(&sought, threads, &ticket)
+    } else {
+        entry.cluster.explore(&sought, threads, &ticket)
+    })
 }

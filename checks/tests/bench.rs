@@ -97,7 +97,7 @@ fn a_search_without_time_is_truncated() {
 fn measurements_are_recorded_and_written_between_markers() {
     let root = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bench");
     let _ = fs::remove_dir_all(&root);
-    for folder in ["spec-docs", "checks"] {
+    for folder in ["spec-docs", "checks/recorded"] {
         fs::create_dir_all(root.join(folder)).expect("the build folder can be written");
     }
     let page = root.join("spec-docs/engine.md");

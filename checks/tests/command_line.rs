@@ -30,7 +30,6 @@ fn help_shows_examples_and_every_exit_code() {
 
 #[test]
 fn every_example_in_the_help_can_be_parsed() {
-    use clap::Parser;
     let help = check(&["--help"]).out;
     let (_, examples) = help.split_once("\nExamples:\n").expect("there are examples");
     let (examples, _) = examples.split_once("\n\n").expect("something follows them");
@@ -38,11 +37,32 @@ fn every_example_in_the_help_can_be_parsed() {
     for line in examples.lines().filter(|line| line.starts_with("  check")) {
         // The explanation follows after two spaces.
         let words = line.trim().split("  ").next().expect("a line has a beginning");
-        let parsed = holdfast_check::command::CommandLine::try_parse_from(words.split(' '));
+        let parsed = holdfast_check::command::CommandLine::read(words.split(' ').map(Into::into));
         assert!(parsed.is_ok(), "{words}: {}", parsed.expect_err("it is not understood"));
         understood += 1;
     }
     assert!(understood >= 5, "{understood} examples");
+}
+
+#[test]
+fn names_and_flags_of_run_need_no_command() {
+    for words in [&["sharded", "--threads", "1"][..], &["--threads=1", FAILOVER], &[FAILOVER]] {
+        let ran = check(words);
+        assert!(ran.code == 0 && ran.out.contains(" states"), "{words:?}: {}{}", ran.out, ran.err);
+    }
+    assert_refused(&["--accept", "sharded"], &["no scenario"]);
+    assert_refused(&["--since", "no-such-commit"], &["no-such-commit"]);
+}
+
+#[test]
+fn a_write_to_a_majority_of_three_costs_two_round_trips() {
+    let told: Value =
+        serde_json::from_str(&check(&["majority-elects-anybody", "--format", "json"]).out)
+            .expect("JSON");
+    let mut all = told["scenarios"].as_array().expect("a list").iter();
+    let write = &all.find(|it| it["scenario"] == "majority-elects-anybody").expect("it ran")["costs"]
+        ["write"];
+    assert_eq!(*write, serde_json::json!({ "messages": 4, "round_trips": 2.0, "syncs": 3 }));
 }
 
 #[test]

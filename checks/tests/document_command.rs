@@ -118,7 +118,8 @@ fn documents_say_that_a_truncated_search_left_a_property_undecided() {
     records[name]["truncated"] = "memory".into();
     let paths = records[name]["paths"].as_object_mut().expect("every property has a path or none");
     paths.values_mut().for_each(|path| *path = Value::Null);
-    fs::create_dir_all(project.root.join("checks")).expect("the build folder can be written");
+    fs::create_dir_all(project.root.join("checks/recorded"))
+        .expect("the build folder can be written");
     fs::write(project.root.join("checks/recorded/thorough.json"), records.to_string())
         .expect("the build folder can be written");
     let written = project.document(&["--write"]);

@@ -131,7 +131,10 @@ fn a_page_needs_no_server() {
     for part in ["http:", "https:", "src=", "url("] {
         assert!(!page.contains(part), "{part}");
     }
-    assert!(page.contains("step bad") && page.contains("violated in 4 steps"), "{page}");
+    assert!(
+        page.contains("✗ Lost: x = 1 was acknowledged") && page.contains("violated in 4 steps"),
+        "{page}"
+    );
 }
 
 #[test]
@@ -140,8 +143,30 @@ fn the_page_of_a_scenario_answers_its_question_first() {
     let name = folder.to_str().expect("the build folder has a name in UTF-8");
     assert_eq!(check(&["run", "both-on-call-go", "--html", name]).code, 0);
     let page = fs::read_to_string(folder.join("both-on-call-go.html")).expect("it was written");
-    let answers: Vec<_> = page.split("<h2>").skip(1).collect();
-    assert!(answers.len() > 1 && answers[0].starts_with("no-write-skew: "), "{page}");
+    let (_, answers) = page.split_once("<noscript><pre>").expect("it can be read without scripts");
+    assert!(answers.starts_with("no-write-skew: "), "{answers}");
+}
+
+#[test]
+fn a_trace_in_the_format_of_apalache_has_all_variables_in_each_state() {
+    let told = check(&["explain", FAILOVER, "--format", "itf"]);
+    let trace: serde_json::Value = serde_json::from_str(&told.out).expect("it is JSON");
+    let [variables, states] = ["vars", "states"].map(|key| trace[key].as_array().expect("a list"));
+    assert_eq!((told.code, states.len()), (0, 5), "the first state, and four steps");
+    for name in variables.iter().map(|name| name.as_str().expect("a name")) {
+        assert!(states.iter().all(|state| state.get(name).is_some()), "{name}");
+    }
+    assert!(!states[0].to_string().contains("x = 1") && states[4].to_string().contains("x = 1"));
+}
+
+#[test]
+fn the_trace_of_figure_8_tells_what_decides_the_vote() {
+    let told = check(&["explain", "old-entries-count"]).out;
+    for part in
+        ["(my last entry: 1 · e2)", "its own last entry, 1 · e2, is later", "of epoch 1 in step 14"]
+    {
+        assert!(told.contains(part), "{part} is not in\n{told}");
+    }
 }
 
 #[test]

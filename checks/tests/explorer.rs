@@ -1,105 +1,121 @@
-//! Tests of `check explore`: the printed address leads to the violating step in Stateright's Explorer.
+//! Tests of `check explore`: its page and Stateright's tell the truth about each state.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::process::{Child, ChildStdout, Stdio};
-use std::time::{Duration, Instant};
 
-use crate::support::binary::{check, command};
+use holdfast_check::catalog::{Entry, families};
+use holdfast_check::report::known_for;
+use holdfast_models::cluster::Verdict;
 use serde_json::Value;
 
+use crate::support::binary::{check, command};
+use crate::support::browser::{Browser, Served};
+
 const FAILOVER: &str = "asynchronous-failover";
-const PATIENCE: Duration = Duration::from_secs(60);
+const LOST: &str = "no-acknowledged-update-is-lost";
 
-/// A running `check explore`. Dropping it ends the process.
-struct Served {
-    child: Child,
-    /// Kept open, since the process ends when its output is closed.
-    out: BufReader<ChildStdout>,
-    port: u16,
-    /// The steps in the printed address.
-    path: Vec<usize>,
+fn served(scenario: &str) -> Served {
+    Served::start(&mut command(&["explore", scenario]))
 }
 
-impl Drop for Served {
-    fn drop(&mut self) {
-        // Ignored: the process may have ended.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+/// The status and the body of the answer to a request under the name `host`.
+fn get(served: &Served, host: &str, place: &str) -> (String, String) {
+    let mut stream =
+        TcpStream::connect(served.origin.trim_start_matches("http://")).expect("it listens");
+    write!(stream, "GET {place} HTTP/1.0\r\nHost: {host}\r\n\r\n").expect("it reads");
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).expect("it answers in UTF-8");
+    let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
+    (head.split(' ').nth(1).expect("a status").to_owned(), body.to_owned())
 }
 
-impl Served {
-    fn start() -> Self {
-        let mut command = command(&["explore", FAILOVER, "--port", "0"]);
-        let mut child = command.stdout(Stdio::piped()).spawn().expect("the command was built");
-        let out = BufReader::new(child.stdout.take().expect("it was piped"));
-        let mut served = Self { child, out, port: 0, path: Vec::new() };
-        let address = served.address();
-        let (port, path) = address.split_once("/#/steps/").expect("the address leads to a step");
-        served.port = port.parse().expect("a port is a number");
-        served.path = path.split('/').map(|step| step.parse().expect("an index")).collect();
-        served
-    }
+fn json(served: &Served, place: &str) -> Value {
+    serde_json::from_str(&get(served, "localhost", place).1).expect("the body is JSON")
+}
 
-    /// The rest of the printed address after the name of this machine.
-    fn address(&mut self) -> String {
-        let mut line = String::new();
-        while self.out.read_line(&mut line).expect("it writes UTF-8") > 0 {
-            if let Some(address) = line.trim_end().strip_prefix("http://127.0.0.1:") {
-                return address.to_owned();
-            }
-            line.clear();
-        }
-        panic!("it does not say where it serves")
-    }
+/// The path that a list of properties has for the one called `name`.
+fn discovery<'a>(properties: &'a Value, name: &str) -> Option<&'a str> {
+    let named = properties.as_array().expect("a list").iter().find(|it| it[1] == name);
+    named.expect("it is listed")[2].as_str()
+}
 
-    /// The Explorer's answer, as soon as it listens.
-    fn get(&self, path: &str) -> Value {
-        let begun = Instant::now();
-        let mut stream = loop {
-            match TcpStream::connect(("127.0.0.1", self.port)) {
-                Ok(stream) => break stream,
-                Err(error) => assert!(begun.elapsed() < PATIENCE, "no connection: {error}"),
+#[test]
+fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
+    let Some(mut browser) = Browser::start() else { return };
+    for family in families() {
+        let counterexample = |entry: &Entry| match entry.claims[known_for(entry)] {
+            (property, Verdict::Violated { steps: steps @ 4.. }) if property.kind.is_safety() => {
+                Some((steps, entry.name, property.name))
             }
-            std::thread::sleep(Duration::from_millis(20));
+            _ => None,
         };
-        stream.set_read_timeout(Some(PATIENCE)).expect("patience is not zero");
-        write!(stream, "GET {path} HTTP/1.0\r\n\r\n").expect("the Explorer is listening");
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer).expect("it answers in UTF-8");
-        let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
-        assert!(head.lines().next().is_some_and(|line| line.contains(" 200 ")), "{path}: {head}");
-        serde_json::from_str(body).expect("the body is JSON")
+        let all = family.sections.iter().flat_map(|section| &section.entries);
+        let (_, scenario, property) = all.filter_map(counterexample).min().expect(family.name);
+        browser.assert_counterexample(&served(scenario), property);
     }
 }
 
 #[test]
-fn the_printed_address_leads_to_the_violating_step() {
-    let served = Served::start();
-    assert_eq!(served.path.len(), 5, "a first state and four steps");
-    let (last, before) = served.path.split_last().expect("it is not empty");
-    let indices: String = before.iter().map(|index| format!("/{index}")).collect();
-    let steps = served.get(&format!("/.states{indices}"));
-    let steps = steps.as_array().expect("a list of steps");
-    let step = steps.iter().find(|step| step["actionIndex"] == *last).expect("it can be taken");
+fn the_page_searches_from_a_state_and_opens_other_scenarios() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = served(FAILOVER);
+    browser.open(&served.address("", 3));
+    browser.shows("#finding", "A path of your own");
+    browser.click(&format!("[data-property={LOST}] button"), "() => true");
+    browser.shows("#finding", "violated in 4 steps");
+    browser.click("[data-property=replicas-are-well-formed] button", "() => true");
+    browser.shows("#searched", "holds in all");
 
-    let explained = check(&["explain", FAILOVER]).out;
-    let headline = step["action"].as_str().expect("a step has a headline");
-    assert!(explained.contains(&format!("4. {headline}.")), "{headline} ends\n{explained}");
-    let outcome = step["outcome"].as_str().expect("a step has an outcome");
-    assert!(outcome.lines().count() > 1, "{outcome}");
-    let svg = step["svg"].as_str().expect("a step has a diagram");
-    assert!(svg.starts_with("<svg") && svg.contains("Replica 1"), "{svg}");
+    browser.open(&format!("{}/list", served.origin));
+    browser.click("a[href$='=lamport-clock']", "() => true");
+    browser.shows("#finding", "gave way to x = ");
+}
 
-    let properties = step["properties"].as_array().expect("a list of properties");
-    let expectation = |name: &str| {
-        let named = properties.iter().find(|property| property[1] == name);
-        named.map(|property| property[0].clone())
-    };
-    assert_eq!(expectation("no-acknowledged-update-is-lost"), Some("Always".into()));
-    assert_eq!(expectation("an-update-is-acknowledged"), Some("Sometimes".into()));
-    assert_eq!(expectation("no-handler-panics"), Some("Always".into()));
+#[test]
+fn a_file_steps_like_the_page() {
+    let Some(mut browser) = Browser::start() else { return };
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let file = folder.path().join("failover.html").display().to_string();
+    assert_eq!(check(&["explain", FAILOVER, "--html", &file]).code, 0);
+    browser.open(&format!("file://{file}"));
+    browser.shows("#properties", &format!("✗ {LOST}"));
+    browser.press("ArrowLeft");
+    browser.shows("#properties", &format!("✓ {LOST}"));
+    let link = browser.awaited("location.href");
+    browser.open(link.as_str().expect("an address"));
+    browser.shows("#when", "STEP 3 OF 4");
+}
+
+#[test]
+fn staterights_page_gets_the_counterexample_at_once_and_in_the_state_that_has_it() {
+    let served = served(FAILOVER);
+    let path = served.address("", 0).split_once("/steps/").expect("it has steps").1.to_owned();
+    assert_eq!(discovery(&json(&served, "/.status")["properties"], LOST), Some(&*path));
+    let (before, last) = path.rsplit_once('/').expect("it has steps");
+    let steps = json(&served, &format!("/.states/{before}"));
+    for (index, step) in steps.as_array().expect("a list of steps").iter().enumerate() {
+        if index.to_string() == last {
+            assert_eq!(step["action"], "Step 4: Replica 1 suspects the leader");
+            assert_eq!(discovery(&step["properties"], LOST), Some(&*path));
+            assert!(step["state"].as_str().is_some_and(|it| it.lines().count() < 10), "{step}");
+        } else if step.get("state").is_some() {
+            assert_eq!(discovery(&step["properties"], LOST), None, "{step}");
+        }
+    }
+}
+
+#[test]
+fn wrong_addresses_and_foreign_names_are_refused() {
+    let served = served(FAILOVER);
+    for (host, place, said) in [
+        ("localhost", "/.film/0/99", "no path 0/99"),
+        ("localhost", "/.states/0/x", "0/x is no path"),
+        ("localhost", "/?scenario=asynchronous-failovr", "did you mean asynchronous-failover"),
+        ("elsewhere.example", "/", "127.0.0.1 or localhost"),
+    ] {
+        let (status, body) = get(&served, host, place);
+        assert!(status == "404" && body.contains(said), "{place}: {status} {body}");
+    }
 }
 
 #[test]

@@ -14,7 +14,7 @@ fn the_six_protocols_of_nodes_have_worlds_with_all_their_settings() {
     assert_eq!(generated.count(), 6);
     let features = family(&families, "single-leader").expect("it is built").generated();
     let features = features.expect("nodes run it").features();
-    for wanted in ["join", "put-back", "five-minority", "election=pre-vote", "leaving=hands-over"] {
+    for wanted in ["join", "put-back", "five-minority", "election=majority", "leaving=hands-over"] {
         assert!(features.contains(&wanted), "{wanted}: {features:?}");
     }
 }

@@ -9,7 +9,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::support::binary::{Ran, check, ran};
-use crate::support::files::root;
+use crate::support::browser::{Browser, Served};
+use crate::support::files::{root, text};
 
 /// Runs `cargo run` in `package`, with the dependencies that the tests have compiled.
 fn run(package: &Path, arguments: &[&str]) -> Ran {
@@ -119,6 +120,11 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     assert_eq!(explained.code, 0, "{}", explained.err);
     assert!(explained.out.contains("read-your-writes"), "{}", explained.out);
 
+    if let Some(mut browser) = Browser::start() {
+        let served = Served::start(&mut command(&package, &["--", "explore", "does-not-wait"]));
+        browser.assert_counterexample(&served, "read-your-writes");
+    }
+
     let asked = run(
         &package,
         &["ask", "mine", "--acknowledge", "at-once", "--property", "read-your-writes"],
@@ -166,7 +172,7 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
         told.map(|text| &text[..=text.rfind(";\n").expect("its end")]).collect();
 
     let table = package.join("src/scenarios.rs");
-    let text = fs::read_to_string(&table).expect("the scenarios");
+    let text = text(&table);
     let last = "violated READ_YOUR_WRITES 6;";
     assert!(text.contains(last), "{text}");
     let text = text.replace(last, &format!("{last}\n{suggested}"));
@@ -178,6 +184,66 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     for what in ["the condition never holds: me != PRIMARY", "`SyncPolicy::Lazy` for"] {
         let line = derived.lines().find(|line| line.contains(what));
         assert!(line.is_some_and(|line| line.contains(" caught ")), "{what}: {derived}");
+    }
+}
+
+#[test]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+fn the_page_about_changing_a_protocol_can_be_followed() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let package = folder.path().join("changed");
+    assert_eq!(check(&["new", package.to_str().expect("a path in UTF-8")]).code, 0);
+    let page = text(&root().join("spec-docs/changing.md"));
+    let (_, steps) = page.split_once("cd changed\n").expect("it begins with a new package");
+    let blocks = format!("console\n{steps}");
+    let mut followed = 0;
+    for block in blocks.split("```").step_by(2) {
+        match block.split_once('\n').expect("a block has lines") {
+            ("diff", edits) => edits.split("--- ").skip(1).for_each(|edit| apply(&package, edit)),
+            ("console", typed) => typed.split("$ ").skip(1).for_each(|it| type_in(&package, it)),
+            _ => continue,
+        }
+        followed += 1;
+    }
+    assert!(followed >= 8, "{followed} blocks");
+}
+
+/// Applies a difference: a line with the file, then lines behind ` `, `-` or `+`.
+fn apply(package: &Path, edit: &str) {
+    let (file, lines) = edit.split_once('\n').expect("it names a file");
+    let side = |other| {
+        lines
+            .lines()
+            .filter(|it| !it.starts_with(other))
+            .map(|it| format!("{}\n", it.get(1..).unwrap_or("")))
+            .collect::<String>()
+    };
+    let source = text(&package.join(file));
+    assert_eq!(source.matches(&side('+')).count(), 1, "{edit}");
+    fs::write(package.join(file), source.replace(&side('+'), &side('-')))
+        .expect("it can be changed");
+}
+
+/// Runs the command in the first line. It has to print the other lines, where `…` stands for anything.
+fn type_in(package: &Path, typed: &str) {
+    let (line, expected) = typed.split_once('\n').expect("it has a line");
+    let told = match line.split(' ').collect::<Vec<_>>()[..] {
+        ["cargo", "run", ref words @ ..] => ran(&mut command(package, words)),
+        ["git", ref words @ ..] => {
+            let mut git = Command::new("git");
+            git.args(["-c", "user.name=test", "-c", "user.email=test@example.com"]);
+            ran(git.args(words).current_dir(package))
+        }
+        _ => panic!("{line} is no command"),
+    };
+    let flowing = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in expected.lines().flat_map(|line| line.split('…')) {
+        assert!(
+            flowing(&told.out).contains(&flowing(part)),
+            "{line}: {part} is not in\n{}{}",
+            told.out,
+            told.err
+        );
     }
 }
 

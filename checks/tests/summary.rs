@@ -31,7 +31,9 @@ fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
     let (far, near) = (entry("leader-stops-waiting"), entry("asynchronous-failover"));
     let outcomes = explore(vec![&far, &near], &Limits::default(), false);
     let out = printed(&outcomes, 80);
-    let head = format!("✗ {LOST}: violated in 4 steps (claimed: holds)\n");
+    let head = format!(
+        "✗ A promise to users is broken.\n  {LOST}: violated in 4 steps (claimed: holds)\n"
+    );
     assert!(out.starts_with(&head), "{out}");
     for part in [
         "\n✗ 4. Replica 1 ",
@@ -42,6 +44,30 @@ fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
         assert!(out.contains(part), "{part} is not in\n{out}");
     }
     assert!(!out.contains("leader-stops-waiting"), "counted, not listed: {out}");
+}
+
+#[test]
+fn the_first_line_tells_the_gravest_difference_and_the_others_follow() {
+    let families = families();
+    let mut entry = find(&families, "majority-elects-anybody").expect("the table has it").clone();
+    let mut before = Vec::new();
+    for (property, claim, first) in [
+        (
+            LOST,
+            Verdict::Violated { steps: 99 },
+            "No promise changed. Counterexamples became longer or shorter.",
+        ),
+        ("one-leader-per-epoch", Verdict::Violated { steps: 1 }, "Something can no longer happen"),
+        ("steps-are-proved", Verdict::Holds, "✗ A rule among replicas is broken."),
+        (LOST, Verdict::Holds, "✗ A promise to users is broken."),
+    ] {
+        let at = entry.property(property).expect("it is judged there");
+        entry.claims[at].1 = claim;
+        let out = printed(&explore(vec![&entry], &Limits::default(), false), 120);
+        assert!(out.starts_with(first), "{first}: {out}");
+        before.push(property);
+        assert!(before.iter().all(|it| out.contains(&format!("\n  {it}: "))), "{before:?}: {out}");
+    }
 }
 
 #[test]

@@ -50,6 +50,16 @@ impl Progress {
         self.overall.inc(1);
     }
 
+    /// The running searches, with their indices.
+    pub(crate) fn tickets(&self) -> impl Iterator<Item = (usize, &Ticket)> {
+        self.running.iter().map(|(index, (_, ticket))| (*index, &**ticket))
+    }
+
+    /// Writes a line that stays, above the bars.
+    pub(crate) fn say(&self, line: &str) {
+        self.lines.suspend(|| eprintln!("{line}"));
+    }
+
     /// Updates the lines of running searches.
     pub fn refresh(&self) {
         for (line, ticket) in self.running.values() {

@@ -90,9 +90,34 @@ enum Event {
     Finished(usize, Box<Judgement>),
 }
 
+/// What follows the jobs while they run. Each is named by its index.
+pub trait Observer {
+    /// Sees a running job, many times a second. It may stop it.
+    fn running(&mut self, job: usize, ticket: &Ticket) {
+        let _ = (job, ticket);
+    }
+
+    /// Sees the result of a job. Returns lines for standard error.
+    fn finished(&mut self, job: usize, judgement: &Judgement) -> Vec<String> {
+        let _ = (job, judgement);
+        Vec::new()
+    }
+}
+
+impl Observer for () {}
+
 /// Runs all `jobs`: several in parallel with one thread each, or a single one with all threads.
 #[must_use]
 pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
+    run_observed(jobs, resources, &mut ())
+}
+
+/// The same before the eyes of `observer`.
+pub fn run_observed(
+    jobs: &[Job<'_>],
+    resources: Resources,
+    observer: &mut dyn Observer,
+) -> Vec<Judgement> {
     let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
     let (tell, hear) = channel();
     let begun = Instant::now();
@@ -109,7 +134,7 @@ pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
             });
         }
         drop(tell);
-        gather(jobs, &hear)
+        gather(jobs, &hear, observer)
     })
 }
 
@@ -196,7 +221,7 @@ impl Round<'_> {
 }
 
 /// The results of all threads, in the order of the jobs. Shows the progress meanwhile.
-fn gather(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
+fn gather(jobs: &[Job<'_>], hear: &Receiver<Event>, observer: &mut dyn Observer) -> Vec<Judgement> {
     let mut progress = Progress::new(jobs.len());
     let mut results = vec![None; jobs.len()];
     loop {
@@ -204,11 +229,13 @@ fn gather(jobs: &[Job<'_>], hear: &Receiver<Event>) -> Vec<Judgement> {
             Ok(Event::Started(index, ticket)) => progress.start(index, jobs[index].name, ticket),
             Ok(Event::Finished(index, judgement)) => {
                 progress.finish(index);
+                observer.finished(index, &judgement).iter().for_each(|line| progress.say(line));
                 results[index] = Some(*judgement);
             }
             Err(RecvTimeoutError::Timeout) => progress.refresh(),
             Err(RecvTimeoutError::Disconnected) => break,
         }
+        progress.tickets().for_each(|(index, ticket)| observer.running(index, ticket));
     }
     results.into_iter().map(|result| result.expect("every job has a result")).collect()
 }

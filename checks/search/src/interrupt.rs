@@ -28,7 +28,8 @@ pub fn listen() {
     });
 }
 
-/// Makes the next Ctrl-C end the process, since no search is running.
+/// Makes the next Ctrl-C end the process, as that of a server. Searches can begin again.
 pub fn end_process() {
-    RAISED.store(true, Ordering::Relaxed);
+    let _ = flag::register_conditional_shutdown(SIGINT, KILLED_BY_INTERRUPT, Arc::new(true.into()));
+    RAISED.store(false, Ordering::Relaxed);
 }

@@ -4,7 +4,10 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use holdfast_cluster::{Act, Client, Cluster, Environment, Narrate, Property, Symmetry, acts};
+use holdfast_cluster::{
+    Act, Choice, Client, Cluster, Cost, Environment, Film, Frame, Narrate, Property, Symmetry,
+    acts, costs, preparation,
+};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
@@ -14,6 +17,7 @@ use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_together};
 use stateright::Model;
 
+use crate::action::{next_state, possible};
 pub use crate::found::{End, Exploration};
 use crate::parts::Parts;
 use crate::shrunk::shrunk;
@@ -90,7 +94,41 @@ pub trait Explorable: Send + Sync {
     /// Judges a recorded history by each property: see [`Cluster::judge_history`]. A property that panics says nothing.
     fn judge_history(&self, history: &History) -> Vec<Option<bool>>;
 
+    /// A path with its states as data. `None` if the cluster has no such path, or a property panics on it.
+    fn film(&self, path: &[usize]) -> Option<Film> {
+        let _ = path;
+        None
+    }
+
+    /// The last state of that film.
+    fn frame(&self, path: &[usize]) -> Option<Frame> {
+        self.film(path)?.frames.pop()
+    }
+
+    /// The steps that are possible after a path, by their indices. `None` if the cluster has no such path.
+    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
+        let _ = path;
+        None
+    }
+
+    /// Explores on one thread what can follow a path. Traces begin with it. `None` if the cluster has no such path.
+    fn explore_after(
+        &self,
+        path: &[usize],
+        sought: &Sought,
+        ticket: &Arc<Ticket>,
+    ) -> Option<Exploration> {
+        let _ = (path, sought, ticket);
+        None
+    }
+
+    /// What an update and a read cost while nothing fails: see [`costs`]. Empty if it is not known.
+    fn costs(&self) -> Vec<Cost> {
+        Vec::new()
+    }
+
     /// Serves Stateright's Explorer at `port` on this machine. Returns only an error.
+    #[deprecated = "its page calls properties kept that it has not searched for; `check explore --plain` does not"]
     fn serve(&self, port: u16) -> String;
 }
 
@@ -195,8 +233,7 @@ impl<P: Narrate> Explorable for Cluster<P> {
     }
 
     fn retrace(&self, path: &[usize], property: usize) -> Option<Trace> {
-        let retrace = AssertUnwindSafe(|| retraced(self, path, property));
-        silently(|| catch_unwind(retrace).ok().flatten())
+        unless_it_panics(|| retraced(self, path, property))
     }
 
     fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
@@ -214,6 +251,45 @@ impl<P: Narrate> Explorable for Cluster<P> {
         silently(|| catch_unwind(judge)).unwrap_or_else(|_| vec![None; self.properties.len()])
     }
 
+    fn film(&self, path: &[usize]) -> Option<Film> {
+        unless_it_panics(|| Some(Film::of(self, &follow(self, path)?)))
+    }
+
+    fn frame(&self, path: &[usize]) -> Option<Frame> {
+        let prepared = preparation(self.clients).len();
+        unless_it_panics(|| Some(Frame::after(self, &follow(self, path)?, prepared)))
+    }
+
+    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
+        unless_it_panics(|| {
+            let (state, _) = follow(self, path)?.pop()?;
+            let choice = |action| {
+                Choice::of(self, &state, action, next_state(self, &state, action).as_ref())
+            };
+            Some(possible(self, &state).iter().map(choice).collect())
+        })
+    }
+
+    fn explore_after(
+        &self,
+        path: &[usize],
+        sought: &Sought,
+        ticket: &Arc<Ticket>,
+    ) -> Option<Exploration> {
+        let start = unless_it_panics(|| follow(self, path))?;
+        let mut whole = self.clone();
+        whole.environment.symmetry = Symmetry::NONE;
+        Some(explore(self, ticket, || {
+            let mut parts = Parts::new(&whole);
+            parts.start = start;
+            Exploration::of(&parts, search(&parts, sought, 1, ticket), ticket)
+        }))
+    }
+
+    fn costs(&self) -> Vec<Cost> {
+        unless_it_panics(|| Some(costs(self))).unwrap_or_default()
+    }
+
     fn serve(&self, port: u16) -> String {
         let mut cluster = self.clone();
         // The model has it built in, and the Explorer should show it once.
@@ -226,6 +302,10 @@ impl<P: Narrate> Explorable for Cluster<P> {
             Err(payload) => message(&*payload),
         }
     }
+}
+
+fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
+    silently(|| catch_unwind(AssertUnwindSafe(work)).ok().flatten())
 }
 
 /// Runs a search, and measures its time. A panic becomes its end.

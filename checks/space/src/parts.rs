@@ -31,6 +31,8 @@ pub(crate) struct Parts<P: Protocol> {
     pub(crate) cluster: Cluster<P>,
     /// The cluster with its properties.
     pub(crate) judged: Cluster<P>,
+    /// The steps to the state in which the search begins, and that state. Empty for the first state.
+    pub(crate) start: crate::trace::Path<P>,
     pub(crate) properties: Vec<Property>,
     pub(crate) tables: Tables,
     /// The numbers of the kinds of actions, for coverage.
@@ -133,6 +135,7 @@ impl<P: Narrate> Parts<P> {
         Self {
             cluster: Cluster { properties: Vec::new(), ..cluster.clone() },
             judged: cluster.clone(),
+            start: Vec::new(),
             properties: cluster.properties.iter().map(known).collect(),
             tables: Tables::new(replicas),
             kinds: Kinds::of::<P>(),

@@ -45,7 +45,10 @@ impl<P: Narrate> Space for Parts<P> {
     }
 
     fn initial(&self) -> Vec<u32> {
-        self.split(&self.cluster.initial_state())
+        match self.start.last() {
+            Some((state, _)) => self.split(&State { broken: 0, ..state.clone() }),
+            None => self.split(&self.cluster.initial_state()),
+        }
     }
 
     fn clock(&self, place: u32) -> u64 {

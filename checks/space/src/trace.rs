@@ -1,12 +1,13 @@
 //! Paths through a cluster, as traces.
 
 use holdfast_cluster::{
-    Action, Cluster, Judge, Narrate, State, Story, Violation, narrate, violation,
+    Action, Cluster, Judge, Narrate, Property, State, Story, Violation, narrate, violation,
+    wrongly_obsolete,
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_search::found::Then;
 
-use crate::action::possible;
+use crate::action::{next_state, possible};
 
 /// A path through a cluster with its description.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,7 +18,7 @@ pub struct Trace {
     pub story: Story,
     /// The continuation after its end.
     pub then: Then,
-    /// The violation at its end in words. `None` for witnesses and liveness.
+    /// The violation at its end in words. `None` for witnesses.
     pub violation: Option<Violation>,
 }
 
@@ -105,7 +106,7 @@ pub(crate) fn follow<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option
     let mut followed = Vec::new();
     for index in steps {
         let action = possible(cluster, &state).into_iter().nth(*index)?;
-        let next = cluster.next_state(&state, &action)?;
+        let next = next_state(cluster, &state, &action)?;
         followed.push((state, Some(action)));
         state = next;
     }
@@ -132,5 +133,10 @@ pub(crate) fn told<P: Narrate>(
     };
     let violated = property.map(|property| &cluster.properties[property]);
     let violation = violated.and_then(|property| violation(cluster, property, steps));
-    Some(Trace { path, story: Story { cycle, ..narrate(cluster, steps) }, then, violation })
+    let mut story = Story { cycle, ..narrate(cluster, steps) };
+    if violated.is_some_and(|it| it.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name) {
+        // No path has this step, since the message was dropped.
+        story.moments.extend(wrongly_obsolete(cluster, steps));
+    }
+    Some(Trace { path, story, then, violation })
 }

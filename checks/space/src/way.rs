@@ -47,7 +47,11 @@ impl<P: Narrate> Ways<'_, P> {
         for row in rows {
             let state = self.parts.join(row);
             let Some((before, taken)) = path.last_mut() else {
-                path.push((state, None));
+                path = if self.parts.start.is_empty() {
+                    vec![(state, None)]
+                } else {
+                    self.parts.start.clone()
+                };
                 continue;
             };
             let Some((action, after)) = self.step(before, &state) else {

@@ -3,18 +3,20 @@
 use std::io::{IsTerminal, Write, stdout};
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
 
 use super::Limits;
 use crate::catalog::{Entry, families, find, program};
 use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
-use crate::explore::{End, Exploration, Sought, Supervisor, interrupt};
+use crate::explore::{End, Exploration, interrupt};
 use crate::files;
+use crate::limits::nearest;
 use crate::literature::sources;
 use crate::report::{
-    Fitted, Tone, draw, known_for, marked, page, rule, steps, steps_to, styled, width,
+    Fitted, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to, styled,
+    width,
 };
 use crate::units::thousands;
 use crate::verdict::{Judged, Judgement, Status, words};
@@ -29,7 +31,10 @@ pub struct Explain {
     /// Prints only the diagram, for Mermaid.
     #[arg(long)]
     mermaid: bool,
-    /// Also writes the diagram to this file, as SVG.
+    /// The output format.
+    #[arg(long, value_enum, default_value_t, conflicts_with = "mermaid")]
+    format: Format,
+    /// Also writes the replicas in the last state, and the diagram, to this file, as SVG.
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
     /// Also writes a page for a browser, to go through the trace step by step.
@@ -37,6 +42,15 @@ pub struct Explain {
     html: Option<PathBuf>,
     #[command(flatten)]
     limits: Limits,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// Text for people.
+    #[default]
+    Text,
+    /// The Informal Trace Format, for the viewers of Apalache and Quint.
+    Itf,
 }
 
 impl Explain {
@@ -49,11 +63,27 @@ impl Explain {
         let judged = &judged[property];
         let trace = judged.trace.as_ref();
         let finding = marked(&judged.statement, trace);
-        if let (Some(trace), Some(file)) = (trace, &self.svg) {
-            files::write(file, &trace.story.svg(Some(&finding)))?;
+        let film = trace.and_then(|trace| {
+            let mut film = entry.cluster.film(&trace.path)?;
+            film.story = trace.story.clone();
+            Some(film)
+        });
+        if let (Some(film), Some(file)) = (&film, &self.svg) {
+            files::write(file, &film.svg(Some(&finding)))?;
         }
         if let Some(file) = &self.html {
             files::write(file, &page(entry, &judged.statement, judged.finding, trace))?;
+        }
+        if self.format == Format::Itf {
+            let none = || {
+                Failure::Usage(format!(
+                    "{}: {}, so there is no trace",
+                    judged.statement.name, judged.finding
+                ))
+            };
+            let film = film.ok_or_else(none)?;
+            writeln!(out, "{:#}", itf(&film, film.story.cycle, (entry.name, &finding)))?;
+            return ending(&exploration, judged, &mut std::io::stderr());
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
         match trace {
@@ -65,6 +95,8 @@ impl Explain {
                 if let Some(trace) = trace {
                     writeln!(out, "{}", steps_to(trace, &finding))?;
                     writeln!(out, "{}", draw(&trace.story, width(), &finding))?;
+                    film.iter()
+                        .try_for_each(|film| writeln!(out, "{}", replicas(film, width())))?;
                 }
             }
         }
@@ -79,19 +111,6 @@ impl Explain {
 /// The index of the property to explain.
 pub(super) fn chosen(entry: &Entry, name: Option<&str>) -> Result<usize, Failure> {
     name.map_or_else(|| Ok(known_for(entry)), |name| entry.property(name))
-}
-
-/// Searches for the shortest trace to a violation or witness of `property`.
-pub(super) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
-    let resources = limits.resources(std::iter::once(entry.tier), false);
-    let supervisor = Supervisor::new(resources.memory);
-    let ticket = supervisor.watch(limits.time(entry.tier));
-    let (sought, threads) = (Sought::Nearest(vec![property]), resources.threads);
-    entry.judgement(if resources.whole {
-        entry.cluster.explore_whole(&sought, threads, &ticket)
-    } else {
-        entry.cluster.explore(&sought, threads, &ticket)
-    })
 }
 
 /// Prints the question, its configuration and the verdict on one property.

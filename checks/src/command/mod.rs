@@ -35,8 +35,9 @@ use std::sync::OnceLock;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use holdfast_family::generated::GENERATED;
 
-use crate::catalog::{is_own, program};
+use crate::catalog::{entries, families, family, is_own, program};
 use crate::error::Failure;
 pub use crate::limits::{Limits, Tiers};
 use crate::verdict::Status;
@@ -49,31 +50,44 @@ violation that disappears or takes another number of steps; the shortest trace i
 
 const EXAMPLES: &str = "Examples:
   check                                        does every quick scenario come out as claimed?
+  check single-leader --threads 1              the same for one protocol; all flags of `run` work
+  check --accept                               write new lengths of counterexamples to the tables
+  check --since main                           what has changed: verdicts, states, costs
   check list deadlock                          which scenarios are about it?
   check run failover --tier all --threads 2    everything about failover, also what takes minutes
   check explain asynchronous-failover          the shortest counterexample, in words and drawn
+  check explore asynchronous-failover          the same in the browser, with other steps to take
   check reenact asynchronous-failover          the same on real processes, with Redis clients
-  check explore asynchronous-failover          the same in Stateright's Explorer
   check ask single-leader --replicas 4 --ack k=1
                                                what holds in a configuration of your own
   check simulate single-leader --replicas 5    random walks, where there is too much to explore
   check run generated                          pairs of features, on top of what nodes run
   check simulate --time 1m generated           long walks with all features at once
   check prove                                  what holds for any number of replicas
-  check atlas leaderless --n 2                 what holds in every configuration of n, w and r
   check new my-protocol                        a package for a protocol of your own
-  check bench                                  how fast is it, and how large are its states?
   check run majority-elects --hosts hosts.txt --process 0
                                                one of several processes that explore it together
+  check atlas leaderless --n 2                 what holds in every configuration of n, w and r
+  check bench                                  how fast is it, and how large are its states?
   check document --write                       bring the generated parts of the documents up to date
 
 Exit codes:
   0  everything is as expected (for `ask`: everything holds)
-  1  something is not as expected (`ask`: violated, or never put to the test; `bench`: two searches
-     disagree; `document`: out of date)
+  1  something is not as expected (`ask`: violated, or never put to the test)
   2  wrong usage, or something could not be read or written
   3  a search ended early, for want of time or memory or by Ctrl-C: nothing is known to be wrong
   4  something panicked";
+
+/// [`EXAMPLES`], without those of commands that are not compiled in.
+fn examples() -> String {
+    let is_known =
+        |line: &&str| match line.strip_prefix("  check ").and_then(|it| it.split(' ').next()) {
+            Some("atlas" | "bench" | "document") => cfg!(feature = "documents"),
+            Some("reenact") => cfg!(feature = "judge"),
+            Some(_) | None => true,
+        };
+    EXAMPLES.lines().filter(is_known).collect::<Vec<_>>().join("\n")
+}
 
 /// The command line.
 #[derive(Debug, Parser)]
@@ -81,7 +95,7 @@ Exit codes:
     name = "check",
     version,
     about = ABOUT,
-    after_help = EXAMPLES,
+    after_help = examples(),
     max_term_width = 100,
     infer_long_args = false,
     args_conflicts_with_subcommands = true
@@ -110,7 +124,7 @@ pub enum Command {
     /// Reproduces the shortest counterexample on real processes, with Redis clients.
     #[cfg(feature = "judge")]
     Reenact(reenact::Reenact),
-    /// Opens a trace in Stateright's Explorer, to take other steps.
+    /// Opens a counterexample in the browser, on Stateright's Explorer: replicas side by side, and other steps to take.
     Explore(explore::Explore),
     /// Says what a database or any other configuration may lose, and which reads may be stale.
     Ask(ask::Ask),
@@ -130,10 +144,10 @@ pub enum Command {
     /// Explores every configuration of a family: which guarantees hold in which?
     #[cfg(feature = "documents")]
     Atlas(atlas::Atlas),
-    /// Measures the search, and compares it with Stateright's.
+    /// Measures the search, and compares it with Stateright's. Exit code 1: the two disagree.
     #[cfg(feature = "documents")]
     Bench(bench::Bench),
-    /// Compares the generated parts of the documents with current results, or rewrites them.
+    /// Compares the generated parts of the documents with current results, or rewrites them. Exit code 1: out of date.
     #[cfg(feature = "documents")]
     Document(document::Document),
     /// Writes a package for a protocol of your own, with two scenarios.
@@ -170,6 +184,7 @@ impl CommandLine {
         let words = ask::cluster::spelt_out(ask::product::spelt_out(words.into_iter().collect()))
             .map_err(|error| clap::Error::raw(ErrorKind::Io, format!("{error}\n")))?;
         let mut command = adapted();
+        let words = with_run(words, &command);
         let parsed = command.try_get_matches_from_mut(words).and_then(|mut matches| {
             Self::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))
         });
@@ -219,6 +234,30 @@ impl CommandLine {
             Command::Completions(completions) => completions.execute(out),
         }
     }
+}
+
+/// `words` with the command `run`, if they have no command, and begin with one of its flags or with the name of a family or
+/// scenario. Any other word may be a misspelt command.
+fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> {
+    let Some(first) = words.get(1).and_then(|word| word.to_str()) else { return words };
+    let is_command = |word: &OsString| command.find_subcommand(word).is_some();
+    let is_of_run = || match first.strip_prefix("--").and_then(|flag| flag.split('=').next()) {
+        Some(flag) => {
+            let mut flags =
+                command.find_subcommand("run").into_iter().flat_map(clap::Command::get_arguments);
+            flags.any(|known| known.get_long() == Some(flag))
+        }
+        None => {
+            let families = families();
+            first == GENERATED
+                || family(&families, first).is_ok()
+                || entries(&families).any(|it| it.name == first)
+        }
+    };
+    if !command.is_subcommand_required_set() && !is_command(&words[1]) && is_of_run() {
+        words.insert(1, "run".into());
+    }
+    words
 }
 
 /// The commands that have the flag `name`.

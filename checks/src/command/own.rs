@@ -21,7 +21,8 @@ pub(super) fn adapted(mut command: Command, program: &'static str) -> Command {
         "Examples:
   {program}                     does every scenario come out as claimed?
   {program} explain SCENARIO    the shortest counterexample, in words and drawn
-  {program} explore SCENARIO    the same in Stateright's Explorer
+  {program} explore SCENARIO    the same in the browser, with other steps to take
+  {program} --accept            write new lengths of counterexamples to the table
   {program} ask --help          what holds in a configuration that no scenario has?
   {program} demo                a cluster of nodes that answers redis-cli"
     );

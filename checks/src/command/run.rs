@@ -5,28 +5,33 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use std::{env, fs, slice};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
 use holdfast_family::generated::GENERATED;
 use holdfast_search::may_resume;
+use serde_json::Value;
 
 use super::prove::tell_proved;
 use super::saved;
 use super::together::{Joined, Together};
 use super::{Limits, Tiers};
-use crate::catalog::{Entry, Family, families, family};
+use crate::catalog::{Entry, Family, entries, families, family, find, is_own};
+use crate::change::{Counts, Order, Sources, accept, compared, results_of};
 use crate::error::Failure;
 use crate::explore::{Checkpointing, Storage, interrupt};
 use crate::generated::survey;
 pub use crate::limits::explore;
-use crate::limits::explore_storing;
 use crate::meaning::search;
 use crate::report::generated::{self, status_of};
 use crate::report::{
-    Format, Outcome, Surveyed, coverage, json, site, status, summary_with, width, write,
+    Format, Outcome, Remarks, Surveyed, coverage, headline, json, site, status, summary_with,
+    width, write,
 };
 use crate::units::duration;
 use crate::verdict::{Judged, Status};
+
+/// Up to so many scenarios, nothing is printed before all are explored.
+const FEW: usize = 20;
 
 /// Options of `check run`.
 #[derive(Args, Debug, Default)]
@@ -47,6 +52,14 @@ pub struct Run {
     /// Also writes a report for a browser to this folder: all scenarios, with search, and their traces.
     #[arg(long, value_name = "DIR")]
     html: Option<PathBuf>,
+    /// Writes the new lengths of counterexamples to the rows of the tables. With names, explores these scenarios only, and
+    /// writes all that was found in them.
+    #[arg(long, value_name = "SCENARIO", num_args = 0.., conflicts_with = "hosts")]
+    accept: Option<Vec<String>>,
+    /// Compares verdicts, states and the costs of a write and a read with those of a commit, which is built for that. With
+    /// --format markdown, that is a comment for a pull request.
+    #[arg(long, value_name = "COMMIT", conflicts_with = "hosts")]
+    since: Option<String>,
     /// Stops at the first scenario that differs from its claim.
     #[arg(long)]
     fail_fast: bool,
@@ -76,6 +89,17 @@ pub struct Run {
     together: Together,
 }
 
+/// What a run has found, and what it is told with.
+struct Results<'a> {
+    scenarios: &'a [Outcome<'a>],
+    surveys: &'a [Surveyed],
+    begun: Instant,
+    sources: Option<&'a Sources>,
+    explosions: Vec<String>,
+    /// The results of the commit that `--since` names.
+    earlier: Option<Value>,
+}
+
 impl Run {
     /// All quick scenarios, as `check` without a command.
     pub(super) fn everything(all: bool, html: Option<PathBuf>) -> Self {
@@ -84,11 +108,93 @@ impl Run {
 
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
+        let (wanted, generating) = self.wanted(&families)?;
+        let sources = match Sources::nearest() {
+            Err(failure) if self.accept.is_some() || self.since.is_some() => return Err(failure),
+            sources => sources.ok(),
+        };
+        let sources = sources.as_ref();
+        let earlier = sources.map(|sources| self.earlier(sources)).transpose()?.flatten();
+        interrupt::listen();
+        let begun = Instant::now();
+        let mut results = Results {
+            scenarios: &[],
+            surveys: &[],
+            begun,
+            sources,
+            explosions: Vec::new(),
+            earlier,
+        };
+        if let Some(part) = self.together.part(&self.limits)? {
+            let joined = Joined::explore(part, &wanted, self.filter.as_deref(), &self.limits)?;
+            if joined.reports() {
+                self.report(
+                    Results { scenarios: slice::from_ref(&joined.outcome), ..results },
+                    &families,
+                    out,
+                )?;
+            }
+            joined.tell(out)?;
+            return Ok(joined.outcome.judgement.status());
+        }
+        let counts = sources.map(Counts::read).unwrap_or_default();
+        let is_wanted = |family: &&Family| {
+            wanted.iter().any(|it| it.family == family.name)
+                || generating.iter().any(|it| it.name == family.name)
+        };
+        let order =
+            Order::new(sources, &counts, &families.iter().filter(is_wanted).collect::<Vec<_>>());
+        let (mut outcomes, surveys) = self.explore(order, &wanted, generating.clone())?;
+        results.explosions = counts.explosions(&outcomes);
+        let mut written = Vec::new();
+        if let (Some(named), Some(sources)) = (&self.accept, sources) {
+            written = accept(sources, &mut outcomes, named)?;
+            // This project can be built without some of its protocols.
+            let is_whole = is_own() || cfg!(feature = "documents");
+            let all: Vec<_> = entries(&families).collect();
+            written.extend(counts.record(sources, &outcomes, is_whole.then_some(&all))?);
+            if written.is_empty() {
+                written.push(
+                    "Nothing was written. Only lengths are accepted without a name.".to_owned(),
+                );
+            }
+        }
+        self.report(
+            Results { scenarios: &outcomes, surveys: &surveys, ..results },
+            &families,
+            out,
+        )?;
+        match self.format {
+            _ if written.is_empty() => {}
+            None | Some(Format::Summary | Format::Table) => {
+                writeln!(out, "\n{}", written.join("\n"))?
+            }
+            Some(Format::Json | Format::Junit | Format::Markdown) => {
+                anstream::eprintln!("{}", written.join("\n"))
+            }
+        }
+        let is_cut_short = interrupt::is_raised() && !generating.is_empty();
+        let least = if is_cut_short { Status::Truncated } else { Status::Fine };
+        Ok(status(&outcomes).max(status_of(&surveys)).max(least))
+    }
+
+    /// The scenarios to explore, and the families whose generated worlds are.
+    fn wanted<'a>(
+        &self,
+        families: &'a [Family],
+    ) -> Result<(Vec<&'a Entry>, Vec<&'a Family>), Failure> {
+        if let Some(named @ [_, ..]) = self.accept.as_deref() {
+            let mut named: Vec<_> =
+                named.iter().map(|name| find(families, name)).collect::<Result<_, _>>()?;
+            named.sort_by_key(|entry| (entry.family, entry.section, entry.name));
+            named.dedup_by_key(|entry| entry.name);
+            return Ok((named, Vec::new()));
+        }
         let selected = match self.filter.as_deref() {
             Some(GENERATED) => Vec::new(),
-            filter => search(&families, filter)?,
+            filter => search(families, filter)?,
         };
-        let generating = self.generating(&families);
+        let generating = self.generating(families);
         let (wanted, others): (Vec<_>, Vec<_>) =
             selected.into_iter().partition(|entry| self.tier.include(entry.tier));
         if wanted.is_empty() && generating.is_empty() {
@@ -96,37 +202,56 @@ impl Run {
                 format!("{} scenarios match, none of this tier: add --tier all", others.len());
             return Err(Failure::Usage(said));
         }
-        interrupt::listen();
-        let begun = Instant::now();
-        if let Some(part) = self.together.part(&self.limits)? {
-            let joined = Joined::explore(part, &wanted, self.filter.as_deref(), &self.limits)?;
-            if joined.reports() {
-                self.report(slice::from_ref(&joined.outcome), &[], begun, &families, out)?;
-            }
-            joined.tell(out)?;
-            return Ok(joined.outcome.judgement.status());
+        Ok((wanted, generating))
+    }
+
+    /// The results of the same scenarios at the commit of `--since`.
+    fn earlier(&self, sources: &Sources) -> Result<Option<Value>, Failure> {
+        let Some(commit) = &self.since else { return Ok(None) };
+        if matches!(self.format, Some(Format::Json | Format::Junit))
+            || self.accept.as_ref().is_some_and(|it| !it.is_empty())
+        {
+            let said =
+                "--since compares all that a filter names, as text or with --format markdown";
+            return Err(Failure::Usage(said.to_owned()));
         }
+        let tier = self.tier.to_possible_value().map(|tier| format!("--tier={}", tier.get_name()));
+        let arguments: Vec<_> = tier.into_iter().chain(self.filter.clone()).collect();
+        results_of(sources, commit, &arguments).map(Some)
+    }
+
+    /// Explores the scenarios, then the generated worlds, and at last what has exploded.
+    fn explore<'a>(
+        &self,
+        mut order: Order<'_>,
+        wanted: &[&'a Entry],
+        mut generating: Vec<&Family>,
+    ) -> Result<(Vec<Outcome<'a>>, Vec<Surveyed>), Failure> {
         let storage = Storage {
             compressed: self.compressed,
             folder: self.spill.clone(),
-            checkpointing: self.checkpointing(&wanted)?,
+            checkpointing: self.checkpointing(wanted)?,
             ..Storage::PLAIN
         };
-        let outcomes = explore_storing(wanted, &self.limits, self.fail_fast, storage);
+        let how = || (&self.limits, self.fail_fast, storage.clone());
+        let is_told = wanted.len() > FEW && self.format.is_none_or(|it| it == Format::Summary);
+        let mut outcomes = order.explore(wanted, how(), is_told);
+        generating.sort_by_key(|family| !order.is_edited(family.name));
         let mut surveys = Vec::new();
-        for tier in
-            [Tier::Quick, Tier::Thorough].into_iter().filter(|tier| self.tier.include(*tier))
-        {
-            let status = status(&outcomes).max(status_of(&surveys));
-            let is_over = interrupt::is_raised() || self.fail_fast && status >= Status::Differs;
-            if !is_over {
+        let is_over = |outcomes: &[_], surveys: &[_]| {
+            interrupt::is_raised()
+                || self.fail_fast && status(outcomes).max(status_of(surveys)) >= Status::Differs
+        };
+        for tier in [Tier::Quick, Tier::Thorough] {
+            if self.tier.include(tier) && !is_over(&outcomes, &surveys) {
                 surveys.extend(survey(&generating, tier, &self.limits, self.fail_fast));
             }
         }
-        self.report(&outcomes, &surveys, begun, &families, out)?;
-        let is_cut_short = interrupt::is_raised() && !generating.is_empty();
-        let least = if is_cut_short { Status::Truncated } else { Status::Fine };
-        Ok(status(&outcomes).max(status_of(&surveys)).max(least))
+        if !is_over(&outcomes, &surveys) {
+            order.catch_up(&mut outcomes, how());
+        }
+        order.remember(&outcomes);
+        Ok((outcomes, surveys))
     }
 
     /// The families whose generated worlds are explored: all, or the one that the filter names.
@@ -141,12 +266,11 @@ impl Run {
 
     fn report(
         &self,
-        scenarios: &[Outcome<'_>],
-        surveys: &[Surveyed],
-        begun: Instant,
+        results: Results<'_>,
         families: &[Family],
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
+        let Results { scenarios, surveys, begun, sources, explosions, earlier } = results;
         let usual = if scenarios.len() == 1 && surveys.is_empty() {
             Format::Table
         } else {
@@ -155,16 +279,33 @@ impl Run {
         let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
         let failed = surveys.iter().flat_map(|survey| &survey.failed);
         let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
+        let comparison = self.since.as_ref().zip(earlier).map(|(commit, earlier)| {
+            compared(commit, &earlier, &json::report(scenarios, &[]), format == Format::Markdown)
+        });
         match format {
+            Format::Markdown if comparison.is_some() => {
+                let otherwise = match status(outcomes).max(status_of(surveys)) {
+                    Status::Fine => "Every scenario is as claimed.",
+                    Status::Truncated => "Not decided: a search has ended early.",
+                    Status::Differs | Status::Panicked => "A feature was never put to the test.",
+                };
+                writeln!(out, "**{}**", headline(outcomes).as_deref().unwrap_or(otherwise))?;
+            }
             Format::Summary => {
                 let resources = self.limits.of_a_question();
                 let row = |(entry, judged): (&Entry, &Judged)| {
                     saved::of_world(families, entry, judged, &resources)
                 };
-                summary_with(scenarios, surveys, &row, begun.elapsed(), width(), out)?;
+                let remarks =
+                    Remarks { place: &|entry| sources?.place(entry), row: &row, explosions };
+                summary_with(scenarios, surveys, &remarks, begun.elapsed(), width(), out)?;
                 let is_fine = status(outcomes).max(status_of(surveys)) == Status::Fine;
                 // Theorems are about the handlers only while the checks that connect the two pass.
-                if self.filter.is_none() && is_fine && !interrupt::is_raised() {
+                if self.filter.is_none()
+                    && self.accept.is_none()
+                    && is_fine
+                    && !interrupt::is_raised()
+                {
                     tell_proved(families, out)?;
                 }
             }
@@ -174,6 +315,9 @@ impl Run {
                 generated::write(surveys, width(), out)?;
             }
             Format::Junit | Format::Markdown => write(outcomes, format, out)?,
+        }
+        if let Some(comparison) = comparison {
+            write!(out, "\n{comparison}")?;
         }
         if self.coverage && matches!(format, Format::Table | Format::Summary) {
             coverage(outcomes, out)?;

@@ -5,6 +5,10 @@ use std::io::Write;
 use std::thread;
 use std::time::Duration;
 
+use crate::explore::End;
+use crate::explorer::open;
+use crate::report::html::trace::Exhibit;
+use crate::verdict::{Finding, Judged};
 use clap::{Args, Command};
 use holdfast_cluster::{Client, Environment};
 use holdfast_family::generated::{EVERYTHING, GENERATED};
@@ -55,6 +59,9 @@ pub struct Simulate {
     /// Prints the smallest scenario with the shortest violation for the table, in Rust, and nothing else.
     #[arg(long, value_name = "NAME")]
     save: Option<String>,
+    /// Opens the violation that is printed first in the browser, as `explore` does.
+    #[arg(long, conflicts_with = "save")]
+    explore: bool,
     /// A scenario, or a family with the flags of `check ask`, such as single-leader --replicas 5. With
     /// `generated`, and a family or none: long walks on the settings of nodes, with all faults and operators at once.
     #[arg(
@@ -106,7 +113,7 @@ impl Simulate {
             writeln!(out, "{}", smallest(&saved, &walks, &worlds, is_sought)?)?;
             return Ok(Status::Differs);
         }
-        let broken = tell(&walks, &worlds, &promises, out)?;
+        let (broken, first) = tell(&walks, &worlds, &promises, out)?;
         let Walks { count, steps, kinds, found, .. } = &walks;
         let result = match found.len() {
             0 => "no violation found, which proves nothing".to_owned(),
@@ -121,7 +128,11 @@ impl Simulate {
             out,
             "{count} walks in {worlds} worlds, {steps} steps of {kinds} kinds, in {took}: {result}"
         )?;
-        Ok(if found.is_empty() { Status::Fine } else { Status::Differs })
+        match first {
+            Some(exhibit) if self.explore => Err(open(exhibit, out)),
+            Some(_) => Ok(Status::Differs),
+            None => Ok(Status::Fine),
+        }
     }
 }
 
@@ -227,13 +238,13 @@ fn smallest(
     })
 }
 
-/// Prints the violations, those of promises first. Returns how many those are.
+/// Prints the violations, those of promises first. Returns how many those are, and the first violation.
 fn tell(
     walks: &Walks,
     worlds: &[Case],
     promises: &[Promises],
     out: &mut dyn Write,
-) -> Result<usize, Failure> {
+) -> Result<(usize, Option<Exhibit>), Failure> {
     let promised = |name: &str, violation: &Violation| promises[violation.place].get(name).copied();
     let mut found: Vec<_> =
         walks.found.iter().map(|(name, it)| (promised(name, it), name, it)).collect();
@@ -264,5 +275,17 @@ fn tell(
             writeln!(out, "\n{}", steps_to(trace, &finding))?;
         }
     }
-    Ok(found.iter().filter(|(promised, ..)| *promised == Some(Promised::Here)).count())
+    let broken = found.iter().filter(|(promised, ..)| *promised == Some(Promised::Here)).count();
+    Ok((broken, found.first().map(|(.., first)| exhibit(&worlds[first.place], first))))
+}
+
+fn exhibit(world: &Case, Violation { property, seed, trace, .. }: &Violation) -> Exhibit {
+    let statement = world.statements[*property];
+    let finding = Finding::new(statement.kind, Some(trace), &End::Satisfied);
+    Exhibit {
+        case: world.clone(),
+        question: format!("A random walk violates {}", statement.name),
+        situation: vec![("Walk", format!("seed {seed}, shortened"))],
+        findings: vec![Judged { statement, claimed: None, finding, trace: Some(trace.clone()) }],
+    }
 }

@@ -11,10 +11,13 @@ pub fn happened(statement: &Statement, trace: Option<&Trace>) -> String {
     let violation = trace.and_then(|trace| trace.violation.as_ref());
     match (statement.kind, violation) {
         (Kind::Witness, _) => format!("reached: {sentence}"),
-        (Kind::Liveness, _) => format!("never comes true: {sentence}"),
-        (Kind::Guarantee | Kind::Invariant | Kind::Foundation, Some(violation)) => {
+        (
+            Kind::Guarantee | Kind::Invariant | Kind::Foundation | Kind::Liveness,
+            Some(violation),
+        ) => {
             format!("{}.", violation.what)
         }
+        (Kind::Liveness, None) => format!("never comes true: {sentence}"),
         (Kind::Guarantee | Kind::Invariant | Kind::Foundation, None) => {
             format!("Broken rule: {sentence}")
         }

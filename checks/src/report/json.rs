@@ -14,14 +14,18 @@ pub(crate) fn write(
     surveys: &[Surveyed],
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    serde_json::to_writer_pretty(&mut *out, &report(outcomes, surveys))?;
+    writeln!(out)
+}
+
+pub(crate) fn report(outcomes: &[Outcome<'_>], surveys: &[Surveyed]) -> Value {
     let scenarios: Vec<_> = outcomes.iter().map(scenario).collect();
     let status = status(outcomes).max(generated::status_of(surveys));
     let mut report = json!({ "status": word(status), "scenarios": scenarios });
     if !surveys.is_empty() {
         report["generated"] = surveys.iter().map(survey).collect();
     }
-    serde_json::to_writer_pretty(&mut *out, &report)?;
-    writeln!(out)
+    report
 }
 
 pub(crate) const fn word(status: Status) -> &'static str {
@@ -42,6 +46,12 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
         }
     };
     let coverage = exploration.coverage.iter().map(|(kind, steps)| (kind.to_string(), *steps));
+    let costs = entry.cluster.costs().into_iter().map(|cost| {
+        let round_trips = cost.delays as f64 / 2.0;
+        let amounts =
+            json!({ "messages": cost.messages, "round_trips": round_trips, "syncs": cost.syncs });
+        (if cost.is_update { "write" } else { "read" }, amounts)
+    });
     json!({
         "family": entry.family,
         "section": entry.section,
@@ -57,6 +67,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
         "compressed": exploration.kept.compressed,
         "bytes_on_disk": exploration.kept.on_disk,
         "coverage": coverage.collect::<Value>(),
+        "costs": costs.collect::<Value>(),
         "seconds": exploration.time.as_secs_f64(),
         "truncated": judgement.truncated().map(|cause| cause.to_string()),
         "growing": exploration.growing,

@@ -1,13 +1,14 @@
 //! Reports of results in several formats.
 
-mod causes;
 mod columns;
 mod coverage;
 mod diagram;
+pub(crate) mod differences;
 mod finding;
 mod fitted;
 pub(crate) mod generated;
-mod html;
+pub(crate) mod html;
+mod itf;
 pub(crate) mod json;
 mod junit;
 mod known_for;
@@ -28,13 +29,14 @@ pub use fitted::Fitted;
 pub(crate) use generated::Surveyed;
 pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
+pub(crate) use itf::itf;
 pub use known_for::known_for;
-#[cfg(feature = "documents")]
 pub(crate) use markdown::table as markdown_table;
 pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
 pub use summary::summary;
-pub(crate) use summary::summary_with;
+pub(crate) use summary::{Remarks, headline, summary_with};
 pub use table::{Tone, styled};
+pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
 
 use crate::catalog::Entry;

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::causes::{Cause, Difference, causes};
+use super::differences::{Difference, Gravity, differences};
 use super::known_for::known_for;
 use super::{
     Outcome, Surveyed, Tone, by_family, columns, count, generated, rule, status, styled, trace,
@@ -13,10 +13,10 @@ use crate::catalog::{Entry, program};
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
 use crate::units::{seconds, thousands};
-use crate::verdict::{Judged, Status, words};
+use crate::verdict::{Judged, Status};
 
-/// The number of further causes after the nearest.
-const OTHER_CAUSES: usize = 4;
+/// The number of differences of one gravity that are listed.
+const MOST_LISTED: usize = 8;
 /// On narrower terminals, explanations stand below their commands.
 const NARROW: usize = 72;
 
@@ -30,96 +30,158 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    summary_with(outcomes, &[], &|_| None, took, width, out)
+    let remarks = Remarks { place: &|_| None, row: &|_| None, explosions: Vec::new() };
+    summary_with(outcomes, &[], &remarks, took, width, out)
 }
 
-/// The same with generated worlds. `row` writes a failure in one of them as a row for the table.
+/// What a summary says beyond the results.
+pub(crate) struct Remarks<'a> {
+    /// The file and line of a scenario's row.
+    pub(crate) place: &'a dyn Fn(&Entry) -> Option<String>,
+    /// A failure in a generated world as a row for the table.
+    pub(crate) row: &'a dyn Fn((&Entry, &Judged)) -> Option<String>,
+    /// A sentence for each scenario with many more states than before.
+    pub(crate) explosions: Vec<String>,
+}
+
+/// The same with generated worlds, and remarks.
 pub(crate) fn summary_with(
     scenarios: &[Outcome<'_>],
     surveys: &[Surveyed],
-    row: &dyn Fn((&Entry, &Judged)) -> Option<String>,
+    remarks: &Remarks<'_>,
     took: Duration,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let failed = surveys.iter().flat_map(|survey| &survey.failed);
     let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
-    let causes = causes(outcomes);
-    if let Some((nearest, others)) = causes.split_first() {
-        nearest_cause(nearest, width, out)?;
-        if let Difference::Property(judged) = nearest.difference
-            && let Some(row) = row((nearest.outcome.entry, judged))
-        {
-            writeln!(out, "  As a row for the table:\n{row}\n")?;
+    let differences = differences(outcomes);
+    for (index, alike) in
+        differences.chunk_by(|one, other| one.gravity == other.gravity).enumerate()
+    {
+        let gravity = alike[0].gravity;
+        let tone = if gravity <= Gravity::Rule { Tone::Bad } else { Tone::Open };
+        let heading = headline(outcomes).filter(|_| index == 0);
+        paragraph(
+            tone,
+            &heading.unwrap_or_else(|| format!("{}, too:", gravity.heading())),
+            width,
+            out,
+        )?;
+        let is_traced = index == 0 && gravity <= Gravity::Rule;
+        let mut groups = grouped(alike).into_iter();
+        if is_traced && let Some((nearest, others)) = groups.next() {
+            in_full(nearest, others, remarks, width, out)?;
         }
-        other_causes(others, width, out)?;
+        listed(&groups.collect::<Vec<_>>(), remarks, width, out)?;
     }
-    for outcome in outcomes {
-        if let Some(growing) = &outcome.judgement.exploration.growing {
-            let said = format!("{} seems to have no end: {growing}", outcome.entry.name);
-            paragraph(Tone::Open, &said, width, out)?;
-            writeln!(out)?;
-        }
+    let endless = outcomes.iter().filter_map(|Outcome { entry, judgement }| {
+        Some(format!(
+            "{} seems to have no end: {}",
+            entry.name,
+            judgement.exploration.growing.as_ref()?
+        ))
+    });
+    for said in remarks.explosions.iter().cloned().chain(endless) {
+        paragraph(Tone::Open, &said, width, out)?;
+        writeln!(out)?;
     }
     if !scenarios.is_empty() {
         families(scenarios, width, out)?;
         verdict(scenarios, took, width, out)?;
     }
     generated::write(surveys, width, out)?;
-    next(outcomes, causes.first(), width, out)
+    next(outcomes, differences.first(), width, out)
 }
 
-fn nearest_cause(cause: &Cause<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let entry = cause.outcome.entry;
-    paragraph(Tone::Bad, &format!("✗ {}", headline(cause.difference)), width, out)?;
-    let mut lines = Vec::new();
-    if let Difference::Property(judged) = cause.difference {
-        lines.push(rule(&judged.statement));
-    }
-    lines.push(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question));
-    lines.push(format!("Configuration: {}", configuration(&entry.settings)));
-    for line in lines {
-        writeln!(out, "  {}", wrap(&line, width.saturating_sub(4)).join("\n    "))?;
-    }
-    writeln!(out)?;
-    if let Some(found) = cause.difference.trace() {
-        writeln!(out, "{}", trace::brief(found, width))?;
-    }
-    if cause.others > 0 {
-        let (count, verb) = scenarios(cause.others, "differs", "differ");
-        writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;
-    }
-    Ok(())
+/// The first line of a summary, if a result differs from its claim: what the gravest difference means.
+pub(crate) fn headline(outcomes: &[Outcome<'_>]) -> Option<String> {
+    let gravity = differences(outcomes).first()?.gravity;
+    let is_complete = outcomes.iter().all(|it| it.judgement.truncated().is_none());
+    let so_far = if is_complete { "" } else { " in what was explored" };
+    Some(match gravity {
+        Gravity::Panic | Gravity::Promise | Gravity::Rule => format!("✗ {}.", gravity.heading()),
+        Gravity::Gone => {
+            format!("{}: a witness is gone, or a known counterexample.", gravity.heading())
+        }
+        Gravity::Length => format!("No promise changed{so_far}. {}.", gravity.heading()),
+    })
 }
 
-fn headline(difference: Difference<'_>) -> String {
-    match difference {
-        Difference::Panic { message, .. } => format!("A handler panicked: {message}"),
-        Difference::Property(judged) => {
-            let claimed = judged.claimed.map_or_else(|| "nothing".to_owned(), words);
-            format!("{}: {} (claimed: {claimed})", judged.statement.name, judged.finding)
+/// For each broken property of a family the first difference, with the number of others. Claims that may be accepted stand
+/// each for itself.
+fn grouped<'a>(alike: &'a [Difference<'a>]) -> Vec<(&'a Difference<'a>, usize)> {
+    let mut groups: Vec<(&Difference<'_>, usize)> = Vec::new();
+    for it in alike {
+        let shares = |first: &Difference<'_>| {
+            it.gravity <= Gravity::Rule
+                && (first.entry.family, first.name) == (it.entry.family, it.name)
+        };
+        match groups.iter_mut().find(|(first, _)| shares(first)) {
+            Some((_, others)) => *others += 1,
+            None => groups.push((it, 0)),
         }
     }
+    groups
 }
 
-fn other_causes(causes: &[Cause<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    if causes.is_empty() {
-        return Ok(());
+/// A difference with its trace. So many `others` are like it.
+fn in_full(
+    difference: &Difference<'_>,
+    others: usize,
+    remarks: &Remarks<'_>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let Difference { entry, judged, .. } = *difference;
+    let lines = [
+        Some(difference.headline()),
+        judged.map(|judged| rule(&judged.statement)),
+        Some(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question)),
+        (remarks.place)(entry).map(|place| format!("Row: {place}")),
+        Some(format!("Configuration: {}", configuration(&entry.settings))),
+    ];
+    lines.iter().flatten().try_for_each(|line| indented(line, width, out))?;
+    writeln!(out)?;
+    if let Some(found) = difference.trace {
+        writeln!(out, "{}", trace::brief(found, width))?;
     }
-    writeln!(out, "Further differences, shortest trace first:")?;
-    for cause in causes.iter().take(OTHER_CAUSES) {
-        let name = cause.outcome.entry.name;
-        let others = match cause.others {
-            0 => String::new(),
-            others => format!(" and {} more", thousands(others)),
-        };
-        let line = format!("{}, in {name}{others}", headline(cause.difference));
-        writeln!(out, "  {}", wrap(&line, width.saturating_sub(4)).join("\n    "))?;
+    writeln!(out, "  {} explore {}\n", program(), difference.address())?;
+    if others > 0 {
+        let (count, verb) = scenarios(others, "differs", "differ");
+        writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;
     }
-    if causes.len() > OTHER_CAUSES {
-        writeln!(out, "  and {} other properties", causes.len() - OTHER_CAUSES)?;
+    match judged.and_then(|judged| (remarks.row)((entry, judged))) {
+        Some(row) => writeln!(out, "  As a row for the table:\n{row}\n"),
+        None => Ok(()),
     }
-    writeln!(out)
+}
+
+fn listed(
+    groups: &[(&Difference<'_>, usize)],
+    remarks: &Remarks<'_>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for (difference, others) in groups.iter().take(MOST_LISTED) {
+        let Difference { entry, .. } = difference;
+        let place = (remarks.place)(entry).map_or_else(String::new, |place| format!(" ({place})"));
+        let others =
+            if *others == 0 { String::new() } else { format!(" and {} more", thousands(*others)) };
+        indented(
+            &format!("{}, in {}{place}{others}", difference.headline(), entry.name),
+            width,
+            out,
+        )?;
+    }
+    if groups.len() > MOST_LISTED {
+        writeln!(out, "  and {} more", thousands(groups.len() - MOST_LISTED))?;
+    }
+    if groups.is_empty() { Ok(()) } else { writeln!(out) }
+}
+
+fn indented(line: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
+    writeln!(out, "  {}", wrap(line, width.saturating_sub(4)).join("\n    "))
 }
 
 /// A line for each family: scenarios, states and time.
@@ -189,18 +251,20 @@ fn verdict(
 /// Suggests further commands.
 fn next(
     outcomes: &[Outcome<'_>],
-    nearest: Option<&Cause<'_>>,
+    gravest: Option<&Difference<'_>>,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let (check, mut commands) = (program(), Vec::new());
-    if let Some(cause) = nearest {
-        let property = match cause.difference {
-            Difference::Property(judged) => format!(" {}", judged.statement.name),
-            Difference::Panic { .. } => String::new(),
-        };
-        let command = format!("{check} explain {}{property}", cause.outcome.entry.name);
-        commands.push((command, "the same, drawn"));
+    if let Some(difference) = gravest {
+        let (address, name) = (difference.address(), difference.entry.name);
+        commands.push(match difference.gravity {
+            Gravity::Panic | Gravity::Promise | Gravity::Rule => {
+                (format!("{check} explain {address}"), "the same, drawn")
+            }
+            Gravity::Gone => (format!("{check} --accept {name}"), "if that is what you meant"),
+            Gravity::Length => (format!("{check} --accept"), "writes the new lengths to the rows"),
+        });
         commands.push((format!("{check} run --all"), "every property of every scenario"));
     } else if let Some(outcome) = outcomes.iter().find(|outcome| is_open(outcome)) {
         let command = format!("{check} run {} --time 1h", outcome.entry.name);
@@ -210,8 +274,9 @@ fn next(
             outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()
         });
         if let Some(outcome) = broken {
-            let command = format!("{check} explain {}", outcome.entry.name);
-            commands.push((command, "a counterexample, step by step"));
+            let name = outcome.entry.name;
+            commands.push((format!("{check} explain {name}"), "a counterexample, step by step"));
+            commands.push((format!("{check} explore {name}"), "the same in the browser"));
         }
         commands.push((format!("{check} list \"stale read\""), "scenarios about a subject"));
         commands.push((format!("{check} run --all"), "every property of every scenario"));

@@ -1,6 +1,8 @@
 //! Traces as numbered sentences, with the effects of each step.
 
-use super::wrap_whole;
+use holdfast_cluster::{Field, Film};
+
+use super::{columns, wrap_whole};
 use crate::explore::Trace;
 use crate::spelling::capitalised;
 
@@ -89,4 +91,33 @@ pub fn list(trace: &Trace) -> String {
         out += &format!("\n{}.\n", capitalised(ending));
     }
     out
+}
+
+/// The replicas in the last state as a table of at most `width` characters, or else a line for each.
+pub(crate) fn replicas(film: &Film, width: usize) -> String {
+    let Some(frame) = film.frames.last() else { return String::new() };
+    let (names, before) = (frame.columns(), film.frames.iter().nth_back(1));
+    let rows = frame.replicas.iter().enumerate().map(|(id, row)| {
+        let cells = names.iter().map(|name| {
+            let field = row.description.get(name);
+            let was = before.map(|before| before.replicas[id].description.get(name));
+            let mark = if !row.is_down && was.is_some_and(|was| was != field) { "*" } else { "" };
+            format!("{}{mark}", field.map(Field::to_string).unwrap_or_default())
+        });
+        [row.name()].into_iter().chain(cells).collect()
+    });
+    let heads = [""].iter().chain(&names).map(|name| (*name).to_owned()).collect();
+    let table = columns(&[heads].into_iter().chain(rows).collect::<Vec<_>>(), |_, _| false);
+    let (table, marks) = if table.lines().all(|line| line.chars().count() <= width) {
+        (table, ", * changed by the last step")
+    } else {
+        let lines = frame
+            .lines()
+            .into_iter()
+            .map(|line| wrap_whole(&line, width.saturating_sub(4)).join("\n    "));
+        (lines.map(|line| format!(" {line}")).collect::<Vec<_>>().join("\n"), "")
+    };
+    let legend =
+        wrap_whole(&format!("In the end. [final], (may be undone){marks}:"), width).join("\n");
+    format!("{legend}\n{table}\n")
 }

@@ -225,7 +225,7 @@ pub(crate) fn explored(explored: &Exploration) -> Explored {
         states: explored.states,
         depth: explored.depth.expect("one thread counts levels"),
         generated: explored.generated.expect("both count steps"),
-        found: traces.map(|trace| trace.as_ref().map(|trace| trace.steps())).collect(),
+        found: traces.map(|trace| trace.as_ref().map(|trace| trace.path.len() - 1)).collect(),
         panicked,
     }
 }

@@ -36,7 +36,7 @@ fn whole(entry: &Entry) -> Exploration {
 
 fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
     let traces = exploration.traces.iter();
-    traces.map(|trace| trace.as_ref().map(|trace| trace.steps())).collect()
+    traces.map(|trace| trace.as_ref().map(|trace| trace.path.len() - 1)).collect()
 }
 
 /// The scenarios of one tier that declare a symmetry.

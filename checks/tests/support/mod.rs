@@ -1,6 +1,7 @@
 //! Utilities for tests.
 
 pub(crate) mod binary;
+pub(crate) mod browser;
 pub(crate) mod files;
 pub(crate) mod fragile;
 pub(crate) mod quick;

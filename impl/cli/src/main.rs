@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use clap::{Command, CommandFactory, FromArgMatches};
 use holdfast_check::{command, run_in};
-use holdfast_node::{kv, subcommand};
+use holdfast_node::cli::{kv, node};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -16,17 +16,18 @@ const ABOUT: &str =
     "Tells what a replicated store promises, and under which faults it breaks that promise";
 
 const EXAMPLES: &str = "Examples:
-  holdfast ask postgresql            can it lose writes that it has confirmed?
+  holdfast check                        does every scenario come out as claimed?
+  holdfast explore old-entries-count    a counterexample, in the browser
+  holdfast demo                         three nodes here that answer redis-cli
+  holdfast ask postgresql               can it lose writes that it has confirmed?
   holdfast ask redis --config redis.conf
-  holdfast reenact postgresql        see it happen on real servers
-  holdfast judge log.jsonl           which guarantees did a database keep?
-  holdfast demo                      three nodes here that answer redis-cli
-  holdfast check                     does every scenario come out as claimed?";
+  holdfast reenact postgresql           see it happen on real servers
+  holdfast judge log.jsonl              which guarantees did a database keep?";
 
 /// The commands in the order in which newcomers need them. Others follow.
 const ORDER: [&str; 13] = [
-    "ask", "reenact", "judge", "demo", "node", "kv", "check", "list", "explain", "explore", "run",
-    "simulate", "prove",
+    "check", "explore", "demo", "node", "kv", "list", "explain", "run", "simulate", "prove", "ask",
+    "reenact", "judge",
 ];
 
 fn main() -> ExitCode {
@@ -55,7 +56,7 @@ fn asked_for_help(mut words: Vec<OsString>) -> Vec<OsString> {
 
 /// Runs a command line of `node`.
 fn node(words: &[OsString], name: &'static str) -> ExitCode {
-    match parsed::<subcommand::CommandLine>(words, name).run_under(&["node"]) {
+    match parsed::<node::CommandLine>(words, name).run_under(&["node"]) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             eprintln!("{PROGRAM}: {failure}");
@@ -73,7 +74,7 @@ fn parsed<C: CommandFactory + FromArgMatches>(words: &[OsString], name: &'static
 
 /// All commands, given those of `check`.
 fn whole(check: Command) -> Command {
-    let node = subcommand::CommandLine::command();
+    let node = node::CommandLine::command();
     let demo = node.find_subcommand("demo").cloned();
     let check_alone = command::CommandLine::command()
         .about("Explores every scenario: does it come out as claimed?");

@@ -1,6 +1,13 @@
 //! The program `holdfast`, as its users start it.
 
+use std::fs;
+use std::path::Path;
 use std::process::{Command, Output};
+
+use clap::Parser;
+use clap::error::ErrorKind;
+use holdfast_check::command::CommandLine;
+use holdfast_node::cli::{kv, node};
 
 fn holdfast(words: &[&str]) -> Output {
     let program = env!("CARGO_BIN_EXE_holdfast");
@@ -53,9 +60,9 @@ fn nodes_run_in_it() {
 
 #[test]
 fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("asked");
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("the folder is ours");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("asked");
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).expect("the folder is ours");
     let path = |name: &str| folder.join(name).display().to_string();
     assert!(holdfast(&["node", "keygen", &path("shop.key")]).status.success());
     let replica = |id| {
@@ -75,10 +82,10 @@ fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
     ] {
         let head = format!("name = \"shop\"\nprotocol = \"{protocol}\"\nkey = \"shop.key\"");
         let file = format!("{head}\n[policies]\n{policies}\n{replicas}");
-        std::fs::write(path("shop.toml"), file).expect("the folder is ours");
+        fs::write(path("shop.toml"), file).expect("the folder is ours");
         let printed = holdfast(&["node", "check-config", &path("shop.toml")]);
         assert!(printed.status.success(), "{printed:?}");
-        std::fs::write(path("printed.toml"), printed.stdout).expect("the folder is ours");
+        fs::write(path("printed.toml"), printed.stdout).expect("the folder is ours");
         let [answer, again] = ["shop.toml", "printed.toml"].map(|name| {
             let quickly = [
                 "--only-small",
@@ -96,5 +103,70 @@ fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
         });
         assert!(answer.contains("linearizable"), "{protocol}: {answer}");
         assert_eq!(answer, again, "{protocol}");
+    }
+}
+
+/// The commands in the help texts and the manual, without what follows them on their line.
+fn mentioned_commands() -> Vec<String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let pages = fs::read_dir(root.join("spec-docs"))
+        .expect("the manual")
+        .map(|it| it.expect("a page").path());
+    let pages =
+        pages.chain([root.join("README.md")]).filter_map(|page| fs::read_to_string(page).ok());
+    let helps = [&["--help"][..], &["check", "--help"], &["node", "--help"], &["kv", "--help"]];
+    let mut commands = Vec::new();
+    for text in pages.chain(helps.map(said)) {
+        let mut is_code = false;
+        for line in text.lines() {
+            is_code ^= line.starts_with("```");
+            let typed = line
+                .strip_prefix("$ ")
+                .or(line.strip_prefix("  ").filter(|_| text.contains("Usage: holdfast")));
+            let quoted = line.split('`').skip(1).step_by(2).filter(|_| !is_code);
+            let ends = ["  ", " #", " |", " >", " &", " …", " \""];
+            let cut = |it: &str| {
+                ends.iter().fold(it, |it, end| it.split(end).next().unwrap_or(it)).to_owned()
+            };
+            commands.extend(typed.into_iter().chain(quoted).map(cut));
+        }
+    }
+    commands
+}
+
+#[test]
+fn every_command_and_flag_in_help_and_manual_exists() {
+    let (mut parsed, mut unknown) = (0, Vec::new());
+    for command in mentioned_commands() {
+        let spelt = command.replace("cargo run --bin ", "").replace(" -- ", " ");
+        let mut words: Vec<_> = spelt.split(' ').collect();
+        if let ["holdfast", "check" | "node" | "kv", ..] = words[..] {
+            words.remove(0);
+        }
+        let error = match words[..] {
+            ["node", ..] | ["holdfast", "demo", ..] => {
+                node::CommandLine::try_parse_from(&words).err()
+            }
+            ["kv", ..] => kv::CommandLine::try_parse_from(&words).err(),
+            // The manual says that only a checkout has these.
+            ["check", "atlas" | "bench" | "document", ..] => continue,
+            ["check" | "holdfast", ..] => CommandLine::read(words.iter().map(Into::into)).err(),
+            _ => continue,
+        };
+        parsed += 1;
+        if error.is_some_and(|it| {
+            matches!(it.kind(), ErrorKind::InvalidSubcommand | ErrorKind::UnknownArgument)
+        }) {
+            unknown.push(command);
+        }
+    }
+    assert!(parsed > 100 && unknown.is_empty(), "of {parsed}: {unknown:#?}");
+    let help = said(&["check", "--help"]);
+    for name in ["atlas", "bench", "document"] {
+        assert_eq!(
+            help.contains(&format!("check {name}")),
+            holdfast(&[name, "--help"]).status.success(),
+            "{name}"
+        );
     }
 }

@@ -41,7 +41,9 @@ fn holds_across_a_failover(protocol: &str) {
     assert!(lock(&processes, other, "one", "10000"));
     assert!(!lock(&processes, third, "two", "10000"));
     assert_eq!(processes.ask_again(leader, &["SETEX", "session", "8", "me"]), "+OK");
-    assert_eq!(processes.ask_again(other, &["EXPIRE", "session", "1000"]), ":1");
+    // Under certification, another replica may not have the key yet.
+    processes
+        .wait("it is renewed", |of| of.ask_again(other, &["EXPIRE", "session", "1000"]) == ":1");
     assert_eq!(processes.ask_again(other, &["SETEX", "unread", "8", "1"]), "+OK");
     let mut wire = Wire::to(processes.cluster.members[other].resp);
     wire.say("MULTI\r\nINCR limit\r\nEXPIRE limit 1000\r\nEXEC\r\n");

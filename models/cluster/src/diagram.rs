@@ -1,7 +1,8 @@
 //! Stories as sequence diagrams.
 
-use super::{Address, Arrow, Story};
+use super::{Address, Arrow, Film, Story};
 
+mod replicas;
 mod svg;
 
 /// The colour of the moment at which a property is violated.
@@ -9,6 +10,16 @@ const ALARM: &str = "rgba(255, 0, 0, 0.12)";
 
 /// The label of steps that repeat for ever.
 const FOR_EVER: &str = "for ever";
+
+impl Film {
+    /// The replicas in its last state as SVG, and below them the steps, as [`Story::svg`] draws them.
+    #[must_use]
+    pub fn svg(&self, finding: Option<&str>) -> String {
+        let mut frames = self.frames.iter().rev();
+        let table = frames.next().map(|last| replicas::draw(last, frames.next()));
+        svg::draw_below(table.unwrap_or_default(), &self.story, finding)
+    }
+}
 
 impl Story {
     /// The story as SVG, with `finding` under the last step, which is marked if `finding` begins with ✗.

@@ -4,13 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::printed::Printed;
 use super::trace::headline;
-use super::{Action, Address, Cluster, Narrate, State};
+use super::{Action, Address, Cluster, Kind, Narrate, State};
+
+/// How often a loop has to grow again. Nothing that the bounds of a scenario limit gets so large.
+const REPETITIONS: usize = 24;
+
+/// The number of loops of one path that are tried.
+const MOST_LOOPS: usize = 16;
 
 /// What grows along a path with steps that can be repeated for ever, as a sentence without its full stop. `None` if nothing
 /// is found.
 ///
 /// Two states of the path are compared that differ only in numbers and in sizes of collections, none of which is smaller in
-/// the later state. What led from the one to the other is then likely to be possible again and again.
+/// the later state. The steps from the one to the other are then repeated, and have to lead to growth each time.
 pub fn growth<P: Narrate>(
     cluster: &Cluster<P>,
     path: &[(State<P>, Option<Action<P>>)],
@@ -18,10 +24,12 @@ pub fn growth<P: Narrate>(
     let outlines: Vec<_> = path.iter().map(|(state, _)| Outline::of(cluster, state)).collect();
     let later = (1..path.len()).rev();
     let pairs = later.flat_map(|later| (0..later).rev().map(move |earlier| (earlier, later)));
-    let (earlier, later, what) = pairs.into_iter().find_map(|(earlier, later)| {
-        let is_repeatable = has_same_rest(&path[earlier].0, &path[later].0);
-        let grown = is_repeatable.then(|| outlines[earlier].growth(&outlines[later]))??;
-        Some((earlier, later, grown))
+    let loops = pairs.filter(|(earlier, later)| {
+        has_same_rest(&path[*earlier].0, &path[*later].0)
+            && outlines[*earlier].growth(&outlines[*later]).is_some()
+    });
+    let (earlier, later, what) = loops.take(MOST_LOOPS).find_map(|(earlier, later)| {
+        Some((earlier, later, keeps_growing(cluster, &path[earlier..=later])?))
     })?;
     let step = headline(cluster, path[earlier].1.as_ref()?);
     Some(match later - earlier {
@@ -29,6 +37,42 @@ pub fn growth<P: Narrate>(
         steps => {
             format!("{what} grows each time that these {steps} steps happen, from here on: {step}")
         }
+    })
+}
+
+/// What grows in the last of many more rounds through a loop, if something does in each.
+fn keeps_growing<P: Narrate>(
+    cluster: &Cluster<P>,
+    round: &[(State<P>, Option<Action<P>>)],
+) -> Option<String> {
+    let ((end, _), steps) = round.split_last()?;
+    let (mut state, mut grown) = (end.clone(), None);
+    for _ in 0..REPETITIONS {
+        let before = Outline::of(cluster, &state);
+        for (_, action) in steps {
+            state = once_more(cluster, &state, action.as_ref()?)?;
+        }
+        let after = has_same_rest(end, &state).then(|| Outline::of(cluster, &state))?;
+        grown = Some(before.growth(&after)?);
+    }
+    grown
+}
+
+/// The largest state after a step of the same kind as `earlier`, between the same participants. Its numbers may differ.
+fn once_more<P: Narrate>(
+    cluster: &Cluster<P>,
+    state: &State<P>,
+    earlier: &Action<P>,
+) -> Option<State<P>> {
+    let likeness = |action: &Action<P>| {
+        (Kind::of(action), action.place(), action.arriving().map(|envelope| envelope.from))
+    };
+    let mut actions = Vec::new();
+    cluster.actions(state, &mut actions);
+    let alike = actions.iter().filter(|action| likeness(action) == likeness(earlier));
+    let after = alike.filter_map(|action| cluster.next_state(state, action));
+    after.max_by_key(|after| {
+        Outline::of(cluster, after).sizes.into_values().fold(0, u128::saturating_add)
     })
 }
 

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use std::sync::{Mutex, PoisonError};
 
 use super::printed::Printed;
-use super::{Judge, Property, Subject, View};
+use super::{Description, Judge, Property, Subject, View};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
@@ -51,16 +51,43 @@ pub trait Narrate: Protocol {
         changed_fields(before.as_deref(), &format!("{after:?}"))
     }
 
+    /// The state of a replica as data, for tables and pictures. By default, the fields that `Debug` prints.
+    fn describe(&self, replica: &Self::Replica) -> Description {
+        Description::of_debug(replica)
+    }
+
+    /// The same for what a disk holds. Fields that the replica has, too, should have the same names.
+    fn describe_durable(&self, durable: &Self::Durable) -> Description {
+        Description::of_debug(durable)
+    }
+
+    /// Why a replica has refused or ignored a message, as a predicate: "refuses its vote: its own log is longer".
+    fn refusal(
+        &self,
+        before: &Self::Replica,
+        from: ReplicaId,
+        message: &Self::Message,
+        after: &Self::Replica,
+    ) -> Option<String> {
+        let _ = (before, from, message, after);
+        None
+    }
+
     /// The name of this participant.
     fn title(&self, replica: ReplicaId) -> String {
         format!("Replica {}", replica.0)
     }
 
     /// What happened in the state `view`, which violates the invariant called `property`. Without it, the broken rule
-    /// is cited.
+    /// is cited with the fields of the replicas that the last step has changed.
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         let _ = (property, view);
         None
+    }
+
+    /// The same with the states before, so that it can name the step in which something happened.
+    fn violation_after(property: &str, past: &Past<'_, Self>) -> Option<Violation> {
+        Self::violation(property, past.now())
     }
 
     /// Why `replica` answered a read with old data, as a clause.
@@ -104,6 +131,28 @@ impl<P: Narrate> Property<P> {
                 listed.map_or(Subject::Replicas, |(subject, _)| *subject)
             }
         }
+    }
+}
+
+/// The states of a trace, up to a violation.
+pub struct Past<'a, P: Protocol> {
+    /// At least one.
+    pub(super) views: Vec<View<'a, P>>,
+    /// The number of the step to the first.
+    pub(super) first: usize,
+}
+
+impl<'a, P: Protocol> Past<'a, P> {
+    /// The last state.
+    #[must_use]
+    pub fn now(&self) -> &View<'a, P> {
+        &self.views[self.views.len() - 1]
+    }
+
+    /// The number of the step since which something has been true, if it is true now.
+    #[must_use]
+    pub fn since(&self, is_true: impl Fn(&View<'a, P>) -> bool) -> usize {
+        self.first + self.views.iter().rposition(|view| !is_true(view)).map_or(0, |at| at + 1)
     }
 }
 

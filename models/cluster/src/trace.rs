@@ -62,11 +62,11 @@ pub struct Arrow {
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
     let prepared = prepared(cluster);
     let before = prepared.len();
-    let moments = path.windows(2).filter_map(|pair| {
+    let moments = path.windows(2).enumerate().filter_map(|(at, pair)| {
         let action = pair[0].1.as_ref()?;
         let mut moment = moment(cluster, &pair[0].0, action, &pair[1].0);
         if let (Some(arrow), Some(envelope)) = (&mut moment.arrow, action.arriving()) {
-            arrow.sent_after = before + sent_after(path, envelope);
+            arrow.sent_after = before + sent_after(&path[..=at], envelope);
         }
         Some(moment)
     });
@@ -99,12 +99,12 @@ fn prepared<P: Narrate>(cluster: &Cluster<P>) -> Vec<Moment> {
     moments
 }
 
-/// The number of steps of `path` after which a message was first in flight.
+/// The number of steps of `path` since which a message has been in flight.
 pub(super) fn sent_after<P: Protocol>(
     path: &[(State<P>, Option<Action<P>>)],
     envelope: &Shared<Envelope<P::Message>>,
 ) -> usize {
-    path.iter().position(|(state, _)| state.network.holds(envelope)).unwrap_or_default()
+    path.iter().rposition(|(state, _)| !state.network.holds(envelope)).map_or(0, |at| at + 1)
 }
 
 /// Narrates one step.
@@ -118,6 +118,7 @@ pub(super) fn moment<P: Narrate>(
     let (mut changes, mut sends) = (Vec::new(), Vec::new());
     if let Some(Address::Replica(replica)) = place {
         changes = differences(cluster, before, after, replica);
+        changes.extend(refusal(cluster, before, action, after));
         sends = messages(cluster, before, after, replica);
     }
     if let Some(message) = &after.panicked {
@@ -153,8 +154,25 @@ pub(super) fn moment<P: Narrate>(
     }
 }
 
+/// Why the receiver of a message has refused it, if its protocol says so.
+pub(super) fn refusal<P: Narrate>(
+    cluster: &Cluster<P>,
+    before: &State<P>,
+    action: &Action<P>,
+    after: &State<P>,
+) -> Option<String> {
+    let Action::Deliver(envelope) = action else { return None };
+    let (Address::Replica(from), Address::Replica(to), Body::Message(message)) =
+        (envelope.from, envelope.to, &envelope.body)
+    else {
+        return None;
+    };
+    let (was, is) = (before.place(to).process.as_ref()?, after.place(to).process.as_ref()?);
+    cluster.protocol.refusal(&was.replica, from, message, &is.replica)
+}
+
 /// A message in a few words.
-fn label<P: Narrate>(envelope: &Envelope<P::Message>) -> String {
+pub(super) fn label<P: Narrate>(envelope: &Envelope<P::Message>) -> String {
     match &envelope.body {
         Body::Request(request) => request.operation.to_string(),
         Body::Reply(reply) => reply.outcome.to_string(),
@@ -230,7 +248,7 @@ fn arrival<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) ->
     }
 }
 
-fn title<P: Narrate>(cluster: &Cluster<P>, address: Address) -> String {
+pub(super) fn title<P: Narrate>(cluster: &Cluster<P>, address: Address) -> String {
     match address {
         Address::Client(client) => client_title(client),
         Address::Replica(replica) => cluster.protocol.title(replica),

@@ -1,26 +1,192 @@
 //! Violations in words: what happened, not which rule says that it must not.
 
-use super::{Action, Address, Cluster, Judge, Narrate, Property, State, View, Violation};
+use super::rows::{called, columns, heard, or_nothing, rows};
+use super::titles::with_titles;
+use super::trace::{label, moment};
+use super::{
+    Action, Address, Body, Cluster, Judge, Moment, Narrate, Past, Property, Row, State, View,
+    Violation, preparation,
+};
 use holdfast_contract::consistency::{History, OperationId, Record};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
 
-/// The violation of `property` at the end of `path`. `None` for witnesses and liveness, which no single state violates.
+/// The number of fields by which the replicas are told.
+const MOST_FIELDS: usize = 2;
+
+type Steps<P> = [(State<P>, Option<Action<P>>)];
+
+/// The violation of `property` at the end of `path`; for liveness, what never happens after it. `None` for witnesses.
 pub fn violation<P: Narrate>(
     cluster: &Cluster<P>,
     property: &Property<P>,
     path: &[(State<P>, Option<Action<P>>)],
 ) -> Option<Violation> {
-    let view = View::new(cluster, &path.last()?.0);
+    let (state, _) = path.last()?;
+    let views = path.iter().map(|(state, _)| View::new(cluster, state)).collect();
+    let past = Past { views, first: preparation(cluster.clients).len() };
     let told = match property.judge {
-        Judge::Witness(_) | Judge::Eventually(_) | Judge::Recoverable(_) => return None,
-        Judge::Guarantee(_) => observed(view.history()).map(|what| Violation {
+        Judge::Witness(_) => return None,
+        Judge::Eventually(is_good) | Judge::Recoverable(is_good) => {
+            // A cycle may pass through good states, too.
+            let bad = past.views.iter().rposition(|view| !is_good(view))?;
+            Some(stuck(cluster, &path[bad].0, causes(cluster, path, past.first)))
+        }
+        Judge::Guarantee(_) => observed(&state.history).map(|what| Violation {
             what,
-            why: answering(path).map(|replica| P::staleness(&view, replica)),
+            why: answering(path).map(|replica| P::staleness(past.now(), replica)),
         }),
-        Judge::Invariant(_) | Judge::Transition(_) => P::violation(property.name, &view),
+        Judge::Invariant(_) | Judge::Transition(_) => {
+            let is_built_in = property.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name;
+            let obsolete = is_built_in.then(|| wrongly_obsolete(cluster, path)).flatten();
+            obsolete.map(acted_on).or_else(|| P::violation_after(property.name, &past))
+        }
     };
-    let rule = || format!("Broken rule: {}", property.sentence.trim_end_matches('.'));
-    Some(told.unwrap_or_else(|| Violation { what: rule(), why: None }))
+    let by_rule = || {
+        let facts = if matches!(property.judge, Judge::Guarantee(_)) {
+            told_clients(state)
+        } else {
+            last_change(cluster, path)
+        };
+        let step = past.first + path.len() - 1;
+        let what = format!("Broken rule: {} After step {step}, {facts}", property.sentence);
+        Violation { what, why: None }
+    };
+    Some(told.unwrap_or_else(by_rule))
+}
+
+/// The delivery of the message that the last step of `path` has dropped as obsolete, although its receiver acts on it.
+pub fn wrongly_obsolete<P: Narrate>(
+    cluster: &Cluster<P>,
+    path: &[(State<P>, Option<Action<P>>)],
+) -> Option<Moment> {
+    let [.., (before, Some(action)), _] = path else { return None };
+    let mut keeping = Cluster { properties: Vec::new(), ..cluster.clone() };
+    keeping.environment.forgets = false;
+    let state = keeping.next_state(before, action)?;
+    state.network.iter().find_map(|envelope| {
+        let (Address::Replica(from), Address::Replica(to), Body::Message(message)) =
+            (envelope.from, envelope.to, &envelope.body)
+        else {
+            return None;
+        };
+        let place = state.place(to);
+        let is_obsolete =
+            cluster.protocol.is_obsolete(message, from, &place.process.as_ref()?.replica);
+        let delivery = Action::Deliver(envelope.clone());
+        let after = (is_obsolete && cluster.acts_on(place, to, from, message))
+            .then(|| keeping.next_state(&state, &delivery))??;
+        let mut told = moment(cluster, &state, &delivery, &after);
+        let sent = super::trace::sent_after(&path[..path.len() - 1], envelope);
+        told.arrow.as_mut()?.sent_after = preparation(cluster.clients).len() + sent;
+        Some(told)
+    })
+}
+
+fn acted_on(delivery: Moment) -> Violation {
+    let message = delivery.arrow.as_ref().map_or("", |arrow| &arrow.label);
+    let acts = Some(delivery.details().collect::<Vec<_>>().join("; ")).filter(|it| !it.is_empty());
+    let what = format!(
+        "Not obsolete: `is_obsolete` says that the receiver ignores \"{message}\" for ever, but it acts on it: {}. The \
+         search drops such messages, so make `is_obsolete` false for this one",
+        acts.as_deref().unwrap_or("its state or timers change")
+    );
+    Violation { what, why: None }
+}
+
+/// What never comes to an end in `state`, and its `cause`.
+fn stuck<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, cause: Option<String>) -> Violation {
+    let open = state.history.operations().filter(|(id, record)| {
+        let waiting = state.clients.get(id.client().0 as usize).and_then(|client| client.waiting);
+        record.outcome().is_none() && waiting.is_some_and(|it| it.request == id.request())
+    });
+    let open = open.map(|(id, record)| {
+        format!("{} gets no answer to {}", id.client(), named(&record.operation))
+    });
+    let open = Some(open.collect::<Vec<_>>().join(", and ")).filter(|told| !told.is_empty());
+    let rows = rows(cluster, state);
+    let stays = open.unwrap_or_else(|| told_replicas(&rows, &differing(&rows)));
+    let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
+    Violation { what: format!("For ever: {stays}{after}"), why: cause }
+}
+
+/// The faults on `path`, and those that are there from the start, as a clause.
+fn causes<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, first: usize) -> Option<String> {
+    let name = |replica: u8| called(cluster, Address::Replica(ReplicaId(replica)));
+    let down =
+        cluster.environment.down.iter().map(|id| format!("{} is down from the start", name(id.0)));
+    let cut = cluster.environment.cut.pairs().iter();
+    let cut = cut.map(|(from, to)| format!("{} cannot reach {}", name(*from), name(*to)));
+    let faults = path.windows(2).enumerate().filter_map(|(at, pair)| {
+        let action = pair[0].1.as_ref().filter(|action| !cluster.is_due(&pair[0].0, action))?;
+        let told = match action {
+            Action::Lose(lost) => format!("the network loses \"{}\"", label::<P>(lost)),
+            _ => uncapitalised(&moment(cluster, &pair[0].0, action, &pair[1].0).headline),
+        };
+        Some(format!("{} in step {}", with_titles(cluster, &told), first + at + 1))
+    });
+    Some(down.chain(cut).chain(faults).collect::<Vec<_>>().join(", and "))
+        .filter(|it| !it.is_empty())
+}
+
+fn uncapitalised(sentence: &str) -> String {
+    let mut letters = sentence.chars();
+    letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
+}
+
+/// The fields that the last step has changed, at all replicas. If it has changed none, what clients have heard, and the
+/// fields in which the replicas differ.
+fn last_change<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> String {
+    let state = &path[path.len() - 1].0;
+    let (before, after) =
+        (rows(cluster, &path[path.len().saturating_sub(2)].0), rows(cluster, state));
+    let mut changed = columns(&after);
+    changed.retain(|name| {
+        let mut both = before.iter().zip(&after);
+        both.any(|(was, is)| !is.is_down && was.description.get(name) != is.description.get(name))
+    });
+    if changed.is_empty() {
+        format!("{}; {}", told_clients(state), told_replicas(&after, &differing(&after)))
+    } else {
+        told_replicas(&after, &changed)
+    }
+}
+
+/// The fields in which replicas differ, or else all.
+fn differing(rows: &[Row]) -> Vec<&str> {
+    let differs = |name: &&str| {
+        rows.iter().any(|row| row.description.get(name) != rows[0].description.get(name))
+    };
+    let all = columns(rows);
+    if all.iter().any(differs) { all.into_iter().filter(differs).collect() } else { all }
+}
+
+/// The last of these fields at every replica: a description ends with its data.
+fn told_replicas(rows: &[Row], names: &[&str]) -> String {
+    let names = &names[names.len().saturating_sub(MOST_FIELDS)..];
+    let mut alike: Vec<(Vec<String>, String)> = Vec::new();
+    for row in rows {
+        let fields = names.iter().filter_map(|name| Some((name, row.description.get(name)?)));
+        let fields = fields.filter(|(_, field)| names.len() == 1 || !field.is_empty());
+        let fields = fields.map(|(name, field)| format!("{name} {}", or_nothing(Some(field))));
+        let (who, told) = (row.name().to_lowercase(), fields.collect::<Vec<_>>().join(", "));
+        match alike.iter_mut().find(|(_, other)| *other == told) {
+            Some((all, _)) => all.push(who),
+            None => alike.push((vec![who], told)),
+        }
+    }
+    let told = alike.into_iter().map(|(who, told)| {
+        let (verb, told) = (if who.len() == 1 { "has" } else { "have" }, told);
+        format!("{} {verb} {}", who.join(" and "), if told.is_empty() { "nothing" } else { &told })
+    });
+    told.collect::<Vec<_>>().join("; ")
+}
+
+fn told_clients<P: Narrate>(state: &State<P>) -> String {
+    let all = heard(&state.history, state.clients.len()).into_iter().enumerate();
+    let told = all.filter(|(_, heard)| !heard.is_empty());
+    let told: Vec<_> =
+        told.map(|(id, heard)| format!("client {id} has seen {}", heard.join(", then "))).collect();
+    if told.is_empty() { "no client has asked anything".to_owned() } else { told.join("; ") }
 }
 
 /// The replica whose answer is the last step.

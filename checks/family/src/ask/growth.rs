@@ -50,7 +50,7 @@ pub struct Patience {
     pub once_violated: Duration,
 }
 
-/// A search for violated properties in several workloads.
+/// A search for violated properties in several workloads. `Decision` of `holdfast-ask` does that for a question.
 #[derive(Debug)]
 pub struct Growth<'a> {
     workloads: &'a [Workload],

@@ -47,7 +47,10 @@ pub(super) struct Options {
     /// Prints the question as a scenario for the table, in Rust, and nothing else.
     #[arg(long, value_name = "NAME", conflicts_with_all = ["format", "mermaid"])]
     pub(super) save: Option<String>,
-    /// Writes that diagram to this file, as SVG.
+    /// Opens the nearest counterexample in the browser, as `explore` does.
+    #[arg(long, conflicts_with_all = ["format", "mermaid", "save"])]
+    pub(super) explore: bool,
+    /// Writes its diagram to this file, as SVG.
     #[arg(long, value_name = "FILE")]
     pub(super) svg: Option<PathBuf>,
 }

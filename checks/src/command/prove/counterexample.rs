@@ -8,8 +8,8 @@ use holdfast_prove::counterexample::{Counterexample, Fact};
 
 use crate::catalog::Entry;
 use crate::command::Limits;
-use crate::command::explain::nearest;
 use crate::error::Failure;
+use crate::limits::nearest;
 use crate::report::{draw, known_for, marked, steps_to, width};
 
 /// Tells the state before the step, the step, and what it changes. With `all`, everything that holds.

@@ -15,11 +15,12 @@ use holdfast_servers::{Search, Wanted, observe, seen};
 
 use super::Limits;
 use super::ask::product::pasted_settings;
-use super::explain::{chosen, introduce, nearest};
+use super::explain::{chosen, introduce};
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
+use crate::limits::nearest;
 use crate::report::{Tone, styled};
 use crate::verdict::{Judged, Status};
 use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};

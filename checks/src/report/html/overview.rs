@@ -5,14 +5,27 @@ use std::fs;
 use std::path::Path;
 
 use super::{escaped, scenario, tone, whole};
-use crate::catalog::families;
+use crate::catalog::{Entry, families};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::literature::sources;
 use crate::meaning::meant;
-use crate::report::{Outcome, by_family, count, known_for, states};
+use crate::report::{Outcome, count, known_for, states};
 use crate::units::thousands;
-use crate::verdict::Status;
+use crate::verdict::{Finding, Statement, Status};
+
+const JS: &str = include_str!("report.js");
+
+/// A scenario in a list, with the answer to its question.
+struct Row<'a> {
+    entry: &'a Entry,
+    statement: Statement,
+    finding: Finding,
+    differs: bool,
+    /// Empty if it was not explored.
+    states: String,
+    page: String,
+}
 
 /// Writes index.html and a page for each scenario to `folder`.
 ///
@@ -25,7 +38,39 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
     for outcome in outcomes {
         write(&page_of(outcome.entry.name), scenario(outcome))?;
     }
-    write("index", whole("Holdfast: what replication promises", &overview(outcomes)))
+    let said = format!(
+        "{} of {} scenarios came out as claimed.",
+        thousands(count(outcomes, Status::Fine)),
+        thousands(outcomes.len())
+    );
+    write("index", overview(&said, &outcomes.iter().filter_map(explored).collect::<Vec<_>>()))
+}
+
+/// The page that lists scenarios with their claims, for the Explorer.
+pub(crate) fn list(entries: &[&Entry]) -> String {
+    let rows = entries.iter().map(|entry| {
+        let (statement, claimed) = entry.claims[known_for(entry)];
+        let (finding, page) = (Finding::Decided(claimed), format!("/?scenario={}", entry.name));
+        Row { entry, statement, finding, differs: false, states: String::new(), page }
+    });
+    overview(
+        "These are the claimed answers. A scenario is searched when you open it.",
+        &rows.collect::<Vec<_>>(),
+    )
+}
+
+fn explored<'a>(Outcome { entry, judgement }: &Outcome<'a>) -> Option<Row<'a>> {
+    // A difference from a claim is shown before the property that the scenario is known for.
+    let differs = judgement.judged.iter().find(|judged| !judged.is_fine());
+    let judged = differs.or_else(|| judgement.judged.get(known_for(entry)))?;
+    Some(Row {
+        entry,
+        statement: judged.statement,
+        finding: judged.finding,
+        differs: judgement.status() >= Status::Differs,
+        states: states(judgement),
+        page: page_of(entry.name) + ".html",
+    })
 }
 
 /// The file name for a scenario. That of a generated world has characters with a meaning in paths and links.
@@ -33,64 +78,62 @@ fn page_of(name: &str) -> String {
     name.replace([':', '/'], "-")
 }
 
-fn overview(outcomes: &[Outcome<'_>]) -> String {
+fn overview(said: &str, rows: &[Row<'_>]) -> String {
     let mut out = format!(
         "<h1>What replication promises, and when it breaks</h1>\n\
-         <p>{} of {} scenarios came out as claimed. A violation can be what is claimed: it shows what a \
-         setting costs.</p>\n",
-        thousands(count(outcomes, Status::Fine)),
-        thousands(outcomes.len())
+         <p>{said} A violation can be what is claimed: it shows what a setting costs.</p>\n"
     );
     out.push_str(
         "<div class=\"filters\"><input id=\"search\" type=\"search\" \
          placeholder=\"Search: stale read, postgresql, lease\" aria-label=\"Search\">\
          <select id=\"family\" aria-label=\"Protocol\"><option value=\"\">All protocols</option>",
     );
-    for (family, _) in by_family(outcomes) {
-        out += &format!("<option>{}</option>", escaped(family));
+    for family in rows.chunk_by(|one, other| one.entry.family == other.entry.family) {
+        out += &format!("<option>{}</option>", escaped(family[0].entry.family));
     }
     out.push_str(
         "</select><select id=\"result\" aria-label=\"Result\"><option value=\"\">All results</option>\
          <option value=\"bad\">Broken</option><option value=\"good\">Holds or reached</option>\
          <option value=\"open\">Not known</option><option value=\"differs\">Not as claimed</option>\
          </select></div>\n<p id=\"shown\" class=\"faint\"></p>\n<table>\n<thead><tr><th>Question</th>\
-         <th>Answer</th><th>States</th></tr></thead>\n<tbody>\n",
+         <th>Answer</th><th>",
     );
+    out.push_str(if rows.iter().any(|row| !row.states.is_empty()) { "States" } else { "" });
+    out.push_str("</th></tr></thead>\n<tbody>\n");
     let meant = meant(&families());
     let mut sentences = BTreeMap::new();
-    for outcome in outcomes {
-        let terms = meant.get(outcome.entry.name).map_or(&[][..], Vec::as_slice);
-        out.extend(row(outcome, terms));
-        let claims = outcome.entry.claims.iter().map(|(property, _)| property);
+    for one in rows {
+        out += &row(one, meant.get(one.entry.name).map_or(&[][..], Vec::as_slice));
+        let claims = one.entry.claims.iter().map(|(property, _)| property);
         sentences.extend(claims.map(|property| (property.name, property.sentence)));
     }
     // Each sentence once: many scenarios have the same properties.
     let sentences = serde_json::to_string(&sentences).unwrap_or_default().replace('<', "\\u003c");
-    format!(
+    let body = format!(
         "{out}</tbody>\n</table>\n<script type=\"application/json\" id=\"properties\">{sentences}</script>\n"
-    )
+    );
+    whole("Holdfast: what replication promises", &body, ("", JS))
 }
 
-fn row(outcome: &Outcome<'_>, terms: &[&str]) -> Option<String> {
-    let (entry, judgement) = (outcome.entry, &outcome.judgement);
-    // A difference from a claim is shown before the property that the scenario is known for.
-    let differs = judgement.judged.iter().find(|judged| !judged.is_fine());
-    let judged = differs.or_else(|| judgement.judged.get(known_for(entry)))?;
-    let tone = tone(judged.finding);
-    let result = if judgement.status() >= Status::Differs { "differs" } else { tone };
-    Some(format!(
-        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{page}.html\">{}</a>\
+fn row(
+    Row { entry, statement, finding, differs, states, page }: &Row<'_>,
+    terms: &[&str],
+) -> String {
+    let tone = tone(*finding);
+    let result = if *differs { "differs" } else { tone };
+    format!(
+        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{page}\">{}</a>\
          <br><code class=\"faint\">{name}</code></td><td><code>{}</code> \
          <span class=\"{tone}\">{}</span></td><td class=\"number\">{}</td></tr>\n",
         escaped(&entry.terms().collect::<Vec<_>>().join("|")),
         escaped(&terms.join("|")),
         escaped(&sources(entry.rows).collect::<Vec<_>>().join("|")),
         escaped(entry.question),
-        judged.statement.name,
-        judged.finding,
-        states(judgement),
-        family = entry.family,
-        name = entry.name,
-        page = page_of(entry.name),
-    ))
+        escaped(statement.name),
+        finding,
+        states,
+        family = escaped(entry.family),
+        name = escaped(entry.name),
+        page = escaped(page),
+    )
 }

@@ -19,10 +19,21 @@ const STYLE: &str = "<style>.trace{--paper:#fff;--ink:#1c1e21;--faint:#8a9099;--
                      system-ui,sans-serif}.trace .number{fill:var(--faint)}.trace .arrow{stroke:\
                      var(--ink);fill:none}.trace .life{stroke:var(--edge)}.trace .note{fill:var(--note);\
                      stroke:var(--edge)}.trace .bad .note{fill:var(--alarm);stroke:var(--bad)}.trace .bad \
-                     .arrow{stroke:var(--bad)}.trace .title{font-weight:600}</style>";
+                     .arrow{stroke:var(--bad)}.trace .title{font-weight:600}.trace .item{fill:var(--note);\
+                     stroke:var(--ink)}.trace .tentative{stroke-dasharray:3 2}.trace .changed{fill:#f5c518;\
+                     opacity:.3}</style>";
 
 /// Draws `story`, with `finding` at the last step.
 pub(super) fn draw(story: &Story, finding: Option<&str>) -> String {
+    draw_below(Default::default(), story, finding)
+}
+
+/// The same below other elements, which have a width and a height.
+pub(super) fn draw_below(
+    above: (String, usize, usize),
+    story: &Story,
+    finding: Option<&str>,
+) -> String {
     let columns = story.participants.len().max(1);
     let mut page = Page { width: MARGIN + columns * COLUMN, y: 44, body: String::new() };
     let last = story.moments.len().saturating_sub(1);
@@ -40,7 +51,7 @@ pub(super) fn draw(story: &Story, finding: Option<&str>) -> String {
         page.note(middle, width, &wrap_whole(finding, width / 7));
         page.close();
     }
-    page.finish(story)
+    page.finish(above, story)
 }
 
 struct Page {
@@ -143,21 +154,23 @@ impl Page {
         self.y += GAP;
     }
 
-    fn finish(self, story: &Story) -> String {
-        let (width, height) = (self.width, self.y + 4);
+    fn finish(self, (above, wide, top): (String, usize, usize), story: &Story) -> String {
+        let (width, end) = (self.width.max(wide), self.y + 4);
+        let height = top + end;
         let mut out = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"trace\" width=\"{width}\" \
              height=\"{height}\" viewBox=\"0 0 {width} {height}\">\n{STYLE}\n\
-             <rect width=\"{width}\" height=\"{height}\" fill=\"var(--paper)\"/>\n"
+             <rect width=\"{width}\" height=\"{height}\" fill=\"var(--paper)\"/>\n{above}\
+             <g transform=\"translate(0,{top})\">\n"
         );
         for (address, title) in &story.participants {
             let (x, title) = (x(story, *address), escaped(title));
             out.push_str(&format!(
                 "<text class=\"title\" x=\"{x}\" y=\"20\" text-anchor=\"middle\">{title}</text>\n\
-                 <path class=\"life\" d=\"M{x},30V{height}\"/>\n"
+                 <path class=\"life\" d=\"M{x},30V{end}\"/>\n"
             ));
         }
-        out + &self.body + "</svg>\n"
+        out + &self.body + "</g>\n</svg>\n"
     }
 }
 

@@ -6,7 +6,7 @@ const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
 
 #[test]
 fn what_grows_with_a_repeated_step_is_named() {
-    let cluster = counter(DONE, Environment::CALM);
+    let cluster = counter(Habit::Endless, Environment::CALM);
     let mut path = vec![(cluster.initial_state(), None)];
     // The client asks, and its request arrives twice.
     for _ in 0..3 {
@@ -25,6 +25,8 @@ fn what_grows_with_a_repeated_step_is_named() {
     assert!(grown.starts_with("replica 0 grows each time that this happens: "), "{grown}");
     assert!(grown.contains("is asked by client 0"), "{grown}");
     assert_eq!(growth(&cluster, &path[..3]), None, "one arrival repeats nothing");
+    let bounded = counter(Habit::AnswerThenPersist, Environment::CALM);
+    assert_eq!(growth(&bounded, &path), None, "it has grown twice, and then stays as it is");
 }
 
 #[test]

@@ -30,6 +30,8 @@ pub(super) enum Habit {
     AnswerThenPersist,
     /// Never: it refuses.
     Refuse,
+    /// At once, and it counts beyond the highest count.
+    Endless,
     /// It panics on the second request.
     Panic,
 }
@@ -76,13 +78,14 @@ impl Protocol for Counter {
                 }
             }
             Input::Request { from, request } => {
-                *count = (*count + 1).min(MOST);
+                let most = if self.habit == Habit::Endless { u64::MAX } else { MOST };
+                *count = (*count + 1).min(most);
                 let outcome = match self.habit {
                     Habit::PersistThenAnswer(sync) => {
                         effects.persist = persist(*count, sync);
                         Outcome::Done
                     }
-                    Habit::AnswerThenPersist => Outcome::Done,
+                    Habit::AnswerThenPersist | Habit::Endless => Outcome::Done,
                     Habit::Refuse => Outcome::Refused(Refusal::Unavailable),
                     Habit::Panic => {
                         assert!(*count < 2, "two is too many");

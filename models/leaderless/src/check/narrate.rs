@@ -2,8 +2,10 @@
 
 use super::predicates::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
-use crate::{Cell, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
+use crate::{Cell, Durable, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
+use holdfast_cluster::{
+    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
+};
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
 impl Narrate for Leaderless {
@@ -85,6 +87,52 @@ impl Narrate for Leaderless {
             Timer::Reap => "drops expired tombstones",
         };
         told.to_owned()
+    }
+
+    fn describe(&self, replica: &Replica) -> Description {
+        let pending = replica.pending.values().map(|pending| {
+            Item::new(format!("{}: waits for {}", pending.operation, waits_for(&pending.stage)))
+                .tentative(true)
+        });
+        Description::default()
+            .with_items("coordinates", pending)
+            .and(self.describe_durable(&replica.durable))
+    }
+
+    fn describe_durable(&self, durable: &Durable) -> Description {
+        let cells = |key: &Key, register: &Register| -> Vec<_> {
+            register.cells.iter().map(|it| format!("{key} = {}", cell(it))).collect()
+        };
+        let held = durable.registers.iter().flat_map(|(key, register)| cells(key, register));
+        let hints = durable.hints.iter().flat_map(|(Hint { key, owner }, register)| {
+            cells(key, register).into_iter().map(move |kept| format!("{kept} for {owner}"))
+        });
+        let promised =
+            durable.promised.iter().map(|(key, ballot)| format!("{key}: {}", ballot_of(*ballot)));
+        Description::default()
+            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_some("homes", (durable.homes.changes > 0).then_some(durable.homes.members))
+            .with_items("promised", promised.map(Item::new))
+            .with_items("hints", hints.map(Item::new))
+            .with_items("versions", held.map(Item::new))
+    }
+
+    fn refusal(
+        &self,
+        before: &Replica,
+        _: ReplicaId,
+        message: &Message,
+        after: &Replica,
+    ) -> Option<String> {
+        let (Message::Store { key, register, .. } | Message::Repair { key, register }) = message
+        else {
+            return None;
+        };
+        let kept = after.durable.registers.get(key).filter(|kept| kept.cells != register.cells)?;
+        let is_later =
+            kept.cells.iter().all(|own| register.cells.iter().all(|new| own.version > new.version));
+        (is_later && before.durable.registers.get(key) == Some(kept))
+            .then(|| format!("keeps {key} = {}, which is later", content(kept)))
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {

@@ -64,21 +64,8 @@ pub(crate) fn is_obsolete(
         Message::Disregarded(nonce) | Message::Recovered { nonce, .. } => {
             receiver.durable.doubt != Some(*nonce)
         }
-        Message::Disregard(_)
-        | Message::Recover { .. }
-        | Message::Ask { .. }
-        | Message::Store { .. }
-        | Message::Keep { .. }
-        | Message::HandOver { .. }
-        | Message::HandedOver { .. }
-        | Message::Reap { .. }
-        | Message::Compare { .. }
-        | Message::Summary { .. }
-        | Message::Fetch { .. }
-        | Message::Prepare { .. }
-        | Message::Propose { .. }
-        | Message::Gather { .. }
-        | Message::Settle { .. } => false,
+        // A message that is not named above is never obsolete, so a new one needs no line here.
+        _ => false,
     }
 }
 

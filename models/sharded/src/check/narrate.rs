@@ -1,8 +1,8 @@
 //! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
 
 use super::properties::{NO_PART_IS_LOST, ONE_TIME_A_TRANSACTION};
-use crate::{Found, Message, Part, Replica, Sharded, Stamp, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, derived_kinds};
+use crate::{Coordinated, Durable, Found, Message, Part, Replica, Sharded, Stamp, Timer};
+use holdfast_cluster::{Description, Item, Narrate, Property, Subject, derived_kinds};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Value};
 
 impl Narrate for Sharded {
@@ -40,6 +40,39 @@ impl Narrate for Sharded {
         match timer {
             Timer::Repeat => "repeats unanswered messages".to_owned(),
         }
+    }
+
+    fn describe(&self, replica: &Replica) -> Description {
+        let reading = replica
+            .reading
+            .values()
+            .map(|it| Item::new(format!("{} at {}", it.operation, it.at)).tentative(true));
+        Description::default()
+            .with_items("reads", reading)
+            .and(self.describe_durable(&replica.durable))
+    }
+
+    fn describe_durable(&self, durable: &Durable) -> Description {
+        let coordinated =
+            durable.coordinated.iter().map(|(author, coordinated)| match coordinated {
+                Coordinated::Preparing { .. } => Item::new(name(author)).tentative(true),
+                Coordinated::Committed { at, .. } => {
+                    Item::new(format!("{} commits at {at}", name(author)))
+                }
+                Coordinated::Aborted(_) => Item::new(format!("{} is aborted", name(author))),
+            });
+        let prepared = durable.prepared.iter().map(|(_, it)| {
+            Item::new(format!("{} for {}", told(&it.part), it.stamp)).tentative(true)
+        });
+        let versions = durable.versions.iter().flat_map(|(key, versions)| {
+            versions
+                .iter()
+                .map(move |(at, held)| Item::new(format!("{} from {at}", value((key, held)))))
+        });
+        Description::default()
+            .with_items("coordinates", coordinated)
+            .with_items("prepared", prepared)
+            .with_items("versions", versions)
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {

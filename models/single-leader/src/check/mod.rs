@@ -11,5 +11,7 @@ pub(crate) mod predicates;
 mod well_formed;
 mod probe;
 mod refinement;
+mod describe;
 mod narrate;
+mod refusals;
 mod violations;

@@ -1,11 +1,15 @@
 //! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
 
+use super::describe::{self, items, marked, role_name};
+use super::predicates::voter;
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_REST, QUIET_MEANS_WAITED_FOR};
-use super::violations;
+use super::{refusals, violations};
 use crate::machine::recovery::doubt::REMINDER;
-use crate::{Message, Participant, Replica, Role, SingleLeader, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
-use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
+use crate::{Message, Participant, Remembered, Replica, SingleLeader, Timer};
+use holdfast_cluster::{
+    Description, Narrate, Past, Property, Subject, View, Violation, derived_kinds,
+};
+use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
 
 impl Narrate for SingleLeader {
     derived_kinds!();
@@ -19,15 +23,27 @@ impl Narrate for SingleLeader {
 
     fn message(message: &Message) -> String {
         match message {
-            Message::Append { previous, entries, commit, .. } => {
-                let after = previous.position;
-                if entries.is_empty() {
-                    format!("heartbeat after {after} (commit {commit})")
+            Message::Append { epoch, previous, entries, commit } => {
+                let what = if entries.is_empty() {
+                    "heartbeat".to_owned()
                 } else {
-                    format!("append {} after {after}", list(previous.epoch, entries))
-                }
+                    format!("append {}", list(previous.epoch, entries))
+                };
+                let after = if previous.position == LogPosition::ZERO {
+                    "at the start".to_owned()
+                } else {
+                    format!("after {}", marked(*previous))
+                };
+                let commit = if *commit == LogPosition::ZERO {
+                    String::new()
+                } else {
+                    format!(", commit index {commit}")
+                };
+                format!("{what} {after} ({epoch}{commit})")
             }
-            Message::Appended { position, .. } => format!("appended up to {position}"),
+            Message::Appended { epoch, position, .. } => {
+                format!("appended up to {position} ({epoch})")
+            }
             Message::AppendedInDoubt { position, nonce: REMINDER, .. } => {
                 format!("reminder: you have acknowledged up to {position}")
             }
@@ -42,12 +58,12 @@ impl Narrate for SingleLeader {
                 format!("snapshot up to {}", snapshot.applied.position.plus(entries.len()))
             }
             Message::RequestVote { epoch, last } => {
-                format!("vote for me in {epoch} (my log ends at {})", last.position)
+                format!("vote for me in {epoch} (my last entry: {})", marked(*last))
             }
             Message::Vote { epoch, granted: true } => format!("yes, in {epoch}"),
             Message::Vote { epoch, granted: false } => format!("no, not in {epoch}"),
             Message::PreVote { epoch, last } => {
-                format!("I miss the leader of {epoch}: do you? (my log ends at {})", last.position)
+                format!("I miss the leader of {epoch}: do you? (my last entry: {})", marked(*last))
             }
             Message::PreVoted { epoch } => format!("I miss the leader of {epoch}, too"),
             Message::TakeOver { epoch, .. } => format!("I leave {epoch}: take over"),
@@ -76,6 +92,24 @@ impl Narrate for SingleLeader {
             Timer::HandOver(successor) => format!("is about to stop, and chooses {successor}"),
             Timer::Appoint(replica) => format!("suspects the leader and chooses {replica}"),
         }
+    }
+
+    fn describe(&self, participant: &Participant) -> Description {
+        describe::participant(self, participant)
+    }
+
+    fn describe_durable(&self, remembered: &Remembered) -> Description {
+        describe::remembered(remembered)
+    }
+
+    fn refusal(
+        &self,
+        before: &Participant,
+        from: ReplicaId,
+        message: &Message,
+        after: &Participant,
+    ) -> Option<String> {
+        refusals::told(voter(before)?, from, message, voter(after)?)
     }
 
     fn change(&self, before: Option<&Participant>, after: &Participant) -> Vec<String> {
@@ -121,6 +155,10 @@ impl Narrate for SingleLeader {
         violations::told(property, view)
     }
 
+    fn violation_after(property: &str, past: &Past<'_, Self>) -> Option<Violation> {
+        violations::of_logs(property, past).or_else(|| violations::told(property, past.now()))
+    }
+
     fn staleness(view: &View<'_, Self>, replica: ReplicaId) -> String {
         violations::staleness(view, replica)
     }
@@ -145,7 +183,7 @@ fn changes(before: Option<&Replica>, after: &Replica) -> Vec<String> {
         told.push(format!("its log is {}", log(after)));
     }
     if after.commit_position != before.commit_position {
-        told.push(format!("knows that {} is acknowledged", up_to(after.commit_position)));
+        told.push(format!("commit index {}", after.commit_position));
     }
     if after.doubt != before.doubt {
         let is = if after.doubt.is_some() {
@@ -173,22 +211,6 @@ fn marks(before: Option<&Participant>, after: &Replica) -> Vec<String> {
     if mark == known { Vec::new() } else { vec![format!("notes position {position} of {epoch}")] }
 }
 
-const fn role_name(role: &Role) -> &'static str {
-    match role {
-        Role::Follower => "follower",
-        Role::Candidate(_) => "candidate",
-        Role::Leader(_) => "leader",
-    }
-}
-
-fn up_to(position: LogPosition) -> String {
-    if position == LogPosition::ZERO {
-        "nothing".to_owned()
-    } else {
-        format!("everything up to {position}")
-    }
-}
-
 fn log(replica: &Replica) -> String {
     let log = &replica.durable.log;
     let LogMark { epoch, position: base } = log.base();
@@ -203,14 +225,6 @@ fn log(replica: &Replica) -> String {
 
 /// The entries after one of `epoch`.
 fn list(epoch: Epoch, entries: &[LogEntry]) -> String {
-    let before = std::iter::once(epoch).chain(entries.iter().map(|entry| entry.epoch));
-    let told = entries.iter().zip(before).map(|(entry, before)| match &entry.command {
-        Command::NewEpoch if entry.epoch == before => "(members have changed)".to_owned(),
-        Command::NewEpoch => format!("({})", entry.epoch),
-        Command::Update { client, operation, .. } => match client.replica() {
-            Some(replica) => format!("({replica} has returned)"),
-            None => operation.to_string(),
-        },
-    });
-    format!("[{}]", told.collect::<Vec<_>>().join(", "))
+    let told: Vec<_> = items(epoch, entries.iter()).map(|item| item.label()).collect();
+    format!("[{}]", told.join(", "))
 }

@@ -1,12 +1,19 @@
 //! Violations in words: what was lost or undone, and why.
 
+use super::describe::content;
+use super::predicates::{
+    agree_up_to, is_complete, is_on_disk, logs_match, promised_disks, replicas,
+};
 use super::predicates::{authorities, holds, is_anywhere, leaders, leads, replica_of};
-use super::properties::{NO_ACKNOWLEDGED_UPDATE_IS_LOST, NO_READ_IS_UNDONE, ONE_LEADER_PER_EPOCH};
+use super::properties::{
+    ACKNOWLEDGED_LOGS_AGREE, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, LEADERS_ARE_COMPLETE, LOGS_MATCH,
+    NO_ACKNOWLEDGED_UPDATE_IS_LOST, NO_READ_IS_UNDONE, ONE_LEADER_PER_EPOCH,
+};
 use crate::machine::state::{FIRST_EPOCH, FIRST_LEADER};
 use crate::{Replica, SingleLeader};
-use holdfast_cluster::{View, Violation, named};
+use holdfast_cluster::{Past, View, Violation, named};
 use holdfast_contract::consistency::{OperationId, writers_of};
-use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_contract::vocabulary::{LogPosition, ReplicaId};
 
 /// The violation of `property` in a state.
 pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Violation> {
@@ -14,6 +21,16 @@ pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
         lost(view)
     } else if property == NO_READ_IS_UNDONE.name {
         undone(view)
+    } else if property == ACKNOWLEDGED_UPDATES_ARE_ON_DISK.name {
+        let disks = |id| view.ids().filter(|replica| is_on_disk(view, *replica, id)).count();
+        let mut updates = view.history().acknowledged_updates();
+        let (id, record) = updates.find(|(id, _)| disks(*id) < promised_disks(view))?;
+        let (update, promised) = (named(&record.operation), promised_disks(view));
+        let what = format!(
+            "At risk: {update} was acknowledged, and is synced on {} of the {promised} disks that this promises",
+            disks(id)
+        );
+        Some(Violation { what, why: None })
     } else if property == ONE_LEADER_PER_EPOCH.name {
         let mut epochs: Vec<_> = leaders(view).map(|(_, of, _)| of.durable.epoch).collect();
         epochs.sort_unstable();
@@ -22,6 +39,36 @@ pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
     } else {
         holdfast_cluster::calm::violation(property, view)
     }
+}
+
+/// The violation of a property that compares two logs.
+pub(crate) fn of_logs(property: &str, past: &Past<'_, SingleLeader>) -> Option<Violation> {
+    let view = past.now();
+    let mut pairs = replicas(view).flat_map(|one| replicas(view).map(move |other| (one, other)));
+    let what = pairs.find_map(|((id, one), (other_id, other))| {
+        let position = (1..=one.durable.log.last_position().0).map(LogPosition).find(|at| !agree_up_to(one, other, *at))?;
+        let (own, theirs) = (entry(one, position), entry(other, position));
+        let has_committed = |view: &View<'_, _>| replica_of(view, id).is_some_and(|it| it.commit_position >= position);
+        let committed = || format!("{id} committed {own} in step {}", past.since(has_committed));
+        if property == LEADERS_ARE_COMPLETE.name && !is_complete(other, one) {
+            Some(format!("Lost: {}; {other_id} leads {} without it", committed(), other.durable.epoch))
+        } else if property == ACKNOWLEDGED_LOGS_AGREE.name && position <= one.commit_position.min(other.commit_position) {
+            Some(format!("Diverged: {}; {other_id} has committed {theirs} in its place", committed()))
+        } else if property == LOGS_MATCH.name && !logs_match(one, other) {
+            Some(format!("Diverged: at position {position}, {id} has {own} and {other_id} has {theirs}, although an entry from there on has the same epoch in both"))
+        } else {
+            None
+        }
+    })?;
+    Some(Violation { what, why: None })
+}
+
+fn entry(replica: &Replica, position: LogPosition) -> String {
+    let entry = replica.durable.log.get(position);
+    entry.map_or_else(
+        || format!("the snapshot of entry {position}"),
+        |entry| format!("{} of {}", content(&entry.command), entry.epoch),
+    )
 }
 
 fn lost(view: &View<'_, SingleLeader>) -> Option<Violation> {

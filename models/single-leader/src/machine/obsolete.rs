@@ -98,25 +98,13 @@ fn is_past(
                 && policy.has(Safeguard::OneVoteAnEpoch)
                 && replica.durable.vote.is_some_and(|vote| vote != from)
         }
-        (
-            Message::Append { .. }
-            | Message::NotAppended { .. }
-            | Message::Snapshot { .. }
-            | Message::Vote { .. }
-            | Message::PreVote { .. }
-            | Message::PreVoted { .. }
-            | Message::TakeOver { .. }
-            | Message::Confirm { .. }
-            | Message::Propose { .. }
-            | Message::Register { .. }
-            | Message::Announce(_),
-            Role::Follower | Role::Candidate(_) | Role::Leader(_),
-        ) => false,
+        // A message that is not named above is never obsolete, so a new one needs no line here.
+        _ => false,
     }
 }
 
 impl Message {
-    /// The epoch that a message between replicas belongs to.
+    /// The epoch of a message that replicas of later epochs ignore.
     const fn epoch(&self) -> Option<Epoch> {
         match self {
             Self::Append { epoch, .. }
@@ -131,7 +119,7 @@ impl Message {
             | Self::TakeOver { epoch, .. }
             | Self::Confirm { epoch, .. }
             | Self::Confirmed { epoch, .. } => Some(*epoch),
-            Self::Propose { .. } | Self::Register { .. } | Self::Announce(_) => None,
+            _ => None,
         }
     }
 }

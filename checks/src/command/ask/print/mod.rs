@@ -70,6 +70,9 @@ impl Report<'_> {
                 if self.options.traces {
                     self.traces(out)?;
                 }
+                if let Some(nearest) = nearest.filter(|_| self.options.explore) {
+                    return Err(self.explore(&nearest, out));
+                }
             }
         }
         Ok(status)

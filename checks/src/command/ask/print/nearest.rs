@@ -6,9 +6,12 @@ use std::path::Path;
 use super::Report;
 use crate::ask::Workload;
 use crate::command::saved::Saved;
+use crate::describe;
 use crate::error::Failure;
 use crate::explore::{End, Trace};
+use crate::explorer::open;
 use crate::files;
+use crate::report::html::trace::Exhibit;
 use crate::report::{Tone, marked, steps_to, styled};
 use crate::verdict::{Judged, Judgement};
 
@@ -34,6 +37,22 @@ impl Nearest<'_> {
 }
 
 impl Report<'_> {
+    /// Serves a counterexample until the process ends.
+    pub(super) fn explore(
+        &self,
+        Nearest { workload, judged, .. }: &Nearest<'_>,
+        out: &mut dyn Write,
+    ) -> Failure {
+        let situation = vec![
+            ("Configuration", describe::configuration(&self.configuration.settings())),
+            ("Faults, at most", describe::faults(&workload.environment)),
+            ("Network", describe::network(workload.environment.network).to_owned()),
+            ("Clients", describe::clients(workload.clients).join(". ")),
+        ];
+        let (case, question) = (workload.case.clone(), self.says(&judged.statement, false));
+        open(Exhibit { case, question, situation, findings: vec![(*judged).clone()] }, out)
+    }
+
     /// Writes the smallest scenario with the nearest counterexample; if nothing is violated, the world with the most
     /// states.
     pub(super) fn save(&self, name: &str, out: &mut dyn Write) -> Result<(), Failure> {

@@ -6,9 +6,11 @@ use super::properties::{
     QUIET_MEANS_REMEMBERED,
 };
 use crate::{Certification, Message, Replica, Timer};
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds, named};
+use holdfast_cluster::{
+    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
+};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId, StateMachine};
-use holdfast_single_leader::SingleLeader;
+use holdfast_single_leader::{Remembered, SingleLeader};
 
 impl Narrate for Certification {
     derived_kinds!();
@@ -39,6 +41,31 @@ impl Narrate for Certification {
             Timer::Log(timer) => SingleLeader::timeout(timer),
             Timer::Repeat => "repeats unanswered messages".to_owned(),
         }
+    }
+
+    fn describe(&self, replica: &Replica) -> Description {
+        let shown = replica.copy().into_iter().flat_map(|copy| copy.exposed.registers());
+        let submitted =
+            replica.pending.keys().map(|author| Item::new(requested(*author)).tentative(true));
+        self.log
+            .describe(&replica.log)
+            .with_items("submitted", submitted)
+            .with_items("shows", shown.map(|(key, value)| Item::new(format!("{key} = {value}"))))
+    }
+
+    fn describe_durable(&self, durable: &Remembered) -> Description {
+        self.log.describe_durable(durable)
+    }
+
+    fn refusal(
+        &self,
+        before: &Replica,
+        from: ReplicaId,
+        message: &Message,
+        after: &Replica,
+    ) -> Option<String> {
+        let Message::Log(message) = message else { return None };
+        Narrate::refusal(&self.log, &before.log, from, message, &after.log)
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {

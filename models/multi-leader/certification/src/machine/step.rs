@@ -58,8 +58,8 @@ impl Protocol for Certification {
     fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
         match message {
             Message::Log(message) => self.log.is_obsolete(message, from, &receiver.log),
-            // A submission may be repeated, and a question is answered each time.
-            Message::Submit(..) | Message::End(_) | Message::EndsAt(..) => false,
+            // No other message is ever obsolete, so a new one needs no line here.
+            _ => false,
         }
     }
 

@@ -6,9 +6,11 @@ use super::properties::{
     QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED, STOCK_IS_NEVER_OVERDRAWN,
 };
 use crate::machine::event::{Change, Event, Stamp};
-use crate::{Convergent, Message, Replica, Timer};
+use crate::{Convergent, Durable, Message, Replica, Timer, Version};
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_cluster::{
+    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
+};
 use holdfast_contract::vocabulary::Outcome;
 
 impl Narrate for Convergent {
@@ -53,6 +55,36 @@ impl Narrate for Convergent {
         }
     }
 
+    fn describe(&self, replica: &Replica) -> Description {
+        let delayed = replica
+            .waiting
+            .values()
+            .map(|event| Item::new(format!("{} ({})", change(event), event.dot)).tentative(true));
+        Description::default()
+            .with_items("delayed", delayed)
+            .and(self.describe_durable(&replica.durable))
+    }
+
+    fn describe_durable(&self, durable: &Durable) -> Description {
+        let versions = durable.cells.iter().flat_map(|(key, cell)| {
+            cell.register.versions().iter().map(move |version| {
+                let value =
+                    version.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+                Item::new(format!("{key} = {value} ({}, time {})", version.dot, version.stamp.time))
+            })
+        });
+        let shown =
+            durable.cells.iter().map(|(key, cell)| Item::new(format!("{key} = {}", cell.shown())));
+        Description::default()
+            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with(
+                "has updates",
+                durable.delivered.to_string().replace("-1,", ",").replace("-1}", "}"),
+            )
+            .with_items("versions", versions)
+            .with_items("shows", shown)
+    }
+
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
         let mut told = doubt_change::<Self>(before, after, "updates");
         for (key, cell) in after.durable.cells.iter() {
@@ -91,11 +123,27 @@ impl Narrate for Convergent {
         if property != NO_WRITE_GIVES_WAY_UNSEEN.name {
             return holdfast_cluster::calm::violation(property, view);
         }
-        let key = view.running().find_map(|(_, replica)| {
+        let (id, replica, dot, key) = view.running().find_map(|(id, replica)| {
             let mut writes = applied_writes(view, replica);
-            writes.find(|(dot, key)| !gives_way_knowingly(replica, *dot, key)).map(|(_, key)| key)
+            let lost = writes.find(|(dot, key)| !gives_way_knowingly(replica, *dot, key));
+            lost.map(|(dot, key)| (id, replica, dot, key))
         })?;
-        let what = format!("Lost: a write of {key} gave way to one whose replica had not seen it");
+        let versions =
+            |of: &Replica| of.durable.cells.get(key).map(|cell| cell.register.versions().to_vec());
+        let written = |version: &Version| match &version.value {
+            Some(value) => {
+                format!("{key} = {value} ({}, time {})", version.dot, version.stamp.time)
+            }
+            None => format!("the deletion of {key} ({}, time {})", version.dot, version.stamp.time),
+        };
+        let mut all = view.running().filter_map(|(_, other)| versions(other)).flatten();
+        let lost = all.find(|version| version.dot == dot);
+        let lost = lost.map_or_else(|| format!("a write of {key} ({dot})"), |it| written(&it));
+        let kept = versions(replica).and_then(|kept| kept.first().map(written));
+        let what = format!(
+            "Lost: at {id}, {lost} gave way to {}, whose replica had not seen it",
+            kept.as_deref().unwrap_or("a write")
+        );
         let why = "of two concurrent writes, one replaces the other";
         Some(Violation { what, why: Some(why.to_owned()) })
     }

@@ -18,14 +18,10 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
             });
             policy.merges_once() && told.delivered.is_subset(delivered) && are_known
         }
-        // The updates that it asks for may be made later.
-        (Message::Have(_), Propagation::Events) => false,
-        // It is answered.
-        (Message::Recover { .. }, _) => false,
         (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
-        // The rights that it asks for may be added later.
-        (Message::Want(_), Propagation::Events | Propagation::States) => false,
         (Message::State(_), Propagation::Events)
         | (Message::Events(_) | Message::Have(_), Propagation::States) => true,
+        // A message that is not named above is never obsolete, so a new one needs no line here.
+        _ => false,
     }
 }

@@ -2,9 +2,11 @@
 
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::{Change, Entry};
-use crate::{HomeRegion, Message, Record, Replica, Timer};
+use crate::{Durable, HomeRegion, Message, Record, Replica, Timer};
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_cluster::{
+    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
+};
 use holdfast_contract::vocabulary::Key;
 
 impl Narrate for HomeRegion {
@@ -41,6 +43,29 @@ impl Narrate for HomeRegion {
             Timer::Gossip => "sends its progress".to_owned(),
             Timer::Silence(region) => format!("suspects {region}"),
         }
+    }
+
+    fn describe(&self, replica: &Replica) -> Description {
+        let suspected = Some(replica.suspected).filter(|suspected| !suspected.is_empty());
+        Description::default()
+            .with_some("suspects", suspected)
+            .and(self.describe_durable(&replica.durable))
+    }
+
+    fn describe_durable(&self, durable: &Durable) -> Description {
+        let homes = durable.records.iter().map(|(key, record)| {
+            Item::new(format!("{key} at {}", record.home)).of_epoch(record.epoch.0)
+        });
+        let versions = durable.records.iter().flat_map(|(key, record)| {
+            record.versions.iter().map(move |(stamp, value)| {
+                let value = value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+                Item::new(format!("{key} = {value} (time {stamp})")).of_epoch(stamp.epoch.0)
+            })
+        });
+        Description::default()
+            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_items("homes", homes)
+            .with_items("versions", versions)
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {

@@ -16,14 +16,10 @@ pub(crate) fn is_obsolete(
             let is_sign_of_life = policy.disaster == Disaster::TakeOver;
             !is_sign_of_life && entries.iter().all(|entry| entry.number <= applied)
         }
-        // The entries that it asks for may be made later.
-        Message::Have { .. } => false,
-        // It is answered.
-        Message::Recover { .. } => false,
         Message::Recovered { nonce, .. } => {
             policy.disaster == Disaster::Wait && receiver.durable.doubt != Some(*nonce)
         }
-        // Its client may still wait.
-        Message::Forward { .. } | Message::Answer { .. } => false,
+        // A message that is not named above is never obsolete, so a new one needs no line here.
+        _ => false,
     }
 }

@@ -2,9 +2,12 @@
 
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::Cell;
-use crate::{Locking, Message, Replica, Timer};
+use crate::{Durable, Locking, Message, Replica, Timer, Transaction};
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{Narrate, Property, Subject, View, Violation, derived_kinds};
+use holdfast_cluster::{
+    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
+};
+use holdfast_contract::vocabulary::ReplicaId;
 
 impl Narrate for Locking {
     derived_kinds!();
@@ -50,6 +53,57 @@ impl Narrate for Locking {
         }
     }
 
+    fn describe(&self, replica: &Replica) -> Description {
+        let pending = replica.pending.iter().map(|(transaction, pending)| {
+            Item::new(format!("{}: {}", short(transaction), pending.request.operation))
+                .tentative(true)
+        });
+        let locks = replica
+            .locks
+            .iter()
+            .map(|(key, lock)| Item::new(format!("{key} for {}", short(&lock.holder))));
+        let waiting = replica.waiting.iter().flat_map(|(key, queue)| {
+            queue
+                .iter()
+                .map(move |it| Item::new(format!("{} waits for {key}", short(it))).tentative(true))
+        });
+        Description::default()
+            .with_items("coordinates", pending)
+            .with_items("locks", locks.chain(waiting))
+            .and(self.describe_durable(&replica.durable))
+    }
+
+    fn describe_durable(&self, durable: &Durable) -> Description {
+        let prepared = durable.prepared.iter().map(|(key, prepared)| {
+            let value =
+                prepared.change.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
+            Item::new(format!("{key} = {value} for {}", short(&prepared.transaction)))
+                .tentative(true)
+        });
+        let held = durable
+            .cells
+            .iter()
+            .filter_map(|(key, cell)| Some(Item::new(format!("{key} = {}", cell.value.as_ref()?))));
+        Description::default()
+            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_items("committed", durable.decided.iter().map(|(it, _)| Item::new(short(it))))
+            .with_items("prepared", prepared)
+            .with_items("holds", held)
+    }
+
+    fn refusal(
+        &self,
+        _: &Replica,
+        _: ReplicaId,
+        message: &Message,
+        after: &Replica,
+    ) -> Option<String> {
+        let Message::Lock(transaction, key) = message else { return None };
+        let prepared = after.durable.prepared.get(key).map(|prepared| prepared.transaction);
+        let holder = prepared.or(after.locks.get(key).map(|lock| lock.holder))?;
+        (holder != *transaction).then(|| format!("does not grant it: {holder} holds {key}"))
+    }
+
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
         let mut told = doubt_change::<Self>(before, after, "promises");
         for (key, cell) in after.durable.cells.iter() {
@@ -77,4 +131,9 @@ impl Narrate for Locking {
         }
         told
     }
+}
+
+/// A transaction by its time and its coordinator.
+fn short(transaction: &Transaction) -> String {
+    format!("{} of {}", transaction.time, transaction.coordinator)
 }

@@ -13,11 +13,7 @@ pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
         Message::Disregarded(nonce) | Message::Recovered(nonce, _) => {
             receiver.durable.doubt != Some(*nonce)
         }
-        Message::Disregard(_) | Message::Recover(_) => false,
-        // They are answered, or end a transaction that may begin again.
-        Message::Lock(..)
-        | Message::Prepare { .. }
-        | Message::Decided { .. }
-        | Message::Inquire(..) => false,
+        // A message that is not named above is never obsolete, so a new one needs no line here.
+        _ => false,
     }
 }

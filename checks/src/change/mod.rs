@@ -1,0 +1,14 @@
+//! What a change to a protocol did: the parts of `check` that read and write the sources, and compare with earlier results.
+
+mod accept;
+mod counts;
+mod order;
+mod row;
+mod since;
+mod sources;
+
+pub(crate) use accept::accept;
+pub(crate) use counts::Counts;
+pub(crate) use order::Order;
+pub(crate) use since::{compared, results_of};
+pub(crate) use sources::Sources;

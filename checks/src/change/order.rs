@@ -1,0 +1,195 @@
+//! Bad news first: the order in which scenarios are explored, and what is said before all are. No result depends on it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+
+use super::{Counts, Sources};
+use crate::catalog::{Entry, Family, program};
+use crate::changed::Changed;
+use crate::explore::{Cause, Storage, Ticket};
+use crate::limits::{Limits, explore_storing};
+use crate::report::differences::{Difference, Gravity};
+use crate::report::{Outcome, happened};
+use crate::schedule::Observer;
+use crate::units::thousands;
+use crate::verdict::{Judgement, Status};
+
+/// The file with the scenarios that have failed when they were last explored, one in each line.
+const FAILED: &str = "failed";
+
+/// What is known before a run.
+pub(crate) struct Order<'a> {
+    sources: Option<&'a Sources>,
+    counts: &'a Counts,
+    /// The families whose packages differ from the last commit.
+    edited: Vec<&'static str>,
+    failed: BTreeSet<String>,
+    /// The scenarios that have exploded, and were stopped so that others need not wait.
+    postponed: BTreeSet<&'static str>,
+}
+
+impl<'a> Order<'a> {
+    pub(crate) fn new(
+        sources: Option<&'a Sources>,
+        counts: &'a Counts,
+        families: &[&Family],
+    ) -> Self {
+        let edited = sources.filter(|_| families.len() > 1).and_then(|sources| {
+            let changed = Changed::below(&sources.root).ok()?;
+            let is_edited = |family: &&&Family| {
+                let first = family.sections.first().and_then(|section| section.entries.first());
+                first
+                    .and_then(|it| sources.row(it))
+                    .is_some_and(|(file, ..)| changed.touches(sources.package(file)))
+            };
+            Some(families.iter().filter(is_edited).map(|family| family.name).collect())
+        });
+        let failed =
+            sources.and_then(|sources| fs::read_to_string(sources.scratch().join(FAILED)).ok());
+        let failed = failed.unwrap_or_default().lines().map(str::to_owned).collect();
+        Self {
+            sources,
+            counts,
+            edited: edited.unwrap_or_default(),
+            failed,
+            postponed: BTreeSet::new(),
+        }
+    }
+
+    pub(crate) fn is_edited(&self, family: &str) -> bool {
+        self.edited.contains(&family)
+    }
+
+    /// Explores `entries`: edited families first; in each family what failed last time, then from small to large. The
+    /// outcomes are in the order of `entries`. With `is_told`, findings go to standard error at once.
+    pub(crate) fn explore<'e>(
+        &mut self,
+        entries: &[&'e Entry],
+        (limits, fail_fast, storage): (&Limits, bool, Storage),
+        is_told: bool,
+    ) -> Vec<Outcome<'e>> {
+        let places: BTreeMap<_, _> =
+            entries.iter().enumerate().map(|(at, it)| (it.name, at)).collect();
+        let mut ordered = entries.to_vec();
+        ordered.sort_by_cached_key(|entry| {
+            let family = entries.iter().position(|first| first.family == entry.family);
+            (
+                !self.is_edited(entry.family),
+                family,
+                !self.failed.contains(entry.name),
+                self.counts.expected(entry),
+            )
+        });
+        let mut news = News {
+            order: self,
+            entries: &ordered,
+            is_told,
+            told: BTreeSet::new(),
+            statuses: BTreeMap::new(),
+        };
+        let mut outcomes = explore_storing(ordered.clone(), limits, fail_fast, storage, &mut news);
+        outcomes.sort_by_key(|outcome| places[outcome.entry.name]);
+        outcomes
+    }
+
+    /// Explores the postponed scenarios among `outcomes` again, within the usual limits.
+    pub(crate) fn catch_up(
+        &self,
+        outcomes: &mut [Outcome<'_>],
+        (limits, fail_fast, storage): (&Limits, bool, Storage),
+    ) {
+        let is_postponed = |it: &&mut Outcome<'_>| {
+            self.postponed.contains(it.entry.name) && it.judgement.truncated().is_some()
+        };
+        let mut postponed: Vec<_> = outcomes.iter_mut().filter(is_postponed).collect();
+        postponed.sort_by_key(|outcome| self.counts.expected(outcome.entry));
+        let entries = postponed.iter().map(|outcome| outcome.entry).collect();
+        for (first, again) in
+            postponed.into_iter().zip(explore_storing(entries, limits, fail_fast, storage, &mut ()))
+        {
+            // After Ctrl-C, the first search has seen more.
+            if again.judgement.exploration.states >= first.judgement.exploration.states {
+                *first = again;
+            }
+        }
+    }
+
+    /// Notes for the next run which scenarios have failed.
+    pub(crate) fn remember(&self, outcomes: &[Outcome<'_>]) {
+        let mut failed = self.failed.clone();
+        for Outcome { entry, judgement } in outcomes {
+            match judgement.status() {
+                Status::Fine => _ = failed.remove(entry.name),
+                Status::Differs | Status::Panicked => _ = failed.insert(entry.name.to_owned()),
+                Status::Truncated => {}
+            }
+        }
+        if let Some(folder) = self.sources.map(Sources::scratch).filter(|_| failed != self.failed) {
+            let text: String = failed.into_iter().map(|name| name + "\n").collect();
+            // Ignored: only the order of the next run depends on it.
+            let _ = fs::create_dir_all(&folder).and_then(|()| fs::write(folder.join(FAILED), text));
+        }
+    }
+}
+
+/// What has been said during a run.
+struct News<'a, 'o> {
+    order: &'a mut Order<'o>,
+    entries: &'a [&'a Entry],
+    is_told: bool,
+    /// By family: the broken properties, and "" for an explosion.
+    told: BTreeSet<(&'static str, String)>,
+    /// By family.
+    statuses: BTreeMap<&'static str, Vec<Status>>,
+}
+
+impl Observer for News<'_, '_> {
+    fn running(&mut self, job: usize, ticket: &Ticket) {
+        let entry = self.entries[job];
+        if self.entries.len() > 1
+            && !ticket.is_stopped()
+            && self.order.counts.has_exploded(entry, ticket.states())
+        {
+            self.order.postponed.insert(entry.name);
+            ticket.stop(Cause::Time);
+        }
+    }
+
+    fn finished(&mut self, job: usize, judgement: &Judgement) -> Vec<String> {
+        let (entry, mut lines) = (self.entries[job], Vec::new());
+        if !self.is_told {
+            return lines;
+        }
+        let mut differences = Difference::all(entry, judgement);
+        differences.sort_by_key(|it| it.gravity);
+        for it in differences.iter().filter(|it| it.gravity <= Gravity::Rule) {
+            if self.told.insert((entry.family, it.name.to_owned())) {
+                let what = it
+                    .judged
+                    .map_or(it.name.to_owned(), |judged| happened(&judged.statement, it.trace));
+                lines.push(format!(
+                    "✗ {}. {what}\n    {} explore {}",
+                    it.gravity.heading(),
+                    program(),
+                    it.address()
+                ));
+            }
+        }
+        if let Some(explosion) = self.order.counts.explosion(entry, judgement)
+            && self.told.insert((entry.family, String::new()))
+        {
+            lines.push(format!("{explosion} Such searches are finished last."));
+        }
+        let statuses = self.statuses.entry(entry.family).or_default();
+        statuses.push(judgement.status());
+        if statuses.len() == self.entries.iter().filter(|it| it.family == entry.family).count() {
+            let count = |wanted| statuses.iter().filter(|status| **status == wanted).count();
+            let open = Some(count(Status::Truncated)).filter(|open| *open > 0);
+            let open =
+                open.map_or_else(String::new, |open| format!(", {} not decided", thousands(open)));
+            let (fine, all) = (thousands(count(Status::Fine)), thousands(statuses.len()));
+            lines.push(format!("{}: {fine} of {all} scenarios as claimed{open}", entry.family));
+        }
+        lines
+    }
+}

@@ -1,0 +1,93 @@
+//! The sources of this program, where it is run among them.
+
+use std::cell::OnceCell;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use super::row::Row;
+use crate::catalog::{Entry, is_own};
+use crate::error::Failure;
+
+/// What this project records, below its root.
+const RECORDED: &str = "checks/recorded";
+
+/// A checkout of this project, or the package of a protocol from outside.
+pub(crate) struct Sources {
+    pub(super) root: PathBuf,
+    /// The files that may have claims, each with its path below the root and its text.
+    tables: OnceCell<Vec<(PathBuf, String)>>,
+}
+
+impl Sources {
+    /// The nearest folder with a Cargo.lock, from this one upwards, if it has the sources.
+    pub(crate) fn nearest() -> Result<Self, Failure> {
+        let here = env::current_dir().map_err(Failure::while_doing("finding this folder"))?;
+        let root = here.ancestors().find(|folder| folder.join("Cargo.lock").is_file());
+        let root =
+            root.filter(|root| is_own() || root.join(RECORDED).is_dir()).ok_or_else(|| {
+                Failure::Usage(format!(
+                    "{} is not among the sources of this program",
+                    here.display()
+                ))
+            })?;
+        Ok(Self { root: root.to_owned(), tables: OnceCell::new() })
+    }
+
+    /// The file and line of a scenario's row.
+    pub(crate) fn place(&self, entry: &Entry) -> Option<String> {
+        let (file, _, row) = self.row(entry)?;
+        Some(format!("{}:{}", file.display(), row.line))
+    }
+
+    /// The row of a scenario, with its file and the text of that.
+    pub(super) fn row(&self, entry: &Entry) -> Option<(&Path, &str, Row)> {
+        let quoted = format!("{:?}", entry.name);
+        let mut naming = self.tables().iter().filter(|(_, text)| text.contains(&quoted));
+        naming.find_map(|(file, text)| {
+            Some((file.as_path(), text.as_str(), Row::find(text, &quoted)?))
+        })
+    }
+
+    /// The folder of the package that has `file`. Both are below the root.
+    pub(super) fn package<'a>(&self, file: &'a Path) -> &'a Path {
+        let is_package = |folder: &&Path| self.root.join(folder).join("Cargo.toml").is_file();
+        file.ancestors().find(is_package).unwrap_or(file)
+    }
+
+    pub(super) fn tables(&self) -> &[(PathBuf, String)] {
+        self.tables.get_or_init(|| {
+            let mut tables = Vec::new();
+            self.gather(Path::new(if is_own() { "" } else { "models" }), &mut tables);
+            tables.sort();
+            tables
+        })
+    }
+
+    /// What cannot be read is left out: its rows are then reported as not found.
+    fn gather(&self, folder: &Path, tables: &mut Vec<(PathBuf, String)>) {
+        for found in fs::read_dir(self.root.join(folder)).into_iter().flatten().flatten() {
+            let (name, path) = (found.file_name(), folder.join(found.file_name()));
+            if found.file_type().is_ok_and(|it| it.is_dir()) {
+                if name != "target" && !name.as_encoded_bytes().starts_with(b".") {
+                    self.gather(&path, tables);
+                }
+            } else if path.extension().is_some_and(|it| it == "rs")
+                && let Ok(text) = fs::read_to_string(found.path())
+                && (text.contains("scenarios!") || text.contains("claims!"))
+            {
+                tables.push((path, text));
+            }
+        }
+    }
+
+    /// The file with the numbers of states, below the root.
+    pub(super) fn counts() -> PathBuf {
+        Path::new(if is_own() { "" } else { RECORDED }).join("states.tsv")
+    }
+
+    /// A folder for what is not committed, in that of Cargo.
+    pub(super) fn scratch(&self) -> PathBuf {
+        let target = env::var_os("CARGO_TARGET_DIR").and_then(|it| std::path::absolute(it).ok());
+        target.unwrap_or_else(|| self.root.join("target")).join("holdfast")
+    }
+}

@@ -1,0 +1,225 @@
+//! The server of `explore`, on this machine only.
+//!
+//! ```text
+//! browser ──► this server ──► Stateright's Explorer     its page; states and successors, at /.states and /.status
+//!                         ──► the search                 verdicts, and shortest ways from a state
+//! ```
+//!
+//! Stateright's page takes a property for kept wherever its own search has no discovery, and that search has not begun when
+//! the page opens. So its answers pass through here, and get the truth about each state. A request names its world by the
+//! query `scenario`, or by that of the page that sends it; without one it means the world of the command line.
+
+mod model;
+mod plain;
+mod world;
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use serde_json::Value;
+use tiny_http::{Header, Method, Request, Response, Server};
+
+use crate::catalog::{Family, entries, families, find};
+use crate::error::Failure;
+use crate::explore::interrupt;
+use crate::limits::{Limits, nearest};
+use crate::report::html::list;
+use crate::report::html::trace::{Exhibit, Source, film, spelt};
+use crate::report::{known_for, marked};
+use world::World;
+
+/// The usual port.
+pub(crate) const PORT: u16 = 3000;
+
+/// Files in `./ui` that Stateright would serve instead of its own.
+const SHADOWED: [&str; 4] = ["index.htm", "app.css", "app.js", "knockout-3.5.0.js"];
+
+const HTML: &str = "text/html; charset=utf-8";
+const JSON: &str = "application/json";
+
+/// A server that does not answer yet.
+pub(crate) struct Explorer {
+    listener: TcpListener,
+    port: u16,
+}
+
+/// A type of content, and the content.
+type Answer = (&'static str, String);
+
+/// What the threads of a server share.
+struct Worlds {
+    families: Vec<Family>,
+    limits: Limits,
+    first: Option<Arc<World>>,
+    /// By scenario and property.
+    opened: Mutex<BTreeMap<(String, String), Arc<World>>>,
+}
+
+/// Serves `exhibit` at the usual port, or else at any, until the process ends.
+pub(crate) fn open(exhibit: Exhibit, out: &mut dyn Write) -> Failure {
+    match Explorer::bind(PORT).or_else(|_| Explorer::bind(0)) {
+        Ok(explorer) => explorer.serve(Some(exhibit), false, Limits::default(), out),
+        Err(failure) => failure,
+    }
+}
+
+impl Explorer {
+    /// Opens `port`, or any free one for 0. Before a search, so that a port that is taken fails at once.
+    pub(crate) fn bind(port: u16) -> Result<Self, Failure> {
+        if let Some(file) = SHADOWED.iter().find(|file| Path::new("ui").join(file).exists()) {
+            let said = format!("./ui/{file} would replace the Explorer's own: start elsewhere");
+            return Err(Failure::Usage(said));
+        }
+        let bound = TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+            .and_then(|listener| Ok(Self { port: listener.local_addr()?.port(), listener }));
+        bound.map_err(Failure::while_doing(format!("opening port {port}")))
+    }
+
+    /// Prints the address of `exhibit`, or of the list of scenarios, and serves until the process ends.
+    pub(crate) fn serve(
+        self,
+        exhibit: Option<Exhibit>,
+        is_plain: bool,
+        limits: Limits,
+        out: &mut dyn Write,
+    ) -> Failure {
+        let mut address = format!("http://127.0.0.1:{}/", self.port);
+        let mut said = "All scenarios".to_owned();
+        if let Some(exhibit) = &exhibit {
+            address += &format!(
+                "{}#/steps/{}",
+                if is_plain { "plain" } else { "" },
+                spelt(exhibit.path())
+            );
+            said = exhibit.findings.first().map_or_else(String::new, |it| match &it.trace {
+                Some(trace) => format!(
+                    "{}: {}\n{}",
+                    it.statement.name,
+                    it.finding,
+                    marked(&it.statement, Some(trace))
+                ),
+                None => format!(
+                    "{}: {}. No trace was found, so this is the first state",
+                    it.statement.name, it.finding
+                ),
+            });
+        }
+        if let Err(error) =
+            writeln!(out, "{said}\n{address}\nCtrl-C ends it.").and_then(|()| out.flush())
+        {
+            return error.into();
+        }
+        interrupt::end_process();
+        let first = exhibit.map(|exhibit| World::open(exhibit, limits));
+        let worlds = Worlds { families: families(), limits, first, opened: Mutex::default() };
+        let server = match Server::from_listener(self.listener, None) {
+            Ok(server) => server,
+            Err(error) => return Failure::Usage(format!("port {}: {error}", self.port)),
+        };
+        std::thread::scope(|scope| {
+            for request in server.incoming_requests() {
+                scope.spawn(|| worlds.respond(request));
+            }
+        });
+        Failure::Usage(format!("port {}: the server has ended", self.port))
+    }
+}
+
+impl Worlds {
+    fn respond(&self, request: Request) {
+        let (code, (kind, content)) = match self.answer(&request) {
+            Ok(answer) => (200, answer),
+            Err(why) => (404, ("text/plain; charset=utf-8", why)),
+        };
+        let mut response = Response::from_string(content).with_status_code(code);
+        for (name, value) in [
+            ("Content-Type", kind),
+            ("X-Content-Type-Options", "nosniff"),
+            ("Cache-Control", "no-store"),
+        ] {
+            Header::from_bytes(name, value)
+                .into_iter()
+                .for_each(|header| response.add_header(header));
+        }
+        // Ignored: the browser has gone on.
+        let _ = request.respond(response);
+    }
+
+    fn answer(&self, request: &Request) -> Result<Answer, String> {
+        let header = |name: &'static str| {
+            request.headers().iter().find(|it| it.field.equiv(name)).map(|it| it.value.as_str())
+        };
+        // A page from elsewhere can reach this port under a name of its own.
+        let host = header("Host").map(|host| host.rsplit_once(':').map_or(host, |(name, _)| name));
+        if host.is_some_and(|host| !["127.0.0.1", "localhost"].contains(&host)) {
+            return Err("this server answers as 127.0.0.1 or localhost".to_owned());
+        }
+        let (place, query) = request.url().split_once('?').unwrap_or((request.url(), ""));
+        let is_page = ["/", "/plain", "/list"].contains(&place);
+        let referred = header("Referer")
+            .and_then(|page| page.split_once('?'))
+            .filter(|_| query.is_empty() && !is_page);
+        let world = self.world(referred.map_or(query, |(_, query)| query))?;
+        let Some(world) = world.filter(|_| place != "/list") else {
+            let all: Vec<_> = entries(&self.families).collect();
+            return if is_page {
+                Ok((HTML, list(&all)))
+            } else {
+                Err("no scenario is open".to_owned())
+            };
+        };
+        let (room, rest) = place
+            .get(1..)
+            .unwrap_or_default()
+            .split_once('/')
+            .unwrap_or((place.get(1..).unwrap_or_default(), ""));
+        let json = |value: Value| (JSON, value.to_string());
+        match (request.method(), room) {
+            (Method::Get, "") => Ok((HTML, world.exhibit.page(Source::Server))),
+            (Method::Get, ".film") => Ok(json(film(&world.film(&indices(rest)?)?))),
+            (Method::Get, ".picture") => Ok(("image/svg+xml", world.picture(&indices(rest)?)?)),
+            (Method::Post, ".search") => match indices(rest)?.split_first() {
+                Some((property, path)) => world.search(*property, path).map(json),
+                None => Err("no property is named".to_owned()),
+            },
+            (Method::Get, ".states") => plain::states(&world, &indices(rest)?).map(json),
+            (Method::Get, ".status") => Ok(json(plain::status(&world))),
+            // The search has been running since the page asked for its status, and has limits.
+            (Method::Post, ".runtocompletion") => Ok(json(Value::Null)),
+            (Method::Get, "plain") => Ok((HTML, world.forward("/")?)),
+            (Method::Get, "app.css") => Ok(("text/css", world.forward(place)?)),
+            (Method::Get, "app.js" | "knockout-3.5.0.js") => {
+                Ok(("text/javascript; charset=utf-8", world.forward(place)?))
+            }
+            _ => Err(format!("there is nothing at {place}")),
+        }
+    }
+
+    /// The world that a query names. It is searched when it is first asked for.
+    fn world(&self, query: &str) -> Result<Option<Arc<World>>, String> {
+        let value = |name: &str| {
+            query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+        };
+        let Some(scenario) = value("scenario") else { return Ok(self.first.clone()) };
+        let key = (scenario.to_owned(), value("property").unwrap_or_default().to_owned());
+        let opened = || self.opened.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(world) = opened().get(&key) {
+            return Ok(Some(Arc::clone(world)));
+        }
+        let entry = find(&self.families, scenario).map_err(|failure| failure.to_string())?;
+        let property = value("property").map_or(Ok(known_for(entry)), |name| entry.property(name));
+        let property = property.map_err(|failure| failure.to_string())?;
+        let judged = nearest(entry, property, &self.limits).judged.swap_remove(property);
+        let world = World::open(Exhibit::of(entry, vec![judged]), self.limits);
+        Ok(Some(Arc::clone(opened().entry(key).or_insert(world))))
+    }
+}
+
+fn indices(text: &str) -> Result<Vec<usize>, String> {
+    text.split_terminator('/')
+        .map(|index| index.parse().map_err(|_| format!("{text} is no path")))
+        .collect()
+}

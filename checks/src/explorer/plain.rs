@@ -1,0 +1,89 @@
+//! The answers of Stateright's Explorer, with the truth about properties.
+//!
+//! Its page gets a property as an expectation, a name and the path to a discovery. It calls the property violated or reached at the
+//! end of that path, points there from the states before, and calls it kept in all others.
+
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+
+use super::world::{World, no_path};
+use crate::report::html::trace::spelt;
+use crate::verdict::{Judged, Kind, Statement};
+
+/// The steps after `path`, each with the properties of the state that it leads to.
+pub(super) fn states(world: &World, path: &[usize]) -> Result<Value, String> {
+    // The Explorer would panic on some paths that do not exist.
+    let choices = if path.is_empty() {
+        Arc::default()
+    } else {
+        world.paths.choices(path).ok_or_else(|| no_path(path))?
+    };
+    let steps = world.forward(&format!("/.states/{}", spelt(path)))?;
+    let mut steps: Vec<Value> = serde_json::from_str(&steps).map_err(|error| error.to_string())?;
+    for (index, step) in steps.iter_mut().enumerate() {
+        let after = [path, &[index]].concat();
+        let has_effect = step.get("state").is_some();
+        step["properties"] = if has_effect { in_state(world, &after) } else { json!([]) };
+        if let Some(choice) = choices.get(index) {
+            step["headline"] = choice.headline.as_str().into();
+            step["details"] = choice.details.clone().into();
+            step["fault"] = choice.is_fault.into();
+        }
+    }
+    Ok(steps.into())
+}
+
+fn in_state(world: &World, path: &[usize]) -> Value {
+    let Some(frame) = world.paths.frame(path) else { return json!([]) };
+    let judged = world.exhibit.case.statements.iter().zip(&frame.truths);
+    let told = judged.filter_map(|(statement, is_true)| {
+        let ahead =
+            known(&world.exhibit.findings, statement).filter(|known| known.starts_with(path));
+        let discovery = match statement.kind {
+            // No single state keeps it.
+            Kind::Liveness => Some(ahead?),
+            kind if *is_true == (kind == Kind::Witness) => Some(path),
+            Kind::Guarantee | Kind::Invariant | Kind::Witness | Kind::Foundation => ahead,
+        };
+        Some(property(statement, discovery))
+    });
+    told.collect()
+}
+
+/// The verdicts about all states. A property without a discovery counts as kept only after a search that was exhausted.
+pub(super) fn status(world: &Arc<World>) -> Value {
+    let (exhibit, complete) = (&world.exhibit, world.complete());
+    let properties = exhibit.case.statements.iter().map(|statement| {
+        let by_all = || known(&complete?.judged, statement);
+        property(statement, known(&exhibit.findings, statement).or_else(by_all))
+    });
+    let exploration = complete.map(|it| &it.exploration);
+    let progress = complete.map_or(Some("searching".to_owned()), |it| {
+        Some(format!("not decided: {}", it.truncated()?))
+    });
+    let is_decided = |it: &Judged| it.finding != crate::verdict::Finding::Undecided;
+    json!({
+        "model": format!("{}: {}", exhibit.case.name, exhibit.question),
+        "done": complete.is_some_and(|it| it.judged.iter().all(is_decided)),
+        "state_count": exploration.and_then(|it| it.generated).unwrap_or_default(),
+        "unique_state_count": exploration.map_or(0, |it| it.states),
+        "max_depth": exploration.and_then(|it| it.depth).unwrap_or_default(),
+        "properties": properties.collect::<Value>(),
+        "recent_path": progress,
+    })
+}
+
+/// The path to the violation or witness of `statement`, if it is among the `findings`.
+fn known<'a>(findings: &'a [Judged], statement: &Statement) -> Option<&'a [usize]> {
+    Some(&findings.iter().find(|it| it.statement.name == statement.name)?.trace.as_ref()?.path)
+}
+
+fn property(statement: &Statement, discovery: Option<&[usize]>) -> Value {
+    let expectation = match statement.kind {
+        Kind::Witness => "Sometimes",
+        Kind::Liveness => "Eventually",
+        Kind::Guarantee | Kind::Invariant | Kind::Foundation => "Always",
+    };
+    json!([expectation, statement.name, discovery.map(spelt)])
+}

@@ -1,0 +1,198 @@
+//! The page of a trace. `explore` serves it, and `explain --html` and reports write it with its paths inside.
+
+use std::collections::BTreeMap;
+
+use holdfast_cluster::{Address, Arrow, Field, Film, Frame, Item, Story};
+use holdfast_text::escaped;
+use serde_json::{Value, json};
+
+use super::{tone, whole};
+use crate::catalog::{Case, Entry};
+use crate::describe::{clients, configuration, faults, network};
+use crate::explore::Trace;
+use crate::report::{marked, rule, steps_to};
+use crate::verdict::{Judged, Kind};
+
+const BODY: &str = include_str!("trace.html");
+const CSS: &str = include_str!("trace.css");
+const JS: &str = include_str!("trace.js");
+
+/// A cluster as a page shows it, with what searches have found in it.
+#[derive(Clone)]
+pub(crate) struct Exhibit {
+    pub(crate) case: Case,
+    pub(crate) question: String,
+    /// Its configuration and faults, with a name for each line.
+    pub(crate) situation: Vec<(&'static str, String)>,
+    /// The first one is shown when the page opens.
+    pub(crate) findings: Vec<Judged>,
+}
+
+/// Where a page gets its paths.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Source {
+    Server,
+    /// It has those of its findings.
+    File,
+    /// The same, beside a list of all scenarios.
+    Report,
+}
+
+impl Exhibit {
+    pub(crate) fn of(entry: &Entry, findings: Vec<Judged>) -> Self {
+        let situation = vec![
+            ("Configuration", configuration(&entry.settings)),
+            ("Faults, at most", faults(&entry.environment)),
+            ("Network", network(entry.environment.network).to_owned()),
+            ("Clients", clients(entry.clients).join(". ")),
+            ("Protocol", format!("{}: {}", entry.family, entry.section)),
+        ];
+        Self { case: entry.case(), question: entry.question.to_owned(), situation, findings }
+    }
+
+    /// The path that is shown first.
+    pub(crate) fn path(&self) -> &[usize] {
+        self.findings.first().and_then(|judged| judged.trace.as_ref()).map_or(&[0], |it| &it.path)
+    }
+
+    /// The whole page.
+    pub(crate) fn page(&self, source: Source) -> String {
+        let mut paths = vec![self.path()];
+        if source != Source::Server {
+            paths.extend(self.findings.iter().filter_map(|it| Some(&it.trace.as_ref()?.path[..])));
+        }
+        let films =
+            paths.into_iter().filter_map(|path| Some((spelt(path), self.case.cluster.film(path)?)));
+        let films: BTreeMap<_, _> = films.collect();
+        let story = films.values().next().map(|film| &film.story);
+        let participants = story.into_iter().flat_map(|story| &story.participants);
+        let properties = self.case.statements.iter().map(|statement| {
+            json!({ "name": statement.name, "kind": kind(statement.kind), "rule": rule(statement) })
+        });
+        let data = json!({
+            "name": self.case.name,
+            "question": self.question,
+            "situation": self.situation,
+            "participants": participants.map(|(_, title)| title).collect::<Vec<_>>(),
+            "properties": properties.collect::<Value>(),
+            "findings": self.findings.iter().map(|judged| self.finding(judged)).collect::<Value>(),
+            "shown": 0,
+            "films": films.iter().map(|(path, it)| (path.clone(), film(it))).collect::<Value>(),
+            "live": source == Source::Server,
+            "list": match source {
+                Source::Server => Some("/list"),
+                Source::File => None,
+                Source::Report => Some("index.html"),
+            },
+        });
+        let data = data.to_string().replace('<', "\\u003c");
+        let body = format!(
+            "{BODY}<noscript><pre>{}</pre></noscript>\n<script type=\"application/json\" id=\"data\">{data}</script>\n",
+            escaped(&self.as_text())
+        );
+        whole(&self.question, &body, (CSS, JS))
+    }
+
+    /// A finding, with its path if it has one.
+    pub(crate) fn finding(&self, judged: &Judged) -> Value {
+        let Judged { statement, finding, trace, .. } = judged;
+        let trace = trace.as_ref();
+        json!({
+            "property": self.case.statements.iter().position(|other| other.name == statement.name),
+            "verdict": finding.to_string(),
+            "tone": tone(*finding),
+            "told": trace.map(|_| marked(statement, trace)),
+            "path": trace.map(|trace| &trace.path),
+            "cycle": trace.map(|trace| trace.story.cycle),
+            "then": trace.and_then(Trace::ending),
+        })
+    }
+
+    /// The findings for readers without scripts.
+    fn as_text(&self) -> String {
+        let told = self.findings.iter().map(|Judged { statement, finding, trace, .. }| {
+            let steps = trace.as_ref().map(|it| steps_to(it, &marked(statement, Some(it))));
+            format!("{}: {finding}\n{}", statement.name, steps.unwrap_or_default())
+        });
+        told.collect()
+    }
+}
+
+/// A path as it stands in an address.
+pub(crate) fn spelt(path: &[usize]) -> String {
+    path.iter().map(usize::to_string).collect::<Vec<_>>().join("/")
+}
+
+pub(crate) fn film(Film { story, frames, prepared, .. }: &Film) -> Value {
+    let steps = story.moments.iter().map(|moment| {
+        json!({
+            "headline": moment.headline,
+            "changes": moment.changes,
+            "sends": moment.sends,
+            "place": moment.place.map(|place| story.column(place)),
+            "arrow": moment.arrow.as_ref().map(|it| arrow(story, it)),
+        })
+    });
+    json!({
+        "prepared": prepared,
+        "columns": columns(frames),
+        "steps": steps.collect::<Value>(),
+        "frames": frames.iter().map(|it| frame(story, it)).collect::<Value>(),
+    })
+}
+
+/// The fields that have a value in any frame, each before those that follow it there.
+fn columns(frames: &[Frame]) -> Vec<&str> {
+    let mut all: Vec<&str> = Vec::new();
+    for names in frames.iter().map(Frame::columns) {
+        let mut next = all.len();
+        for name in names.into_iter().rev() {
+            next = all.iter().position(|known| *known == name).unwrap_or_else(|| {
+                all.insert(next, name);
+                next
+            });
+        }
+    }
+    all
+}
+
+fn frame(story: &Story, frame: &Frame) -> Value {
+    let replicas = frame.replicas.iter().map(|row| {
+        let fields = row.description.fields().filter(|(_, it)| !it.is_empty());
+        let fields = fields.map(|(name, it)| (name.to_owned(), field(it)));
+        json!({ "title": row.title, "down": row.is_down, "fields": fields.collect::<Value>() })
+    });
+    let violations =
+        frame.violations.iter().map(|(at, what)| json!({ "property": at, "what": what }));
+    json!({
+        "replicas": replicas.collect::<Value>(),
+        "clients": frame.clients,
+        "flight": frame.in_flight.iter().map(|it| arrow(story, it)).collect::<Value>(),
+        "truths": frame.truths,
+        "violations": violations.collect::<Value>(),
+        "fault": frame.is_fault,
+    })
+}
+
+fn field(field: &Field) -> Value {
+    let item =
+        |it: &Item| json!({ "label": it.label(), "epoch": it.epoch, "tentative": it.is_tentative });
+    match field {
+        Field::Items(items) => items.iter().map(item).collect(),
+        text => text.to_string().into(),
+    }
+}
+
+fn arrow(story: &Story, Arrow { from, to, label, sent_after }: &Arrow) -> Value {
+    let lane = |address: &Address| story.column(*address);
+    json!({ "from": lane(from), "to": lane(to), "label": label, "sent": sent_after })
+}
+
+const fn kind(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Guarantee | Kind::Invariant => "safety",
+        Kind::Witness => "witness",
+        Kind::Liveness => "liveness",
+        Kind::Foundation => "foundation",
+    }
+}

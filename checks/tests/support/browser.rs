@@ -1,0 +1,211 @@
+//! `check explore` in headless Chromium, which is driven through its DevTools protocol on pipes.
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, ChildStdout, Command, Stdio};
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// Without a sandbox, which containers lack. It resolves no name, so it reaches this machine only.
+const FLAGS: &str = "--headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
+    --disable-component-update --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.0.1' \
+    --window-size=1280,720 --remote-debugging-pipe";
+
+/// A process and its output. Dropping it ends the process.
+struct Running(Child, BufReader<ChildStdout>);
+
+impl Running {
+    fn start(command: &mut Command) -> Self {
+        let mut child = command.stdout(Stdio::piped()).spawn().expect("it can be started");
+        let out = BufReader::new(child.stdout.take().expect("it was piped"));
+        Self(child, out)
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // Ignored: the process may have ended.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// A running `explore`.
+pub(crate) struct Served {
+    _process: Running,
+    /// The printed address, up to its port.
+    pub(crate) origin: String,
+    /// The steps in the printed address.
+    pub(crate) path: Vec<usize>,
+}
+
+impl Served {
+    pub(crate) fn start(explore: &mut Command) -> Self {
+        let mut process = Running::start(explore.args(["--port", "0"]));
+        let address =
+            (&mut process.1).lines().map_while(Result::ok).find(|it| it.starts_with("http://"));
+        let address = address.expect("it says where it serves");
+        let (origin, path) = address.split_once("/#/steps/").expect("the address leads to a step");
+        let path = path.split('/').map(|step| step.parse().expect("an index")).collect();
+        Self { _process: process, origin: origin.to_owned(), path }
+    }
+
+    /// The address of a page, so many steps before the end of the path.
+    pub(crate) fn address(&self, page: &str, before: usize) -> String {
+        let steps = self.path[..self.path.len() - before].iter().map(|step| format!("/{step}"));
+        format!("{}/{page}#/steps{}", self.origin, steps.collect::<String>())
+    }
+}
+
+/// A browser with one page.
+pub(crate) struct Browser {
+    process: Running,
+    session: Option<String>,
+    asked: u64,
+    _profile: tempfile::TempDir,
+}
+
+impl Browser {
+    /// `None`, and a line on the terminal, if there is no Chromium on `PATH`.
+    pub(crate) fn start() -> Option<Self> {
+        let runs = |name: &&str| {
+            Command::new(name).arg("--version").output().is_ok_and(|it| it.status.success())
+        };
+        let Some(name) = ["chromium", "chromium-browser", "google-chrome"].into_iter().find(runs)
+        else {
+            // Not `eprintln!`, which a passing test keeps to itself.
+            let _ = writeln!(
+                std::io::stderr(),
+                "no Chromium on PATH: the pages of `explore` are NOT tested"
+            );
+            return None;
+        };
+        let profile = tempfile::tempdir().expect("a temporary folder");
+        let mut shell = Command::new("sh");
+        shell.args([
+            "-c",
+            &format!("exec {name} {FLAGS} --user-data-dir=\"$0\" 3<&0 4>&1 >/dev/null 2>&1"),
+        ]);
+        let process = Running::start(shell.arg(profile.path()).stdin(Stdio::piped()));
+        let mut browser = Self { process, session: None, asked: 0, _profile: profile };
+        let page = browser.call("Target.createTarget", &json!({ "url": "about:blank" }));
+        let attached = browser.call(
+            "Target.attachToTarget",
+            &json!({ "targetId": page["targetId"], "flatten": true }),
+        );
+        browser.session = attached["sessionId"].as_str().map(str::to_owned);
+        Some(browser)
+    }
+
+    fn call(&mut self, method: &str, parameters: &Value) -> Value {
+        self.asked += 1;
+        let mut request = json!({ "id": self.asked, "method": method, "params": parameters });
+        if let Some(session) = &self.session {
+            request["sessionId"] = session.as_str().into();
+        }
+        write!(self.process.0.stdin.as_ref().expect("it was piped"), "{request}\0")
+            .expect("the browser listens");
+        let answers = (&mut self.process.1).split(0).map_while(Result::ok);
+        let mut answers =
+            answers.map(|it| serde_json::from_slice::<Value>(&it).expect("it speaks JSON"));
+        answers.find(|answer| answer["id"] == self.asked).expect("the browser answers")["result"]
+            .take()
+    }
+
+    pub(crate) fn open(&mut self, address: &str) {
+        for url in ["about:blank", address] {
+            self.call("Page.navigate", &json!({ "url": url }));
+        }
+    }
+
+    /// The value of a script, as soon as it has one that is true.
+    pub(crate) fn awaited(&mut self, script: &str) -> Value {
+        let begun = Instant::now();
+        loop {
+            let mut value = |script: &str| {
+                self.call("Runtime.evaluate", &json!({ "expression": script }))["result"]["value"]
+                    .take()
+            };
+            let found = value(&format!("({script}) || null"));
+            if !found.is_null() {
+                return found;
+            }
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "never true: {script}\n{}",
+                value("document.body.innerText")
+            );
+            std::thread::sleep(Duration::from_millis(20));
+        }
+    }
+
+    /// The text of the first element of a selector, as soon as it has `part`.
+    pub(crate) fn shows(&mut self, selector: &str, part: &str) -> String {
+        let text =
+            format!("document.querySelector({selector:?})?.innerText.replaceAll('\\u00a0', ' ')");
+        let found = self.awaited(&format!("{text}?.includes({part:?}) && {text}"));
+        found.as_str().expect("it is text").to_owned()
+    }
+
+    pub(crate) fn press(&mut self, key: &str) {
+        self.call("Input.dispatchKeyEvent", &json!({ "type": "keyDown", "key": key }));
+    }
+
+    /// Clicks the first button of a selector whose text `is_it`, a function in JavaScript.
+    pub(crate) fn click(&mut self, selector: &str, is_it: &str) {
+        let button = format!(
+            "[...document.querySelectorAll({selector:?})].find((it) => ({is_it})(it.innerText))"
+        );
+        self.awaited(&format!("{button} && ({button}.click(), true)"));
+    }
+
+    /// Checks the counterexample of `property`: on both pages its last state is violated, the one before is not, and another
+    /// branch can be taken.
+    pub(crate) fn assert_counterexample(&mut self, served: &Served, property: &str) {
+        let (row, steps) = (format!("[data-property={property}]"), served.path.len() - 1);
+        self.open(&served.address("", 0));
+        self.shows(&row, &format!("✗ {property}: violated"));
+        let finding = self.shows("#finding", property);
+        let happened = finding.lines().next().expect("it has a line");
+        assert!(
+            happened.starts_with("✗ ") && self.shows("#replicas", " 0").lines().count() > 1,
+            "{finding}"
+        );
+        self.press("ArrowLeft");
+        self.shows(&row, &format!("✓ {property}"));
+
+        let has_another = "[...document.querySelectorAll('#choices button')].some((it) => !it.innerText.startsWith('→'))";
+        for _ in 1..steps {
+            self.shows("#choices", "→");
+            if self.awaited(&format!("`${{{has_another}}}`")) == "true" {
+                break;
+            }
+            let when = self.shows("#when", "");
+            self.press("ArrowLeft");
+            self.awaited(&format!("document.querySelector('#when').innerText != {when:?}"));
+        }
+        self.click("#choices button", "(text) => !text.startsWith('→')");
+        self.shows("#finding", " path");
+        let branch = self.awaited("location.href");
+        assert!(
+            !served.address("", 0).starts_with(branch.as_str().expect("an address")),
+            "{branch}"
+        );
+
+        self.open(&served.address("plain", 0));
+        self.shows("body", &format!("Counterexample found: Always {property}"));
+        self.shows("body", happened);
+        self.open(&served.address("plain", 1));
+        assert!(!self.shows("body", &format!("Step {steps}: ")).contains(happened), "{happened}");
+    }
+}
+
+impl Drop for Browser {
+    fn drop(&mut self) {
+        // It ends with its pipe, and so do its helpers.
+        drop(self.process.0.stdin.take());
+        let _ = self.process.0.wait();
+    }
+}
