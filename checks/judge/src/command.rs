@@ -8,10 +8,11 @@ use clap::{Args, ValueEnum};
 use holdfast_text::duration;
 
 use crate::data::Data;
-use crate::formats::{Columns, Options, Relation};
+use crate::formats::{Columns, Meaning, Meanings, Means, Options, Relation, Source};
 use crate::guarantee::Guarantee;
+use crate::guesses::weigh;
 use crate::history::History;
-use crate::input::Unusable;
+use crate::input::{Limit, Unusable};
 use crate::judgement::{Judgement, Question, Verdict};
 use crate::value::Value;
 use crate::{formats, judge, report};
@@ -39,6 +40,11 @@ pub struct Judge {
     #[arg(long, value_name = "NAME=FIELD,…", default_value = "", hide_default_value = true)]
     columns: Columns,
 
+    /// The meaning of an error or a flag that the judge does not know: ok, failed, unknown, absent, if-absent or unlogged,
+    /// as in 'no rows=absent'. It may be given several times
+    #[arg(long, value_name = "WORD=MEANING")]
+    means: Vec<Means>,
+
     /// Whether several files are the logs of one run's clients [default: yes if their times of day overlap]
     #[arg(long, value_name = "YES|NO")]
     together: Option<YesNo>,
@@ -60,7 +66,7 @@ pub struct Judge {
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "60s")]
     time: Duration,
 
-    /// The memory limit of a search
+    /// The memory limit of a search. A history may have an eighth of it in bytes, and an entry for each KiB
     #[arg(long, value_name = "SIZE", value_parser = size, default_value = "4G")]
     memory: usize,
 }
@@ -88,10 +94,10 @@ impl Judge {
     ///
     /// If `out` cannot be written to. Files that cannot be used are named on standard error.
     pub fn run(&self, out: &mut dyn Write) -> io::Result<u8> {
-        if let Some(history) = self.joined() {
+        if let Some(source) = self.joined() {
             let names: Vec<String> =
                 self.files.iter().map(|file| file.display().to_string()).collect();
-            return match history.and_then(|history| self.judge(history)) {
+            return match source.and_then(|source| self.weighed(&source)) {
                 Ok((history, judgement)) => {
                     self.report(&names.join(", "), &history, &judgement, false, out)
                 }
@@ -117,8 +123,8 @@ impl Judge {
         Ok(code)
     }
 
-    /// One history from all files, if they are the logs of one run's clients.
-    fn joined(&self) -> Option<Result<History, Unusable>> {
+    /// All files, if they are the logs of one run's clients.
+    fn joined(&self) -> Option<Result<Source, Unusable>> {
         let options = Options::new(self.columns.clone());
         let relation = match self.together {
             _ if self.files.len() < 2 => Relation::Apart,
@@ -128,7 +134,7 @@ impl Judge {
         };
         match relation {
             Relation::Apart => None,
-            Relation::OneRun => Some(formats::read_together(&self.files, &options)),
+            Relation::OneRun => Some(Source::together(&self.files, Limit::of(self.memory))),
             Relation::Unclear => Some(Err(Unusable::whole(
                 "one file has values that another one wrote: are they the logs of one run's clients, with one \
                  clock? Say `--together yes`, or else `--together no`",
@@ -148,12 +154,25 @@ impl Judge {
         self.time
     }
 
-    /// Reads a history and judges it.
+    /// Reads a history and judges it. A verdict that depends on a guessed word is undecided.
     ///
     /// # Errors
     /// If the file cannot be used.
     pub fn judged(&self, file: &Path) -> Result<(History, Judgement), Unusable> {
-        self.judge(formats::read_as(file, &Options::new(self.columns.clone()))?)
+        self.weighed(&Source::open(file, Limit::of(self.memory))?)
+    }
+
+    fn weighed(&self, source: &Source) -> Result<(History, Judgement), Unusable> {
+        let options = Options::new(self.columns.clone());
+        let given = || Meanings { given: self.means.clone(), ..Meanings::default() };
+        let mut meanings = given();
+        let (history, mut judgement) = self.judge(source.history(&options, &mut meanings)?)?;
+        let judged = |meaning: Meaning, word: Option<&str>| {
+            let mut tried = Meanings { tried: Some((meaning, word.map(str::to_owned))), ..given() };
+            Some(self.judge(source.history(&options, &mut tried).ok()?).ok()?.1)
+        };
+        weigh(&history, &mut judgement, &meanings.guesses, judged);
+        Ok((history, judgement))
     }
 
     fn judge(&self, mut history: History) -> Result<(History, Judgement), Unusable> {

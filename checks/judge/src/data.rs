@@ -223,18 +223,34 @@ pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
         }
         _ => None,
     };
-    let all_pairs = history.operations.iter().all(|operation| pair(&operation.input).is_some());
+    let swaps = |operation: &Operation| matches!(&*operation.function, "cas" | "compare-and-set");
+    // A compare-and-set may have its key beside its two values.
+    let asked = |operation: &Operation| match operation.input.elements() {
+        Some([key, from, to]) if swaps(operation) => {
+            Some((key.clone(), Value::List(vec![from.clone(), to.clone()])))
+        }
+        _ => pair(&operation.input),
+    };
+    let all_pairs = history.operations.iter().all(|operation| asked(operation).is_some());
     // A compare-and-set is a pair, too. A key without a value is a read.
-    let reads = history.operations.iter().any(|operation| {
-        pair(&operation.input).is_some_and(|(key, value)| !key.is_nil() && value.is_nil())
-    });
+    let shows_keys = || {
+        history.operations.iter().any(|operation| {
+            let is_swap = |value: &Value| {
+                swaps(operation) && value.elements().is_some_and(|it| it.len() == 2)
+            };
+            asked(operation)
+                .is_some_and(|(key, value)| !key.is_nil() && (value.is_nil() || is_swap(&value)))
+        })
+    };
     let has_keys = history.operations.iter().any(|operation| operation.key.is_some());
-    if has_keys || !wanted.unwrap_or(all_pairs && reads) {
+    if has_keys || !wanted.unwrap_or_else(|| all_pairs && shows_keys()) {
         return false;
     }
     for operation in &mut history.operations {
-        let Some((key, value)) = pair(&operation.input) else { continue };
-        if let Outcome::Ok(answer) = &mut operation.outcome
+        let Some((key, value)) = asked(operation) else { continue };
+        if operation.answer() == Some(&operation.input) {
+            operation.outcome = Outcome::Ok(value.clone());
+        } else if let Outcome::Ok(answer) = &mut operation.outcome
             && let Some((_, inner)) = pair(answer).filter(|(answered, _)| *answered == key)
         {
             *answer = inner;

@@ -52,15 +52,96 @@ impl std::error::Error for Unusable {}
 ///
 /// # Errors
 ///
-/// If the file cannot be read, is binary, or is in no encoding that can be recognised.
+/// If the file cannot be read, is binary, is in no encoding that can be recognised, or is too large for 4 GiB of memory.
 pub fn read(path: &Path) -> Result<String, Unusable> {
-    let bytes = if path == Path::new("-") {
+    Limit::default().read(path)
+}
+
+/// The largest input whose history fits into the memory.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Limit {
+    bytes: usize,
+    entries: usize,
+}
+
+impl Default for Limit {
+    fn default() -> Self {
+        Self::of(4 << 30)
+    }
+}
+
+impl Limit {
+    /// A value with twice so many bytes is refused.
+    const VALUE: usize = 32 << 20;
+
+    /// For so many bytes of memory. Less than 1 GiB limits the search only.
+    pub(crate) fn of(memory: usize) -> Self {
+        let memory = memory.max(1 << 30);
+        Self { bytes: memory / 8, entries: memory / 1024 }
+    }
+
+    pub(crate) fn read(self, path: &Path) -> Result<String, Unusable> {
+        let failed = |error: std::io::Error| Unusable::whole(error.to_string());
+        let bytes = if path == Path::new("-") {
+            self.take(std::io::stdin().lock(), 0, failed)
+        } else {
+            let file = std::fs::File::open(path).map_err(failed)?;
+            let size = file.metadata().map_or(0, |it| it.len() as usize);
+            self.take(file, size, failed)
+        };
+        let text = decode_within(bytes?, self)?;
+        let is_one_value = |chunk: &[u8]| !b"\n{[".iter().any(|byte| chunk.contains(byte));
+        if let Some(at) = text.as_bytes().chunks_exact(Self::VALUE).position(is_one_value) {
+            let line = 1 + count(&text.as_bytes()[..at * Self::VALUE], b'\n') as u32;
+            return Err(Unusable::at(line, "a value has over 32 MiB; log a hash in its place"));
+        }
+        if entries(&text) > self.entries {
+            return Err(too_large(format_args!("{} entries", self.entries)));
+        }
+        Ok(text)
+    }
+
+    /// Leaves what remains beside `text`.
+    pub(crate) fn spend(&mut self, text: &str) {
+        self.bytes = self.bytes.saturating_sub(text.len());
+        self.entries = self.entries.saturating_sub(entries(text));
+    }
+
+    /// All bytes of `source`, which is expected to have `size`.
+    fn take(
+        self,
+        source: impl Read,
+        size: usize,
+        failed: impl Fn(std::io::Error) -> Unusable,
+    ) -> Result<Vec<u8>, Unusable> {
         let mut bytes = Vec::new();
-        std::io::stdin().lock().read_to_end(&mut bytes).map(|_| bytes)
-    } else {
-        std::fs::read(path)
-    };
-    decode(bytes.map_err(|error| Unusable::whole(error.to_string()))?)
+        if size <= self.bytes {
+            bytes.reserve(size);
+            source.take(self.bytes as u64 + 1).read_to_end(&mut bytes).map_err(failed)?;
+        }
+        if size.max(bytes.len()) > self.bytes {
+            return Err(too_large(format_args!("{} MiB", self.bytes >> 20)));
+        }
+        Ok(bytes)
+    }
+}
+
+fn too_large(limit: fmt::Arguments<'_>) -> Unusable {
+    Unusable::whole(format!(
+        "the history has more than {limit}; give more --memory, or judge some of its keys"
+    ))
+}
+
+/// Its lines, or its maps if it has few lines.
+fn entries(text: &str) -> usize {
+    match count(text.as_bytes(), b'\n') {
+        0..3 => count(text.as_bytes(), b'{'),
+        lines => lines,
+    }
+}
+
+fn count(bytes: &[u8], wanted: u8) -> usize {
+    bytes.iter().filter(|byte| **byte == wanted).count()
 }
 
 /// Text from bytes: UTF-8 or UTF-16, with or without a byte-order mark.
@@ -69,12 +150,16 @@ pub fn read(path: &Path) -> Result<String, Unusable> {
 ///
 /// If the bytes are a known binary format or no text.
 pub fn decode(bytes: Vec<u8>) -> Result<String, Unusable> {
+    decode_within(bytes, Limit::default())
+}
+
+fn decode_within(bytes: Vec<u8>, limit: Limit) -> Result<String, Unusable> {
     if bytes.starts_with(b"JEPSEN") {
         let reason = "this is Jepsen's binary `test.jepsen`; give the `history.edn` beside it";
         return Err(Unusable::whole(reason));
     }
     if bytes.starts_with(&[0x1f, 0x8b]) {
-        return decode(unpack(&bytes)?);
+        return decode_within(unpack(&bytes, limit)?, limit);
     }
     if bytes.starts_with(b"PK\x03\x04") {
         return Err(Unusable::whole("this is a zip archive; give the `history.edn` inside"));
@@ -106,14 +191,9 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, Unusable> {
 }
 
 /// The content of a file that gzip compressed.
-fn unpack(bytes: &[u8]) -> Result<Vec<u8>, Unusable> {
-    /// The greatest size that is unpacked.
-    const MOST: u64 = 16 << 30;
-    let mut content = Vec::new();
-    let mut unpacked = flate2::read::MultiGzDecoder::new(bytes).take(MOST);
-    unpacked
-        .read_to_end(&mut content)
-        .map_err(|error| Unusable::whole(format!("gzip cannot unpack this: {error}")))?;
+fn unpack(bytes: &[u8], limit: Limit) -> Result<Vec<u8>, Unusable> {
+    let failed = |error| Unusable::whole(format!("gzip cannot unpack this: {error}"));
+    let content = limit.take(flate2::read::MultiGzDecoder::new(bytes), 0, failed)?;
     if content.starts_with(&[0x1f, 0x8b]) {
         return Err(Unusable::whole("this is compressed with gzip twice; unpack it once"));
     }
@@ -127,6 +207,15 @@ fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Unusable
         Ok(text) if rest.is_empty() => Ok(text.trim_start_matches('\u{feff}').to_owned()),
         _ => Err(Unusable::whole("this looks like UTF-16 and is cut; save the file as UTF-8")),
     }
+}
+
+/// A note that these lines are not used, if there are any. `which` says why.
+pub(crate) fn left_out(lines: &[u32], which: &str) -> Option<String> {
+    Some(match lines {
+        [] => return None,
+        [only] => format!("Not used: line {only}, {which}."),
+        [first, ..] => format!("Not used: {} lines {which}, from line {first} on.", lines.len()),
+    })
 }
 
 /// A piece of a line, short enough for a message.

@@ -6,6 +6,7 @@ pub mod command;
 pub mod data;
 pub mod formats;
 pub mod guarantee;
+mod guesses;
 pub mod history;
 pub mod input;
 pub mod judgement;

@@ -34,9 +34,10 @@ impl Value {
         Self::Text(text.into())
     }
 
-    /// A whole number, or else a text.
+    /// A whole number as programs print it, or else a text.
     pub(crate) fn atom(text: &str) -> Self {
-        text.parse().map_or_else(|_| Self::text(text), Self::Int)
+        let is_usual = text == "0" || !text.trim_start_matches('-').starts_with(['0', '+']);
+        text.parse().ok().filter(|_| is_usual).map_or_else(|| Self::text(text), Self::Int)
     }
 
     /// The text without the colon of a keyword.

@@ -6,7 +6,7 @@ mod inference;
 mod layouts;
 mod tools;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use rustc_hash::FxHashSet;
@@ -21,6 +21,7 @@ use layouts::{assignments, blocks, sentences, structures, tables};
 use syntax::notation::Reader;
 use syntax::times;
 use tools::{etcd, jepsen, scripts, tagged};
+pub(crate) use words::meanings::{Guess, Meaning, Meanings, Means};
 
 /// What a user says about a file.
 #[derive(Clone, Debug, Default)]
@@ -108,14 +109,46 @@ pub fn read(path: &Path) -> Result<History, Unusable> {
 ///
 /// If the format is unknown, or the file is invalid.
 pub fn read_as(path: &Path, options: &Options) -> Result<History, Unusable> {
-    if !path.is_dir() {
-        return parse_as(&input::read(path)?, options);
+    Source::open(path, input::Limit::default())?.history(options, &mut Meanings::default())
+}
+
+/// What a history can be read from, also more than once.
+pub(crate) enum Source {
+    Text(String),
+    /// The logs of one run's clients, each with its name.
+    Logs(Vec<(String, String)>),
+    /// The folder of one of etcd's reports.
+    Report(PathBuf),
+}
+
+impl Source {
+    /// A file or a folder.
+    pub(crate) fn open(path: &Path, limit: input::Limit) -> Result<Self, Unusable> {
+        if !path.is_dir() {
+            return limit.read(path).map(Self::Text);
+        }
+        let logs = joined::logs(path);
+        if etcd::is_report(path) || logs.is_empty() {
+            return Ok(Self::Report(path.to_owned()));
+        }
+        Self::together(&logs, limit)
     }
-    let logs = joined::logs(path);
-    if etcd::is_report(path) || logs.is_empty() {
-        return etcd::read_folder(path);
+
+    pub(crate) fn together(paths: &[PathBuf], limit: input::Limit) -> Result<Self, Unusable> {
+        joined::texts(paths, limit).map(Self::Logs)
     }
-    read_together(&logs, options)
+
+    pub(crate) fn history(
+        &self,
+        options: &Options,
+        meanings: &mut Meanings,
+    ) -> Result<History, Unusable> {
+        match self {
+            Self::Text(text) => parse_as(text, options, meanings),
+            Self::Logs(texts) => joined::history(texts, options, meanings),
+            Self::Report(folder) => etcd::read_folder(folder),
+        }
+    }
 }
 
 /// Reads a history in any of the formats that are text.
@@ -124,10 +157,10 @@ pub fn read_as(path: &Path, options: &Options) -> Result<History, Unusable> {
 ///
 /// If the format is unknown, or the text is invalid.
 pub fn parse(text: &str) -> Result<History, Unusable> {
-    parse_as(text, &Options::default())
+    parse_as(text, &Options::default(), &mut Meanings::default())
 }
 
-fn parse_as(text: &str, options: &Options) -> Result<History, Unusable> {
+fn parse_as(text: &str, options: &Options, meanings: &mut Meanings) -> Result<History, Unusable> {
     let first = text.lines().map(str::trim).find(|line| !(line.is_empty() || is_comment(line)));
     let Some(first) = first else {
         return Err(Unusable::whole("the file has no entries; expected a history"));
@@ -149,16 +182,16 @@ fn parse_as(text: &str, options: &Options) -> Result<History, Unusable> {
         && !is_stamped
         && let Some(mut structures) = structures::Structures::new(text)
     {
-        return log::read(&mut structures, options, "printed structures");
+        return log::read(&mut structures, options, "printed structures", meanings);
     }
     if first.starts_with(['{', '[', '#', '(']) && !is_stamped {
-        return read_maps(text, options);
+        return read_maps(text, options, meanings);
     }
     if jepsen::is_entry(text) {
         return jepsen::read(text);
     }
     if let Some((mut entries, format)) = entries(text, options) {
-        return log::read(&mut *entries, options, format);
+        return log::read(&mut *entries, options, format, meanings);
     }
     let line = text.lines().position(|line| line.trim() == first).unwrap_or(0) as u32 + 1;
     Err(Unusable::at(
@@ -214,7 +247,7 @@ fn entries<'t>(text: &'t str, options: &Options) -> Option<(Box<dyn Entries + 't
 }
 
 /// Reads maps. The fields of the first one show which program wrote them.
-fn read_maps(text: &str, options: &Options) -> Result<History, Unusable> {
+fn read_maps(text: &str, options: &Options, meanings: &mut Meanings) -> Result<History, Unusable> {
     let mut reader = Reader::new(text);
     let Some((line, first)) = reader.next()? else {
         return Err(Unusable::whole("the file has no entries; expected a history"));
@@ -251,7 +284,7 @@ fn read_maps(text: &str, options: &Options) -> Result<History, Unusable> {
             entries.extend(inner.into_iter().map(|entry| (line, entry)));
             next = reader.next()?;
         }
-        return log::read(&mut Known(entries.into_iter()), &options, format);
+        return log::read(&mut Known(entries.into_iter()), &options, format, meanings);
     }
-    log::read(&mut Reader::new(text), &options, format)
+    log::read(&mut Reader::new(text), &options, format, meanings)
 }

@@ -1,5 +1,7 @@
 //! Counters: bounds for each read, and linearizability by search.
 
+use rustc_hash::FxHashMap;
+
 use super::Case;
 use super::objects::{Part, each_key};
 use crate::guarantee::Guarantee;
@@ -126,12 +128,35 @@ pub(super) fn judge(case: &mut Case<'_>) {
             history.by_key().iter().find_map(|key| outside(history, key, initial(key)))
         });
     }
+    if !is_reset && !shows_sums {
+        case.measured.extend(convergence(history, &initial));
+    }
     let part = |operations: &[usize]| {
         let counter = Counter { initial: initial(operations) };
         let part = if is_reset { Part::new(Gauge(counter)) } else { Part::new(counter) };
         part.with(history, operations, &mut |one| step(one, shows_sums))
     };
     case.decide(Guarantee::Linearizable, &|case| each_key(case, &part));
+}
+
+/// Whether the final reads are within the bounds, as a sentence: of each client and key the last, if it began after all
+/// additions. Maelstrom asks no more of a counter.
+fn convergence(history: &History, initial: &dyn Fn(&[usize]) -> i64) -> Option<String> {
+    let (mut count, mut is_within) = (0, true);
+    for key in history.by_key() {
+        let one = |index: &usize| &history.operations[*index];
+        let mut judged: Vec<usize> =
+            key.iter().copied().filter(|it| amount(one(it)).is_some()).collect();
+        let end = judged.iter().map(one).map(|add| add.returned.unwrap_or(add.call)).max();
+        let late = key.iter().filter(|it| shown(one(it)).is_some() && Some(one(it).call) > end);
+        let last: FxHashMap<_, _> = late.map(|it| (&one(it).process, *it)).collect();
+        count += last.len();
+        judged.extend(last.into_values());
+        is_within &= outside(history, &judged, initial(&key)).is_none();
+    }
+    let verdict = if is_within { "converge: each shows a possible sum" } else { "do not converge" };
+    (count > 0)
+        .then(|| format!("The final reads ({count}) {verdict}. Maelstrom judges these alone."))
 }
 
 /// The possible effect of an operation.

@@ -57,15 +57,20 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
             return Err(Obstacle::Ambiguous(format!("{value} is written more than once")));
         }
     }
-    // An operation of unknown outcome took effect if its value was read.
+    // An operation of unknown outcome took effect if its value was read, also by another such compare-and-set.
     let mut effective = vec![false; history.operations.len()];
-    for (index, key, access) in &known {
-        let answered = history.operations[*index].outcome != Outcome::Unknown;
-        effective[*index] |= answered && !matches!(access, Access::ReadOther(_));
-        if let (true, Access::Read(value) | Access::Swap(value, _)) = (answered, access)
-            && let Some(writer) = writers.get(&(*key, value))
+    let answered = known.iter().filter(|(index, _, access)| {
+        history.operations[*index].outcome != Outcome::Unknown
+            && !matches!(access, Access::ReadOther(_))
+    });
+    let mut open: Vec<_> = answered.copied().collect();
+    open.iter().for_each(|(index, ..)| effective[*index] = true);
+    while let Some((_, key, found)) = open.pop() {
+        if let Access::Read(value) | Access::Swap(value, _) = found
+            && let Some(&writer) = writers.get(&(key, value))
+            && !std::mem::replace(&mut effective[writer], true)
         {
-            effective[*writer] = true;
+            open.extend(access(history, &history.operations[writer]).map(|it| (writer, key, it)));
         }
     }
     known.retain(|(index, ..)| effective[*index]);
@@ -74,9 +79,8 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
         known.iter().enumerate().map(|(place, (index, ..))| (*index, place)).collect();
     let facts = known.iter().map(|(index, key, access)| {
         let operation = &history.operations[*index];
-        let answered = operation.outcome != Outcome::Unknown;
         let read = match access {
-            Access::Read(value) | Access::Swap(value, _) if answered => {
+            Access::Read(value) | Access::Swap(value, _) => {
                 // A compare-and-set reads before it writes.
                 Some(match writers.get(&(*key, value)).filter(|writer| *writer != index) {
                     Some(writer) => Source::Write(places[writer]),

@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::log_order::{Polled, Sent};
 use super::{Case, log_order};
 use crate::guarantee::Guarantee;
-use crate::history::Operation;
+use crate::history::{Operation, Outcome};
 use crate::judgement::Evidence;
 use crate::value::Value;
 
@@ -16,6 +16,17 @@ pub(super) fn judge(case: &mut Case<'_>) {
     let mut polled = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
         read_steps(index, operation, &mut sent, &mut polled);
+    }
+    // The offset of a send counts if its transaction took effect: it was acknowledged, or one of its messages was polled.
+    let seen: FxHashSet<_> = polled.iter().map(|one| (one.key, one.value)).collect();
+    let shown = sent.iter().filter(|it| seen.contains(&(it.key, it.value)));
+    let shown: FxHashSet<usize> = shown.map(|it| it.operation).collect();
+    for sent in &mut sent {
+        if operations[sent.operation].outcome == Outcome::Unknown
+            && !shown.contains(&sent.operation)
+        {
+            sent.offset = None;
+        }
     }
     let mut senders: FxHashMap<(&Value, &Value), &Sent<'_>> = FxHashMap::default();
     for sent in &sent {

@@ -116,10 +116,11 @@ fn missed_write(
     let mut is_known = false;
     for one in history.operations.iter().filter(|one| one.key == read.key) {
         let shows = shown(history, one).is_some_and(|value| missed.contains(&value));
-        if shows && is_earlier(one) {
+        // Nothing is no write that could come back.
+        if shows && is_earlier(one) && !old.is_nil() {
             return "resurrected write";
         }
-        is_known |= shows;
+        is_known |= shows && !is_earlier(one);
     }
     if missed.is_empty() || is_known { "stale read" } else { "lost write" }
 }

@@ -49,16 +49,17 @@ pub(super) fn sequential(history: &History, initial: &Initial, budget: &Budget) 
     waiting.push((sequence.oldest(&start), Reverse(0_u32), 0_usize));
     let mut all = vec![start.clone()];
     seen.insert(start);
+    let size = 2 * (4 * sequence.sessions.len() + 16 * keys) + 96;
     while let Some((oldest, _, index)) = waiting.pop() {
         if oldest == u64::MAX {
             return Verdict::Kept;
         }
-        let size = 2 * (4 * sequence.sessions.len() + 16 * keys) + 96;
-        if budget.is_spent() || all.len() * size > budget.memory {
-            let reason = "values are written more than once, and a search took too long".to_owned();
-            return Verdict::Undecided(reason);
-        }
         for session in 0..sequence.sessions.len() {
+            if budget.is_spent() || all.len() * size > budget.memory {
+                let reason =
+                    "values are written more than once, and a search took too long".to_owned();
+                return Verdict::Undecided(reason);
+            }
             let Some(next) = sequence.after(&all[index], session) else { continue };
             let next = sequence.advanced(next);
             if seen.insert(next.clone()) {

@@ -30,6 +30,7 @@ pub fn json(file: &str, history: &History, judgement: &Judgement) -> Value {
         "data": judgement.data.name(),
         "format": history.format,
         "operations": history.operations.len(),
+        "faults": history.faults.len(),
         "clients": history.clients(),
         "keys": history.by_key().len(),
         "tested": judgement.tested,

@@ -110,7 +110,11 @@ fn understood(history: &History) -> String {
         keys => format!(" on {keys} keys"),
     };
     let operations = count(history.operations.len(), "operation");
-    format!("{operations} of {}{keys}", count(history.clients(), "client"))
+    let faults = match history.faults.len() {
+        0 => String::new(),
+        faults => format!(", beside {} of faults", count(faults, "line")),
+    };
+    format!("{operations} of {}{keys}{faults}", count(history.clients(), "client"))
 }
 
 /// A reason with a capital letter, unless it begins with a value.

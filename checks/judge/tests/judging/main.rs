@@ -1,6 +1,7 @@
 //! Tests of verdicts: small histories with one anomaly each, and random ones against oracles that try every order.
 
 mod anomalies;
+mod guesses;
 mod inputs;
 mod levels;
 mod limits;

@@ -4,6 +4,7 @@ use super::schema::Schema;
 use crate::formats::syntax::times::{clock, moment};
 use crate::formats::words::endings::{End, end, is_no_error};
 use crate::formats::words::fields::Role;
+use crate::formats::words::names::plain;
 use crate::input::Unusable;
 use crate::value::Value;
 
@@ -98,6 +99,17 @@ impl Schema {
             }
         }
         Ok(())
+    }
+
+    /// Whether a field without a known name may say that a write depends on what is there, as `nx` of Redis does.
+    pub(crate) fn looks_like_condition(&self, name: &Value, value: &Value) -> bool {
+        let Some(name) = name.word().filter(|_| matches!(value, Value::Bool(true) | Value::Int(1)))
+        else {
+            return false;
+        };
+        let words = ["nx", "xx", "if", "only", "cond", "excl", "create", "absent", "notexist"];
+        self.own_unknown().any(|unknown| unknown == name)
+            && words.iter().any(|it| plain(name).starts_with(it))
     }
 
     /// Whether a field without a known name says that something went wrong.

@@ -9,7 +9,7 @@ use super::log;
 use crate::formats::syntax::notation::Reader;
 use crate::formats::words::fields::{Role, roles};
 use crate::formats::words::names::plain;
-use crate::formats::{Entries, Options};
+use crate::formats::{Entries, Meanings, Options};
 use crate::history::{Clock, History};
 use crate::input::{self, Unusable};
 use crate::value::Value;
@@ -122,14 +122,31 @@ pub(crate) fn logs(folder: &Path) -> Vec<PathBuf> {
 ///
 /// If a file is invalid or has no times.
 pub fn read_together(paths: &[PathBuf], options: &Options) -> Result<History, Unusable> {
+    history(&texts(paths, input::Limit::default())?, options, &mut Meanings::default())
+}
+
+/// The name and the text of each file. The limit is for all together.
+pub(crate) fn texts(
+    paths: &[PathBuf],
+    mut limit: input::Limit,
+) -> Result<Vec<(String, String)>, Unusable> {
     let texts = paths.iter().map(|path| {
         let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-        let text = input::read(path).map_err(|error| error.within(&name))?;
+        let text = limit.read(path).map_err(|error| error.within(&name))?;
+        limit.spend(&text);
         Ok((name, text))
     });
-    let texts: Vec<(String, String)> = texts.collect::<Result<_, Unusable>>()?;
+    texts.collect()
+}
+
+/// One history from such texts.
+pub(crate) fn history(
+    texts: &[(String, String)],
+    options: &Options,
+    meanings: &mut Meanings,
+) -> Result<History, Unusable> {
     let (mut files, mut before) = (VecDeque::new(), 0);
-    for (name, text) in &texts {
+    for (name, text) in texts {
         let is_map = text.trim_start().starts_with(['{', '[']);
         let entries: Box<dyn Entries + '_> = if is_map {
             Box::new(Reader::new(text))
@@ -142,7 +159,7 @@ pub fn read_together(paths: &[PathBuf], options: &Options) -> Result<History, Un
     }
     let starts = files.iter().map(|file| (file.name.to_owned(), file.before)).collect();
     let options = Options { by_time: true, ..options.clone() };
-    let mut history = log::read(&mut Joined(files), &options, "logs of several clients")?;
+    let mut history = log::read(&mut Joined(files), &options, "logs of several clients", meanings)?;
     if history.clock == Clock::None {
         return Err(Unusable::whole(
             "the files have no times, so nothing tells which of their operations came first",

@@ -12,10 +12,10 @@ use super::schema::{Schema, Shape};
 use super::{lifted, order, steps, whole};
 use crate::formats::words::endings::End;
 use crate::formats::words::fields::Role;
-use crate::formats::words::operations::asks;
-use crate::formats::{Entries, Options};
+use crate::formats::words::operations::{asks, function};
+use crate::formats::{Entries, Meaning, Meanings, Options};
 use crate::history::{Fault, History, Operation, Outcome};
-use crate::input::Unusable;
+use crate::input::{Unusable, left_out};
 use crate::value::Value;
 
 /// Reads all entries.
@@ -23,6 +23,7 @@ pub(crate) fn read(
     entries: &mut dyn Entries,
     options: &Options,
     format: &'static str,
+    meanings: &mut Meanings,
 ) -> Result<History, Unusable> {
     let mut entries = Maps::new(entries);
     let mut sample = Vec::new();
@@ -36,17 +37,19 @@ pub(crate) fn read(
         sample = sample.into_iter().step_by(2).collect();
     }
     let mut schema = Schema::new(&sample, &options.columns)?;
+    schema.meanings = std::mem::take(meanings);
     let is_one_line = matches!(sample.as_slice(), [first, .., last] if first.0 == last.0);
     let counted = is_one_line.then_some(0);
     let mut entries = Numbered { entries, sample: sample.into_iter(), counted, is_doubled };
     let read = match schema.shape {
-        Shape::Intervals => intervals(&mut entries, &mut schema),
+        Shape::Intervals => intervals(&mut entries, &mut schema, format),
         Shape::Events | Shape::Ends => events(&mut entries, &mut schema, options, format),
     };
     let mut history = read.map_err(|error| match (is_one_line, error.line) {
         (true, Some(entry)) => Unusable::at(1, format!("entry {entry}: {}", error.reason)),
         _ => error,
     })?;
+    *meanings = std::mem::take(&mut schema.meanings);
     history.is_one_line = is_one_line;
     history.notes.extend(entries.entries.entries.note());
     if is_doubled {
@@ -78,21 +81,26 @@ pub(crate) fn read(
 }
 
 /// Reads entries with the time of the call and of the return.
-fn intervals(entries: &mut Numbered<'_>, schema: &mut Schema) -> Result<History, Unusable> {
+fn intervals(
+    entries: &mut Numbered<'_>,
+    schema: &mut Schema,
+    format: &str,
+) -> Result<History, Unusable> {
     let mut history = History::timed("operations with call and return");
     let mut names: FxHashMap<Value, Rc<str>> = FxHashMap::default();
     let mut numbers = Vec::new();
     let silence = schema.silence();
-    let (mut ends, mut is_numbered) = (0, false);
+    let (mut ends, mut is_numbered, mut others) = (0, false, Vec::new());
     let has_holders = schema.has_holders();
     while let Some((line, map)) = entries.next()? {
         let mut record = Record::default();
         record.fill(line, map, schema)?;
-        let Some(call) = record.call else {
-            let name = schema.name(Role::Call).unwrap_or("start");
-            let reason = format!("the operation has no `{name}`; expected its start time");
-            return Err(Unusable::at(line, reason));
+        let Some(call) = call_of(&record, schema)? else {
+            others.push(line);
+            continue;
         };
+        guess_value(&mut record, schema, format);
+        guess_outcome(&mut record, schema);
         if record.client.as_ref().and_then(Value::word) == Some("nemesis") {
             let text = record.function.as_deref().unwrap_or_default().to_owned();
             history.faults.push(Fault { text, at: order::moment(call), line });
@@ -105,7 +113,7 @@ fn intervals(entries: &mut Numbered<'_>, schema: &mut Schema) -> Result<History,
             ends += 1;
             continue;
         }
-        let Some(function) = &record.function else {
+        let Some(function) = record.function.clone() else {
             return Err(Unusable::at(line, "expected `op` with a name such as read or write"));
         };
         ends += usize::from(record.returned.is_some());
@@ -114,22 +122,8 @@ fn intervals(entries: &mut Numbered<'_>, schema: &mut Schema) -> Result<History,
         let process = names.entry(process).or_insert_with_key(|name| {
             if name.is_nil() { "-".into() } else { name.to_string().into() }
         });
-        let returned = record.returned.map(order::moment);
         numbers.push(std::mem::take(&mut record.transaction));
-        let mut operation = Operation {
-            process: Rc::clone(process),
-            session: 0,
-            function: Rc::clone(function),
-            key: record.key.clone(),
-            outcome: Outcome::Unknown,
-            input: Value::Nil,
-            call: order::moment(call),
-            returned,
-            time: Some(call),
-            lines: (line, None),
-        };
-        end(&mut operation, record, silence);
-        settle(&mut operation);
+        let operation = operation(record, (Rc::clone(process), function), call, silence);
         history.operations.push(operation);
     }
     if ends == 0 && !history.operations.is_empty() {
@@ -140,11 +134,86 @@ fn intervals(entries: &mut Numbered<'_>, schema: &mut Schema) -> Result<History,
     if is_numbered {
         history.notes.push("Operations 0, 1 and 2 are get, put and append.".to_owned());
     }
+    history.notes.extend(left_out(&others, "without a client, an operation or a value"));
     order::check(&history, schema)?;
     steps::join_statements(&mut history, numbers)?;
     history.sort();
     history.name_sessions();
     Ok(history)
+}
+
+/// The time of the call. `None` for a line of a logger that is no operation.
+fn call_of(record: &Record, schema: &Schema) -> Result<Option<i64>, Unusable> {
+    let has = |fields: [&Option<Value>; 4]| fields.into_iter().flatten().any(|it| !it.is_nil());
+    let is_operation = || {
+        has([&record.client, &record.key, &record.value, &record.answer])
+            || !record.error.is_nil()
+            || record.function.as_deref().is_some_and(|name| function(name).is_some())
+    };
+    if record.call.is_none() && is_operation() {
+        let name = schema.name(Role::Call).unwrap_or("start");
+        let reason = format!("the operation has no `{name}`; expected its start time");
+        return Err(Unusable::at(record.line, reason));
+    }
+    Ok(record.call)
+}
+
+/// A write without a value writes nothing, or something that was not logged. Only JSON and EDN can say nil.
+fn guess_value(record: &mut Record, schema: &mut Schema, format: &str) {
+    let is_missing = record.value.as_ref().is_none_or(|it| it.is_nil() && format == "table");
+    if is_missing
+        && record.answer.as_ref().is_none_or(Value::is_nil)
+        && matches!(record.function.as_deref(), Some("write" | "put" | "set"))
+        && schema.meanings.guess("(no value)", record.line, Meaning::Absent, &[Meaning::Unlogged])
+            == Meaning::Unlogged
+    {
+        record.value = Some(Value::text(&format!("(the value of line {})", record.line)));
+    }
+}
+
+/// Where successes are named, an operation that returns without an outcome may have any.
+fn guess_outcome(record: &mut Record, schema: &mut Schema) {
+    if record.end.is_some()
+        || record.returned.is_none()
+        || record.end_or(schema.silence()) == End::Ok
+    {
+        return;
+    }
+    let is_read = record.function.as_deref().is_some_and(asks);
+    let plausible: &[_] =
+        if is_read { &[Meaning::Absent] } else { &[Meaning::Ok, Meaning::Failed] };
+    match schema.meanings.guess("(no outcome)", record.line, Meaning::Unknown, plausible) {
+        Meaning::Absent | Meaning::Ok if is_read => {
+            (record.end, record.answer) = (Some(End::Ok), Some(Value::Nil))
+        }
+        Meaning::Ok => record.end = Some(End::Ok),
+        Meaning::Failed => record.end = Some(End::Failed),
+        Meaning::Absent | Meaning::Unknown | Meaning::IfAbsent | Meaning::Unlogged => {}
+    }
+}
+
+/// The operation of a client, with its function.
+fn operation(
+    record: Record,
+    (process, function): (Rc<str>, Rc<str>),
+    call: i64,
+    silence: End,
+) -> Operation {
+    let mut operation = Operation {
+        process,
+        session: 0,
+        function,
+        key: record.key.clone(),
+        outcome: Outcome::Unknown,
+        input: Value::Nil,
+        call: order::moment(call),
+        returned: record.returned.map(order::moment),
+        time: Some(call),
+        lines: (record.line, None),
+    };
+    end(&mut operation, record, silence);
+    settle(&mut operation);
+    operation
 }
 
 /// The moments at which a client has a lock, and at which it gives it up.

@@ -1,6 +1,6 @@
 //! The outcome of an operation from the answer to it.
 
-use crate::formats::words::endings::{End, end, is_refusal};
+use crate::formats::words::endings::{End, end, is_nothing, is_refusal};
 use crate::formats::words::operations::asks;
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
@@ -19,7 +19,10 @@ pub(crate) fn outcome(function: &str, input: &Value, answer: Option<Value>) -> O
     }
     let Some(answer) = answer else { return Outcome::Ok(input.clone()) };
     let names = |word: End| {
-        matches!(answer, Value::Text(_)) && answer != *input && end(&answer) == Some(word)
+        // Go answers a write with an empty value.
+        answer.word().is_some_and(|it| !is_nothing(it))
+            && answer != *input
+            && end(&answer) == Some(word)
     };
     let is_refused = matches!(answer, Value::Bool(false) | Value::Int(0)) || names(End::Failed);
     match function {
@@ -31,7 +34,8 @@ pub(crate) fn outcome(function: &str, input: &Value, answer: Option<Value>) -> O
             Outcome::Failed(Value::text("did-not-succeed"))
         }
         // An entry for the end may repeat the value.
-        "write" | "put" | "set" | "enqueue" | "acquire" | "lock" | "release" | "unlock"
+        "write" | "put" | "set" | "assign" | "enqueue" | "acquire" | "lock" | "release"
+        | "unlock"
             if is_refused && *input != answer =>
         {
             Outcome::Failed(answer)

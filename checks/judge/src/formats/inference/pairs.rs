@@ -6,6 +6,7 @@ use rustc_hash::FxHashMap;
 
 use super::outcomes::{outcome, settle};
 use crate::formats::words::endings::End;
+use crate::formats::words::operations::function;
 use crate::history::{Fault, History, Operation, Outcome};
 use crate::input::Unusable;
 use crate::value::Value;
@@ -30,7 +31,7 @@ pub(crate) struct Entry {
     pub(crate) at: u64,
     /// The time on the clock of the file.
     pub(crate) time: Option<i64>,
-    /// The client. Names that are no numbers belong to faults.
+    /// The client, or what caused a fault.
     pub(crate) process: Value,
     /// What its beginning and its end have in common, if that is not the client.
     pub(crate) id: Option<Box<Value>>,
@@ -83,12 +84,8 @@ impl Client {
 /// If an end does not fit the beginning before it.
 pub(crate) fn pair(entries: Vec<Entry>, format: &'static str) -> Result<History, Unusable> {
     let mut pairs = Pairs { history: History::timed(format), ..Pairs::default() };
-    // Entries with names instead of numbers are faults, unless all have names.
     let numbered = entries.iter().any(|entry| entry.process.number().is_some());
-    let is_fault = |entry: &Entry| {
-        let is_name = !entry.process.is_nil() && entry.process.number().is_none();
-        is_name && (numbered || entry.process.word() == Some("nemesis"))
-    };
+    let is_fault = |entry: &Entry| is_fault(&entry.process, &entry.function, numbered);
     for entry in entries {
         if is_fault(&entry) {
             let text = format!("{} {}", entry.function, entry.value.unwrap_or_default());
@@ -100,6 +97,13 @@ pub(crate) fn pair(entries: Vec<Entry>, format: &'static str) -> Result<History,
     let mut history = pairs.finish();
     history.operations.iter_mut().for_each(settle);
     Ok(history)
+}
+
+/// Whether an entry tells of a fault: it is the nemesis, or among `numbered` clients a name that calls no known operation.
+pub(crate) fn is_fault(process: &Value, called: &str, numbered: bool) -> bool {
+    let is_name = !process.is_nil() && process.number().is_none();
+    let is_unknown = || !called.is_empty() && function(called).is_none();
+    is_name && (process.word().is_some_and(|it| it.contains("nemesis")) || numbered && is_unknown())
 }
 
 impl Pairs {

@@ -8,6 +8,7 @@ use crate::formats::syntax::sql;
 use crate::formats::syntax::times::{length, moment, seems_in_seconds};
 use crate::formats::words::endings::{self, End, begins, end};
 use crate::formats::words::fields::Role;
+use crate::formats::words::meanings::{Meaning, Meanings};
 use crate::formats::words::names::plain;
 use crate::formats::words::operations;
 use crate::history::Clock;
@@ -56,6 +57,10 @@ pub(crate) struct Record {
     is_absent: bool,
     /// The outcome is `fail`, which Jepsen uses for certain failures only.
     is_certain: bool,
+    /// An outcome that counts as unknown, and may be known to its client: a code, or `nil`.
+    unclear: Option<Value>,
+    /// The name of a flag that may make a write depend on what is there.
+    condition: Option<Value>,
 }
 
 impl Record {
@@ -79,6 +84,7 @@ impl Record {
         };
         self.line = line;
         self.read(fields, schema, false)?;
+        self.guess(&mut schema.meanings);
         self.settle(schema.clock)
     }
 
@@ -155,6 +161,9 @@ impl Record {
                 Role::Affected => self.is_without_effect = value == Value::Int(0),
                 Role::Ignored if schema.looks_like_outcome(&name, &value) => {
                     self.suspicious = Some((name, value));
+                }
+                Role::Ignored if schema.looks_like_condition(&name, &value) => {
+                    self.condition = Some(name)
                 }
                 Role::Ignored => {}
             }
@@ -244,17 +253,77 @@ impl Record {
             );
             return Err(Unusable::at(self.line, reason));
         };
+        let is_unclear =
+            matches!(value, Value::Int(1..100)) || value.word().is_some_and(endings::is_nothing);
+        if found == End::Unknown && is_unclear && role == Role::Status {
+            self.unclear = Some(value.clone());
+        }
         self.is_certain |= value.word() == Some("fail");
         self.is_absent |= *value == Value::Int(404) || endings::is_absence(value);
         self.end = self.end.max(Some(found));
         Ok(())
     }
 
+    /// Gives a meaning to an error, an outcome or a flag that is not understood.
+    fn guess(&mut self, meanings: &mut Meanings) {
+        let text = |value: &Value| value.word().map_or_else(|| value.to_string(), str::to_owned);
+        if let Some(flag) = &self.condition
+            && matches!(self.function.as_deref(), Some("write" | "put" | "set"))
+            && meanings.guess(&text(flag), self.line, Meaning::Ok, &[Meaning::IfAbsent])
+                == Meaning::IfAbsent
+        {
+            self.function = Some("create".into());
+        }
+        if self.error.is_nil() && self.unclear.is_none() {
+            return;
+        }
+        let may_read = self.function.as_deref().is_none_or(operations::asks);
+        let (word, taken) = match &self.unclear {
+            Some(outcome) if endings::is_no_error(&self.error) => {
+                (text(outcome), Some(Meaning::Unknown))
+            }
+            // Go writes most errors so.
+            _ if self.error == Value::Map(Vec::new()) => (text(&self.error), Some(Meaning::Ok)),
+            _ if endings::is_no_error(&self.error) => return,
+            _ => {
+                let is_told =
+                    self.is_certain || self.end == Some(End::Unknown) && self.unclear.is_none();
+                let is_understood = endings::is_understood(&self.error)
+                    || may_read && endings::is_absence(&self.error);
+                (text(&self.error), (!is_told && !is_understood).then_some(Meaning::Unknown))
+            }
+        };
+        let plausible: &[Meaning] = match taken {
+            Some(Meaning::Ok) => &[Meaning::Unknown, Meaning::Failed],
+            _ if may_read && self.function.is_some() => &[Meaning::Absent],
+            _ if endings::may_be_success(&word) => &[Meaning::Failed, Meaning::Ok],
+            _ => &[Meaning::Failed],
+        };
+        let meaning = taken.map(|taken| meanings.guess(&word, self.line, taken, plausible));
+        match meaning.or_else(|| meanings.given(&word)) {
+            Some(Meaning::Absent) if may_read => {
+                (self.end, self.error, self.answer) = (Some(End::Ok), Value::Nil, Some(Value::Nil));
+                self.value = None;
+            }
+            Some(Meaning::Ok) if meaning == taken && taken.is_some() => {}
+            Some(Meaning::Ok) => (self.end, self.error) = (Some(End::Ok), Value::Nil),
+            Some(Meaning::Failed | Meaning::Absent) => {
+                (self.end, self.is_certain) = (Some(End::Failed), true)
+            }
+            Some(Meaning::Unknown) => self.end = Some(End::Unknown),
+            Some(Meaning::IfAbsent | Meaning::Unlogged) | None => {}
+        }
+    }
+
     /// Joins what several fields say.
     fn settle(&mut self, clock: Clock) -> Result<(), Unusable> {
         let is_read = self.function.as_deref().is_some_and(operations::asks);
         let is_absent = || self.is_absent || endings::is_absence(&self.error);
-        if is_read && is_absent() && self.answer.as_ref().is_none_or(Value::is_nil) {
+        // Beside an error, Go has an empty text or 0.
+        let is_empty =
+            |it: &Value| matches!(it, Value::Nil | Value::Int(0)) || it.word() == Some("");
+        if is_read && is_absent() && self.answer.as_ref().is_none_or(is_empty) {
+            self.value.take_if(|value| is_empty(value));
             // The store said that there is nothing, which is an answer.
             (self.end, self.error, self.answer) = (Some(End::Ok), Value::Nil, Some(Value::Nil));
         }

@@ -8,6 +8,7 @@ use crate::formats::syntax::sql::Statement;
 use crate::formats::syntax::times::is_time;
 use crate::formats::words::endings::End;
 use crate::formats::words::fields::{Role, roles, unit};
+use crate::formats::words::meanings::Meanings;
 use crate::formats::words::operations;
 use crate::history::Clock;
 use crate::input::Unusable;
@@ -48,6 +49,8 @@ pub(crate) struct Schema {
     pub(crate) has_codes: bool,
     /// Whether successes are named, so that an entry without an outcome is none.
     pub(crate) names_success: bool,
+    /// The meanings of words that are not understood.
+    pub(crate) meanings: Meanings,
     /// The fields of objects inside of entries: a request and its answer may both have a value.
     inner: Option<Box<Self>>,
     /// Names of operations as they are written, with their usual names.

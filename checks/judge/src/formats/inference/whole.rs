@@ -29,8 +29,10 @@ pub(crate) fn drop_idle(history: &mut History) {
     let called = Called::new(history);
     let found: Vec<&str> = idle.into_iter().filter(|name| called.has(name)).collect();
     if !found.is_empty() && found.len() < called.0.len() {
+        let before = history.operations.len();
         history.operations.retain(|one| !found.contains(&&*one.function));
-        history.notes.push(format!("Not used: {}.", found.join(", ")));
+        let count = before - history.operations.len();
+        history.notes.push(format!("Not used: {} ({count} of the operations).", found.join(", ")));
     }
 }
 
@@ -71,6 +73,7 @@ pub(crate) fn name_operations(history: &mut History, schema: &Schema) {
         // `poll` and `send` are words of logs, too.
         ("poll", "dequeue", called.has("enqueue")),
         ("send", "enqueue", called.has("dequeue")),
+        ("assign", "write", !called.has("poll") && !called.has("send") && !called.has("txn")),
         ("put", "enqueue", is_queue && !called.has("enqueue")),
         ("get", "dequeue", is_queue && !called.has("enqueue")),
         ("rpush", push, true),
@@ -129,8 +132,8 @@ pub(crate) fn name_absence(history: &mut History) {
     let all = &history.operations;
     let is_read = |one: &Operation| matches!(&*one.function, "read" | "get");
     let reads = || all.iter().filter(|one| is_read(one)).filter_map(Operation::answer);
-    let is_written =
-        |value: &Value| all.iter().any(|one| !asks(&one.function) && one.input == *value);
+    let writes = |one: &&Operation| !asks(&one.function) && &*one.function != "delete";
+    let is_written = |value: &Value| all.iter().filter(writes).any(|one| one.input == *value);
     let Some(empty) = reads().find(|answer| is_empty(answer)).cloned() else { return };
     if reads().any(Value::is_nil) && !is_absence(&empty) || is_written(&empty) {
         return;

@@ -4,8 +4,9 @@ use crate::formats::Entries;
 use crate::formats::syntax::cells::cell;
 use crate::formats::syntax::printed;
 use crate::formats::words::endings::names_a_failure;
-use crate::formats::words::fields::is_field;
-use crate::formats::words::operations::phase;
+use crate::formats::words::fields::{Role, is_field, roles};
+use crate::formats::words::names::{plain, split};
+use crate::formats::words::operations::{function, is_function, phase};
 use crate::input::{Unusable, excerpt};
 use crate::value::Value;
 
@@ -78,12 +79,37 @@ fn assignments(line: &str) -> Vec<(Value, Value)> {
     fields
 }
 
+/// Whether a line of a logger is no operation: its message has no word for one, and no field is about one.
+fn is_remark(fields: &[(Value, Value)]) -> bool {
+    let is_remark = |(name, value): &(Value, Value)| {
+        let is_plain = |word: &String| function(word).is_none() && phase(word).is_none();
+        matches!(name.word(), Some("msg" | "message"))
+            && value.word().is_some_and(|it| split(it).iter().all(is_plain))
+    };
+    let is_about_one = |(name, value): &(Value, Value)| {
+        let telling = [
+            Role::Client,
+            Role::Id,
+            Role::Key,
+            Role::Value,
+            Role::Answer,
+            Role::Status,
+            Role::Error,
+        ];
+        let name = name.word().filter(|name| !matches!(*name, "msg" | "message"));
+        name.is_some_and(|name| {
+            is_function(value) || roles(&plain(name)).iter().any(|it| telling.contains(it))
+        })
+    };
+    fields.iter().any(is_remark) && !fields.iter().any(is_about_one)
+}
+
 impl Entries for Assignments<'_> {
     fn next(&mut self) -> Result<Option<(u32, Value)>, Unusable> {
         for (index, text) in self.lines.by_ref() {
             let line = index as u32 + 1;
             let mut fields = assignments(text);
-            if !fields.is_empty() {
+            if !fields.is_empty() && !is_remark(&fields) {
                 if let Some(word) = before(text).filter(|_| self.has_phases) {
                     fields.push((Value::text("type"), Value::text(word)));
                 }

@@ -19,6 +19,8 @@ pub(crate) struct Table<'t> {
     row: csv::StringRecord,
     /// The line of the header.
     after: u64,
+    /// The columns that have whole numbers with `.0` and without: `1.0` is a text there.
+    mixed: Vec<bool>,
 }
 
 /// The number of lines among which the header is looked for.
@@ -79,10 +81,11 @@ impl<'t> Table<'t> {
             header.insert(0, "".into());
         }
         let start: usize = text.split_inclusive('\n').take(lines).map(str::len).sum();
+        let mixed = mixed(&text[start..], separator);
         let text = &text.as_bytes()[start..];
         let rows = reader(text, separator);
         let row = csv::StringRecord::new();
-        Some(Self { text, rows, separator, header, row, after: lines as u64 })
+        Some(Self { text, rows, separator, header, row, after: lines as u64, mixed })
     }
 
     /// The line of the row that was read last. Its position is that of the empty lines before it.
@@ -92,6 +95,20 @@ impl<'t> Table<'t> {
         let empty = before.filter(|byte| **byte == b'\n').count() as u64;
         (self.after + line + empty) as u32
     }
+}
+
+fn mixed(rows: &str, separator: u8) -> Vec<bool> {
+    let ends = |(at, _): (usize, _)| !rows.as_bytes().get(at + 2).is_some_and(u8::is_ascii_digit);
+    let mut forms: Vec<[bool; 2]> = Vec::new();
+    if rows.match_indices(".0").any(ends) {
+        for row in rows.lines().map(|row| cells(row, separator)) {
+            forms.resize(forms.len().max(row.len()), [false; 2]);
+            for (text, forms) in row.iter().zip(&mut forms) {
+                forms[usize::from(text.ends_with(".0"))] |= matches!(cell(text), Value::Int(_));
+            }
+        }
+    }
+    forms.into_iter().map(|forms| forms == [true; 2]).collect()
 }
 
 /// Whether each row has a number in front that the header has no name for, as pandas prints tables.
@@ -153,7 +170,12 @@ impl Entries for Table<'_> {
                 let reason = format!("`{error}` is an error of a spreadsheet, in place of a value");
                 return Err(Unusable::at(line, reason));
             }
-            let fields = self.header.iter().zip(&cells).filter(|(name, _)| !name.is_empty());
+            let fields = self
+                .header
+                .iter()
+                .zip(&cells)
+                .enumerate()
+                .filter(|(_, (name, _))| !name.is_empty());
             // Where semicolons separate cells, numbers have decimal commas.
             let is_decimal = |text: &str| {
                 let (whole, fraction) = text.split_once(',').unwrap_or((text, ""));
@@ -161,11 +183,15 @@ impl Entries for Table<'_> {
                 !whole.is_empty() && !fraction.is_empty() && is_number(whole) && is_number(fraction)
             };
             let commas = self.separator == b';';
-            let value = |text: &str| match commas && is_decimal(text) {
+            let value = |column: usize, text: &str| match commas && is_decimal(text) {
                 true => cell(&text.replace(',', ".")),
+                false if self.mixed.get(column) == Some(&true) && text.ends_with(".0") => {
+                    Value::text(text)
+                }
                 false => cell(text),
             };
-            let fields = fields.map(|(name, text)| (Value::Text(Rc::clone(name)), value(text)));
+            let fields = fields
+                .map(|(column, (name, text))| (Value::Text(Rc::clone(name)), value(column, text)));
             return Ok(Some((line, Value::Map(fields.collect()))));
         }
     }

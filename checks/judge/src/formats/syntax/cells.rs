@@ -1,6 +1,5 @@
 //! The values that texts stand for, in a cell of a table or as a program printed them, and how programs arrange them.
 
-use super::atoms::number;
 use super::notation::Reader;
 use crate::value::Value;
 
@@ -42,23 +41,11 @@ pub(crate) fn cell(text: &str) -> Value {
             return value;
         }
     }
-    if text.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '+') {
-        let number = number(text, true);
-        // Dates and other text begin with digits, too.
-        return match number {
-            Value::Int(_) => number,
-            _ => Value::text(decimal(text).unwrap_or(text)),
-        };
+    // Only pandas and spreadsheets write a whole number in another way. Else `007` and `1.10` are text.
+    match Value::atom(text.strip_suffix(".0").unwrap_or(text)) {
+        number @ Value::Int(_) => number,
+        _ => Value::text(text),
     }
-    Value::text(text)
-}
-
-/// A decimal number without zeros at its end: 10.50 is 10.5.
-fn decimal(text: &str) -> Option<&str> {
-    let (whole, fraction) = text.split_once('.')?;
-    let is_number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
-    let is_decimal = is_number(whole.trim_start_matches('-')) && is_number(fraction);
-    is_decimal.then(|| text.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// The value that a program printed: `None`, `Some(1)`, `b'1'`, `{b'1', b'2'}`. Other text stays as it is.

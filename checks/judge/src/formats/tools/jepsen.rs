@@ -2,12 +2,12 @@
 //! colons.
 
 use crate::formats::Words;
-use crate::formats::inference::pairs::{Entry, Kind, pair};
+use crate::formats::inference::pairs::{Entry, Kind, is_fault, pair};
 use crate::formats::syntax::notation::Reader;
 use crate::formats::words::endings::End;
 use crate::formats::words::operations;
 use crate::history::History;
-use crate::input::Unusable;
+use crate::input::{Unusable, left_out};
 use crate::value::Value;
 
 /// Whether some line is an entry.
@@ -17,24 +17,31 @@ pub(crate) fn is_entry(text: &str) -> bool {
 
 /// Reads the lines that are entries.
 pub(crate) fn read(text: &str) -> Result<History, Unusable> {
-    let mut entries = Vec::new();
+    let (mut entries, mut others) = (Vec::<Entry>::new(), Vec::new());
     let mut words = Words::default();
     let mut is_log = false;
     let is_plain = text.lines().find_map(split).is_some_and(|parts| parts.is_plain);
     let has_keys = is_plain && text.lines().filter_map(split).any(|parts| parts.has_key());
     for (line, text) in (1..).zip(text.lines()) {
         let Some(parts) = split(text) else {
-            // Logs have lines of all kinds. In `history.txt`, every line is an entry.
-            if !(is_log || text.trim().is_empty() || entries.is_empty()) {
+            // Logs have lines of all kinds. In `history.txt`, only an error or a fault goes on in the next line.
+            let is_told = |last: &Entry| last.error.is_some() || last.process.number().is_none();
+            let has_client =
+                text.split_once('\t').is_some_and(|(first, _)| first.parse::<i64>().is_ok());
+            if !(is_log
+                || text.trim().is_empty()
+                || entries.last().is_none_or(|it| is_told(it) && !has_client))
+            {
                 let what = "process, type, function and value between tabs";
                 return Err(Unusable::expected(line, what, text));
             }
+            others.extend((!text.trim().is_empty()).then_some(line));
             continue;
         };
         is_log |= parts.prefixed;
         let process = value(parts.process, line)?;
         // What faults did is shown as it stands there.
-        let is_fault = process.number().is_none();
+        let is_fault = is_fault(&process, parts.function, true);
         let (key, answer) = match parts.value.split_once(char::is_whitespace) {
             _ if is_fault => (None, Value::text(parts.value)),
             Some((key, rest)) if has_keys => (Some(value(key, line)?), value(rest.trim(), line)?),
@@ -60,6 +67,7 @@ pub(crate) fn read(text: &str) -> Result<History, Unusable> {
     }
     let format = if is_log { "Jepsen, log" } else { "Jepsen, history.txt" };
     let mut history = pair(entries, format)?;
+    history.notes.extend(left_out(&others, "without an entry"));
     // In these old tests, every failed compare-and-set found another value.
     history.failed_swaps_observe = is_log;
     Ok(history)

@@ -195,10 +195,31 @@ fn names_a_timeout(plain: &str) -> bool {
 pub(crate) fn is_absence(outcome: &Value) -> bool {
     let Value::Text(text) = outcome else { return false };
     let text = plain(text);
-    matches!(&*text, "miss" | "missing" | "absent")
+    matches!(&*text, "miss" | "missing" | "absent" | "redisnil" | "sqlnorowsinresultset")
         || ["notfound", "nosuchkey", "keyerror", "doesnotexist", "nokey", "missingkey"]
             .iter()
             .any(|absence| text.contains(absence))
+}
+
+/// Whether a word stands for no value.
+pub(crate) fn is_nothing(word: &str) -> bool {
+    word.len() <= "<none>".len() && matches!(plain(word).as_str(), "" | "none" | "null" | "nil")
+}
+
+/// Whether an error is a refusal, or says that the outcome is not known, as a timeout does.
+pub(crate) fn is_understood(told: &Value) -> bool {
+    *told == Value::Bool(true)
+        || error(told) == End::Failed
+        || end(told) == Some(End::Unknown)
+        || names_a_timeout(&plain(&told.to_string()))
+}
+
+/// Whether a word in the place of an error may say that there was none.
+pub(crate) fn may_be_success(word: &str) -> bool {
+    let denies = |part: &String| {
+        matches!(part.as_str(), "not" | "no" | "cannot" | "err" | "wrong" | "unable")
+    };
+    plain(word).contains("noerr") || !(names_a_failure(word) || split(word).iter().any(denies))
 }
 
 /// Whether a field for errors is empty.

@@ -2,5 +2,6 @@
 
 pub(crate) mod endings;
 pub(crate) mod fields;
+pub(crate) mod meanings;
 pub(crate) mod names;
 pub(crate) mod operations;

@@ -10,7 +10,7 @@ pub(crate) fn function(name: &str) -> Option<&'static str> {
     // The names that judges know stay as they are.
     let known = |name: &str| {
         let of_data = Data::ALL.iter().flat_map(|(data, _)| data.functions());
-        of_data.chain(&["txn", "send", "poll"]).copied().find(|known| *known == name)
+        of_data.chain(&["txn", "send", "poll", "assign"]).copied().find(|known| *known == name)
     };
     if let Some(known) = known(name) {
         return Some(known);
@@ -29,9 +29,9 @@ pub(crate) fn function(name: &str) -> Option<&'static str> {
         "sismember" | "ismember" | "includes" | "has" | "member" => "contains",
         "mget" | "multiget" | "getmany" | "batchget" => "mget",
         "mset" | "multiset" | "multiput" | "setmany" | "batchput" => "mset",
-        "w" | "wrote" | "store" | "save" | "update" | "upsert" | "overwrite" | "assign"
-        | "putitem" | "updateone" | "replaceone" | "updateitem" | "putobject" | "replace"
-        | "setvalue" | "putvalue" | "setkey" => "write",
+        "w" | "wrote" | "store" | "save" | "update" | "upsert" | "overwrite" | "putitem"
+        | "updateone" | "replaceone" | "updateitem" | "putobject" | "replace" | "setvalue"
+        | "putvalue" | "setkey" => "write",
         "hset" => "hset",
         "hget" => "hget",
         "hdel" => "hdel",
@@ -45,7 +45,7 @@ pub(crate) fn function(name: &str) -> Option<&'static str> {
         "del" | "unset" | "rm" | "unlink" | "deleteone" | "deleteitem" | "deleteobject"
         | "deletekey" => "delete",
         "srem" | "discard" | "removeelement" | "removemember" => "remove",
-        "sadd" | "addelement" | "addmember" | "addtoset" => "add",
+        "sadd" | "addelement" | "addmember" | "addtoset" | "broadcast" => "add",
         plain => return object(plain),
     })
 }

@@ -1,0 +1,138 @@
+//! Words that the reader does not understand: what they may mean, and what the user says that they do.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// What a word says about its operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Meaning {
+    /// It took effect.
+    Ok,
+    /// It had no effect.
+    Failed,
+    /// It may have taken effect.
+    Unknown,
+    /// Nothing is under the key.
+    Absent,
+    /// It writes only where nothing is.
+    IfAbsent,
+    /// It writes a value that the log does not show.
+    Unlogged,
+}
+
+impl Meaning {
+    pub(crate) const ALL: [(Self, &'static str); 6] = [
+        (Self::Absent, "absent"),
+        (Self::Ok, "ok"),
+        (Self::Failed, "failed"),
+        (Self::Unknown, "unknown"),
+        (Self::IfAbsent, "if-absent"),
+        (Self::Unlogged, "unlogged"),
+    ];
+}
+
+impl fmt::Display for Meaning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(Self::ALL.iter().find(|(it, _)| it == self).map_or("", |(_, name)| name))
+    }
+}
+
+/// `WORD=MEANING`, as a user writes it. It is about every text that has the word.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Means(String, Meaning);
+
+impl FromStr for Means {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let known =
+            text.rsplit_once('=').filter(|(word, _)| !word.is_empty()).and_then(|(word, name)| {
+                Some(Self(
+                    word.to_owned(),
+                    Meaning::ALL.iter().find(|(_, known)| *known == name)?.0,
+                ))
+            });
+        known.ok_or_else(|| {
+            format!(
+                "expected a word, `=`, and one of {}",
+                Meaning::ALL.map(|(_, name)| name).join(", ")
+            )
+        })
+    }
+}
+
+/// A word whose meaning the reader had to guess.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Guess {
+    pub(crate) word: String,
+    /// Its first line.
+    pub(crate) line: u32,
+    /// How it was read.
+    pub(crate) taken: Meaning,
+    /// What else it may mean.
+    pub(crate) plausible: Vec<Meaning>,
+}
+
+/// The meanings of words while a file is read.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Meanings {
+    pub(crate) given: Vec<Means>,
+    /// A meaning to try where it is plausible: for one word, or for all.
+    pub(crate) tried: Option<(Meaning, Option<String>)>,
+    /// The guesses so far.
+    pub(crate) guesses: Vec<Guess>,
+}
+
+impl Meanings {
+    /// So many different words are told apart. Errors may have a number or a time each.
+    const MOST: usize = 16;
+
+    /// What the user says of a text.
+    pub(crate) fn given(&self, text: &str) -> Option<Meaning> {
+        self.given
+            .iter()
+            .find(|Means(word, _)| text.contains(word))
+            .map(|Means(_, meaning)| *meaning)
+    }
+
+    /// The meaning of a word that has to be guessed, unless the user gives it.
+    pub(crate) fn guess(
+        &mut self,
+        word: &str,
+        line: u32,
+        taken: Meaning,
+        plausible: &[Meaning],
+    ) -> Meaning {
+        if let Some(given) = self.given(word) {
+            return given;
+        }
+        let is_full = self.guesses.len() == Self::MOST;
+        match self
+            .guesses
+            .iter()
+            .position(|it| it.word == word)
+            .or(is_full.then_some(Self::MOST - 1))
+        {
+            Some(at) => {
+                let known = &mut self.guesses[at].plausible;
+                plausible
+                    .iter()
+                    .for_each(|it| known.extend(Some(it).filter(|it| !known.contains(it))));
+            }
+            None => self.guesses.push(Guess {
+                word: word.to_owned(),
+                line,
+                taken,
+                plausible: plausible.to_vec(),
+            }),
+        }
+        match &self.tried {
+            Some((tried, only))
+                if plausible.contains(tried) && only.as_ref().is_none_or(|it| it == word) =>
+            {
+                *tried
+            }
+            Some(_) | None => taken,
+        }
+    }
+}
