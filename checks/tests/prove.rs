@@ -1,6 +1,8 @@
 //! Tests of what is proved for any number of replicas.
 
 use std::collections::BTreeSet;
+use std::io::Write;
+use std::process::Command;
 
 use holdfast_check::catalog::{entries, families};
 use holdfast_family::trial::Fate;
@@ -8,7 +10,7 @@ use holdfast_models::cluster::Verdict;
 use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG, Replicas};
 use holdfast_prove::prelude::*;
 
-use crate::support::binary::check;
+use crate::support::binary::{check, ran};
 use crate::support::sample::some;
 
 /// A statement that is false once a write is committed.
@@ -66,6 +68,58 @@ fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
             assert!(theorem.needs(safeguard), "{} does not need {safeguard}", theorem.name);
         }
     }
+}
+
+#[test]
+fn a_contradictory_axiom_or_an_impossible_step_proves_nothing() {
+    fn system(axiom: Formula, is_possible: bool) -> System {
+        let start = action("start", |()| Step { when: TRUE, then: Replicas::empty() });
+        let when = move || if is_possible { TRUE } else { exists(|it: Entry| !it.is(it)) };
+        let again = action("again", move |()| Step { when: when(), then: Replicas::empty() });
+        let statements = |_: &Replicas| vec![("it is so", TRUE)];
+        Protocol { axioms: vec![axiom], actions: vec![start, again], statements }.into()
+    }
+    let open = |system| {
+        let proof = Theorem { system, ..NOTHING_IS_COMMITTED }.prove(None, 1);
+        proof.open().map(|it| it.action).collect::<Vec<_>>()
+    };
+    assert_eq!(open(|_| system(TRUE, true)), [""; 0]);
+    assert_eq!(open(|_| system(TRUE, false)), ["again"]);
+    assert_eq!(open(|_| system(forall(|entry: Entry| !entry.is(entry)), true)), ["start"]);
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn z3_confirms_every_obligation_and_refutes_a_wrong_one() {
+    if Command::new("z3").arg("--version").output().is_err() {
+        let _ = writeln!(std::io::stderr(), "no z3 on PATH: the proofs are NOT confirmed");
+        return;
+    }
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    assert_eq!(check(&["prove", "--smtlib", &folder.path().display().to_string()]).code, 0);
+    let answers = |name: &str| {
+        ran(Command::new("z3").arg("-T:600").arg(folder.path().join(format!("{name}.smt2")))).out
+    };
+    for theorem in families().iter().flat_map(|family| family.theorems) {
+        assert_eq!(
+            answers(theorem.name),
+            "unsat\n".repeat(theorem.prove(None, 1).obligations.len()),
+            "{}",
+            theorem.name
+        );
+    }
+    let system = |_: &_| {
+        let actions = vec![action("start", |()| Step { when: TRUE, then: Replicas::empty() })];
+        let statements =
+            |s: &Replicas| vec![("something is committed", exists(|it| s.committed(it)))];
+        Protocol { axioms: vec![], actions, statements }.into()
+    };
+    std::fs::write(
+        folder.path().join("wrong.smt2"),
+        Theorem { system, ..NOTHING_IS_COMMITTED }.smtlib(),
+    )
+    .expect("a new file");
+    assert_eq!(answers("wrong"), "sat\n");
 }
 
 /// A scenario that violates a promise has a configuration or faults that no theorem covers.

@@ -1,5 +1,8 @@
 //! Properties that hold for any number of replicas. A theorem is cited only where it covers every world in question.
 
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
 use holdfast_cluster::script::{add, client};
 use holdfast_cluster::{Client, Environment, NetworkKind, Scenario};
 use holdfast_contract::consistency::Guarantee;
@@ -36,7 +39,18 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
         |said| those(&question.protocol, names.clone(), &environments(world, said), clients);
     // Where lost replicas can take a write with them, reads stay right only because none is answered any more.
     let proved = under(said);
-    if proved.len() < under(said.with_permanent_crashes(0)).len() { Vec::new() } else { proved }
+    if proved.len() < under(said.with_permanent_crashes(0)).len() {
+        return Vec::new();
+    }
+    proved.into_iter().filter(|(_, theorem)| is_proved(theorem)).collect()
+}
+
+/// Whether the prover proves `theorem`. It is asked once in the life of a process.
+fn is_proved(theorem: &Theorem) -> bool {
+    static KNOWN: Mutex<BTreeMap<&str, bool>> = Mutex::new(BTreeMap::new());
+    let threads = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    *known.entry(theorem.name).or_insert_with(|| theorem.prove(None, threads).is_complete())
 }
 
 /// The environments that a question stands for: that of its flags, and that of the known ways, in which processes crash

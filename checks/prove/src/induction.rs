@@ -61,6 +61,41 @@ pub(crate) fn decide(system: &System, index: usize) -> Obligation {
     })
 }
 
+/// The statement of an obligation that fails since its action cannot happen. Such an action keeps anything.
+pub const POSSIBLE: &str = "the step can happen";
+
+/// The first action that no state allows in which the axioms and statements hold. For the start, that means the axioms.
+/// The guard `FALSE` switches an action off on purpose: that is how an assumption is written.
+pub(crate) fn impossible(system: &System) -> Option<Obligation> {
+    let is_off =
+        |it: &Effect| matches!(&it.when, Formula::Join { all: false, parts } if parts.is_empty());
+    let actions = system.actions.iter().enumerate();
+    actions.filter(|(index, effect)| *index == 0 || !is_off(effect)).find_map(|(index, effect)| {
+        let solver = || Claim { system, effect, statement: 0, is_first: index == 0 }.before();
+        let is_small = |most| limited(&mut solver(), &|_| most).is_some();
+        let why = match solver().solve(&[]) {
+            Ok(Some(_)) => return None,
+            Err(Exhausted) if (1..=MOST_OF_A_SORT).any(is_small) => return None,
+            Err(Exhausted) => "no small state allows it",
+            Ok(None) if index == 0 => "the axioms contradict each other, or the first state",
+            Ok(None) => "its guard contradicts the axioms and statements",
+        };
+        let (action, _) = called(effect.name);
+        Some(Obligation { action, statement: POSSIBLE, answer: Answer::Undecided(why.to_owned()) })
+    })
+}
+
+/// For each obligation its name, and formulas that cannot hold together if it is met.
+pub(crate) fn negated(system: &System) -> impl Iterator<Item = (String, Vec<Formula>)> {
+    (0..count(system)).map(|index| {
+        let claim = Claim::new(system, index);
+        let Obligation { action, statement, .. } = claim.answered(Answer::Proved);
+        let held = system.statements.iter().filter(|_| !claim.is_first).map(|(_, it)| it);
+        let before = system.axioms.iter().chain(held).chain([&claim.effect.when]).cloned();
+        (format!("{action}: {statement}"), before.chain([!claim.goal().clone()]).collect())
+    })
+}
+
 /// The obligation with number `index`, if it has a small counterexample. Quicker than [`decide`] if it has none.
 pub(crate) fn refuted(system: &System, index: usize) -> Option<Obligation> {
     let claim = Claim::new(system, index);
@@ -118,6 +153,13 @@ impl<'a> Claim<'a> {
 
     /// What holds before the step and when it is taken, and that the statement does not hold after it.
     fn solver(&self) -> Solver {
+        let mut solver = self.before();
+        solver.assert(&!self.goal().clone());
+        solver
+    }
+
+    /// The same without the statement.
+    fn before(&self) -> Solver {
         let mut solver = Solver::default();
         self.effect.arguments.iter().for_each(|argument| solver.fix(*argument));
         self.system.axioms.iter().for_each(|axiom| solver.assert(axiom));
@@ -125,7 +167,6 @@ impl<'a> Claim<'a> {
             self.system.statements.iter().for_each(|(_, statement)| solver.expect(statement));
         }
         solver.assert(&self.effect.when);
-        solver.assert(&!self.goal().clone());
         solver.give_up_after(WORK_AT_FIRST);
         solver
     }
@@ -152,25 +193,27 @@ impl<'a> Claim<'a> {
 
 /// A structure with at most `most` things of each sort, and with as few of each as another can have.
 fn smallest(solver: &mut Solver, most: usize) -> Option<Proposal> {
-    let sorts = solver.vocabulary.sorts.clone();
-    let limited = |solver: &mut Solver, sizes: &[usize]| {
-        let limit = |(sort, size): (&&'static str, &usize)| solver.claim(&at_most(*size, sort));
-        let assumed: Vec<Lit> = sorts.iter().zip(sizes).map(limit).collect();
-        solver.give_up_after(WORK_AT_FIRST);
-        solver.solve(&assumed).ok().flatten()
-    };
-    let mut found = limited(solver, &vec![most; sorts.len()])?;
-    for sort in 0..sorts.len() {
+    let mut found = limited(solver, &|_| most)?;
+    for sort in 0..solver.vocabulary.sorts.len() {
         for size in 1..found.structure.sizes[sort] {
             let mut sizes = found.structure.sizes.clone();
             sizes[sort] = size;
-            if let Some(smaller) = limited(solver, &sizes) {
+            if let Some(smaller) = limited(solver, &|sort| sizes[sort]) {
                 found = smaller;
                 break;
             }
         }
     }
     Some(found)
+}
+
+/// A structure with at most so many things of each sort, by its number.
+fn limited(solver: &mut Solver, size: &dyn Fn(usize) -> usize) -> Option<Proposal> {
+    let sorts = solver.vocabulary.sorts.clone().into_iter().enumerate();
+    let assumed: Vec<Lit> =
+        sorts.map(|(at, sort)| solver.claim(&at_most(size(at), sort))).collect();
+    solver.give_up_after(WORK_AT_FIRST);
+    solver.solve(&assumed).ok().flatten()
 }
 
 /// There are at most `size` things of a sort.

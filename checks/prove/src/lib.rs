@@ -13,6 +13,7 @@ pub mod protocol;
 mod vocabulary;
 mod structure;
 mod sat;
+mod smtlib;
 mod solver;
 pub mod counterexample;
 pub mod induction;

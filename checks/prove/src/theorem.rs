@@ -3,8 +3,9 @@
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::{fmt, iter, thread};
 
-use crate::induction::{Answer, Obligation, count, decide, refuted};
+use crate::induction::{Answer, Obligation, count, decide, impossible, negated, refuted};
 use crate::protocol::{Safeguards, System};
+use crate::smtlib::script;
 
 /// A protocol with statements that hold in all its states, whatever its size.
 #[derive(Clone, Copy)]
@@ -20,7 +21,7 @@ pub struct Theorem {
 /// The result of proving a theorem.
 #[derive(Debug)]
 pub struct Proof {
-    /// Every statement after every action.
+    /// Every statement after every action; and one more, which is open, if an action cannot happen.
     pub obligations: Vec<Obligation>,
 }
 
@@ -95,7 +96,14 @@ impl Theorem {
         };
         let mut decided: Vec<_> = shared(threads, share).into_iter().flatten().collect();
         decided.sort_by_key(|(index, _)| *index);
-        Proof { obligations: decided.into_iter().map(|(_, obligation)| obligation).collect() }
+        let decided = decided.into_iter().map(|(_, obligation)| obligation);
+        Proof { obligations: decided.chain(impossible(&system())).collect() }
+    }
+
+    /// Its obligations as a script of SMT-LIB 2. It is proved if a solver answers `unsat` to each.
+    #[must_use]
+    pub fn smtlib(&self) -> String {
+        script(negated(&(self.system)(&Safeguards::all())))
     }
 }
 

@@ -4,15 +4,17 @@ mod counterexample;
 mod trial;
 
 use std::io::{IsTerminal, Write, stdout};
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use holdfast_prove::induction::{Answer, Obligation};
+use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::{Proof, Theorem};
 
 use super::Limits;
 use crate::catalog::{Family, families, program};
 use crate::error::Failure;
+use crate::files::{self, failed};
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
 use crate::suggest::unknown;
 use crate::units::seconds;
@@ -31,6 +33,9 @@ pub struct Prove {
     /// not proved is too weak.
     #[arg(long = "try", requires = "theorem", conflicts_with = "without")]
     tries: bool,
+    /// Writes the obligations of each theorem to a file of SMT-LIB 2 in this folder, for another solver.
+    #[arg(long, value_name = "DIR", conflicts_with = "theorem")]
+    smtlib: Option<PathBuf>,
     /// Tells everything that holds in a counterexample, not only what matters.
     #[arg(long)]
     all: bool,
@@ -91,6 +96,9 @@ impl Prove {
         let families = families();
         let threads = self.limits.of_a_question().threads;
         let all = theorems(&families);
+        if let Some(folder) = &self.smtlib {
+            return write_smtlib(&all, folder, out);
+        }
         let Some(name) = &self.theorem else { return prove_all(&all, threads, out) };
         let theorem = *all.iter().find(|theorem| theorem.name == name).ok_or_else(|| {
             Failure::Usage(unknown("theorem", name, all.iter().map(|theorem| theorem.name)))
@@ -131,6 +139,20 @@ impl Prove {
     }
 }
 
+fn write_smtlib(all: &[&Theorem], folder: &Path, out: &mut dyn Write) -> Result<Status, Failure> {
+    std::fs::create_dir_all(folder).map_err(failed("making", folder))?;
+    for theorem in all {
+        let file = folder.join(format!("{}.smt2", theorem.name));
+        files::write(&file, &theorem.smtlib())?;
+        writeln!(out, "{}: written", file.display())?;
+    }
+    writeln!(
+        out,
+        "A theorem is confirmed if a solver answers `unsat` to each question in its file."
+    )?;
+    Ok(Status::Fine)
+}
+
 fn prove_all(
     all: &[&'static Theorem],
     threads: usize,
@@ -153,7 +175,7 @@ fn prove_all(
         }
     }
     let said = match status {
-        Status::Fine => "Proved for any number of replicas, requests, crashes and lost messages",
+        Status::Fine => "Proved of each theorem's own actions, for any number of replicas",
         Status::Truncated | Status::Differs | Status::Panicked => "Not everything is proved",
     };
     writeln!(out, "\n{said}, in {}.\n", seconds(begun.elapsed()))?;
@@ -203,7 +225,12 @@ fn broken<'a>(
 ) -> Result<(), Failure> {
     let mut is_first = true;
     for Obligation { action, statement, answer } in open {
-        let said = format!("✗ After \"{action}\", this need not hold: {statement}");
+        let said = match *statement {
+            POSSIBLE => {
+                format!("✗ \"{action}\" is not shown to be possible, so the proof may be empty")
+            }
+            _ => format!("✗ After \"{action}\", this need not hold: {statement}"),
+        };
         writeln!(out, "{}", styled(Tone::Bad, &said))?;
         match answer {
             Answer::Broken(found) => {
