@@ -126,3 +126,53 @@ fn settings_are_spelt_as_in_the_manual_and_the_mapping_is_told() {
     let refused = check(&["ask", "postgresql", "--synchronous-standby-names", "ANY 3 (a,b)"]);
     assert_eq!(refused.code, 2, "{}", refused.out);
 }
+
+/// The answer about keeping writes for a product with these files, of which the first is named.
+fn with_files(product: &str, files: &[(&str, &[u8])], more: &[&str]) -> (i32, String) {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    std::fs::create_dir(folder.path().join("conf.d")).expect("a new folder");
+    for (name, content) in files {
+        std::fs::write(folder.path().join(name), content).expect("a new file");
+    }
+    let mut ask =
+        crate::support::binary::command(&["ask", product, "--config", files[0].0, "--no-advice"]);
+    ask.args(["--property", "no-acknowledged-update-is-lost"]).args(more).current_dir(&folder);
+    let told = crate::support::binary::ran(&mut ask);
+    (told.code, (told.out + &told.err).split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+#[test]
+fn a_yes_beside_what_is_not_understood_is_not_decided() {
+    let file: &[(&str, &[u8])] = &[("etcd.yml", b"name: a\ncommand: [etcd, --unsafe-no-fsync]\n")];
+    let (code, told) = with_files("etcd", file, &[]);
+    assert!(code == 3 && told.starts_with("Not decided") && !told.contains("proved"), "{told}");
+    assert!(told.contains("Not understood: command (etcd.yml:2)"), "{told}");
+    let (code, json) = with_files("etcd", file, &["--format", "json"]);
+    assert!(code == 3 && json.contains("etcd.yml:2") && !json.contains("\"holds\""), "{json}");
+    let (code, told) = with_files("etcd", file, &["--accept-unknown"]);
+    assert!(code == 0 && told.contains("proved of its model"), "{told}");
+    assert_eq!(with_files("etcd", &[("etcd.yml", b"name: a\n")], &[]).0, 0);
+    assert_eq!(with_files("etcd", &[("etcd.yml", b"name: a\n")], &["frobnicate=1"]).0, 3);
+    assert_eq!(with_files("etcd", &[("pod.yml", b"kind: Pod\n")], &[]).0, 2);
+}
+
+#[test]
+fn included_files_count_at_their_place_and_unread_ones_decide_nothing() {
+    let (safe, off) =
+        ("synchronous_standby_names = 'a'\r", b"ALTER SYSTEM SET synchronous_commit TO off;\n");
+    let wide = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
+    for (rest, other, code) in [
+        ("port = 1", "unrelated.conf", 0),
+        ("include_dir = 'conf.d'", "conf.d/a.conf", 1),
+        ("include 'a.conf'\rsynchronous_commit = on", "a.conf", 0),
+        ("", "postgresql.auto.conf", 1),
+        ("include 'missing.conf'", "a.conf", 3),
+        ("include 'postgresql.conf'", "a.conf", 3),
+        ("include_if_exists 'missing.conf'", "a.conf", 0),
+    ] {
+        let first = wide(&format!("{safe}{rest}"));
+        let (found, told) =
+            with_files("postgresql", &[("postgresql.conf", &first), (other, off)], &[]);
+        assert_eq!(found, code, "{rest}: {told}");
+    }
+}

@@ -38,11 +38,14 @@ pub(super) fn pairs(text: &str, format: Format) -> Vec<Pair> {
     for (index, line) in text.lines().enumerate() {
         let line = line.trim();
         if let Some(heading) = line.strip_prefix('[') {
-            is_read = format != Format::Sections || is_of_a_server(heading.trim_end_matches(']'));
+            is_read = format != Format::Sections
+                || is_of_a_server(heading.split(']').next().unwrap_or(heading));
             continue;
         }
         for part in parts(line, format) {
-            if let Some((name, value)) = pair(part).filter(|_| is_read) {
+            let is_sql = part.get(..6).is_some_and(|verb| verb.eq_ignore_ascii_case("alter "));
+            let pair = is_sql.then(|| pasted(part)).flatten().or_else(|| pair(part));
+            if let Some((name, value)) = pair.filter(|_| is_read) {
                 pairs.push(Pair { line: index + 1, name: name.to_owned(), value });
             }
         }

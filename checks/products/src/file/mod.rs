@@ -1,5 +1,6 @@
 //! Configuration files as people save them: which settings of a product they hold.
 
+mod harmless;
 mod lines;
 #[cfg(test)]
 mod tests;
@@ -59,6 +60,25 @@ pub struct Content {
     pub includes: Vec<String>,
 }
 
+/// A statement of a file, by what is known of it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Statement {
+    /// A setting that changes what the product promises.
+    Modelled(Found),
+    /// One that is known not to matter.
+    Harmless,
+    /// Any other, as its line and its name.
+    NotUnderstood(usize, String),
+    /// Another file, or the files of a folder, count at this place.
+    Include {
+        /// As it is written.
+        path: String,
+        /// Whether it may be missing.
+        is_optional: bool,
+    },
+}
+
 /// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if `text` is none.
 #[must_use]
 pub fn document(text: &str) -> Option<Vec<String>> {
@@ -75,6 +95,22 @@ pub fn document(text: &str) -> Option<Vec<String>> {
 /// # Errors
 /// If a value is invalid, with its line and the valid values, or if the text cannot be read as YAML.
 pub fn read(product: &Product, text: &str) -> Result<Content, String> {
+    let mut content = Content::default();
+    for statement in statements(product, text)? {
+        match statement {
+            Statement::Modelled(found) => content.found.push(found),
+            Statement::Harmless | Statement::NotUnderstood(..) => content.others += 1,
+            Statement::Include { path, .. } => content.includes.push(path),
+        }
+    }
+    Ok(content)
+}
+
+/// All statements in `text`, in their order.
+///
+/// # Errors
+/// As [`read`].
+pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     let text = text.trim_start_matches('\u{feff}');
     let pairs = match product.file.1 {
         Format::Yaml => tree::pairs(text)?,
@@ -82,26 +118,26 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
             lines::pairs(text, format)
         }
     };
-    let mut content = Content::default();
-    for Pair { line, name, value } in pairs {
-        let name =
-            name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(&name);
-        if ["include", "include_dir", "include_if_exists", "includedir"]
-            .contains(&name.trim_start_matches('!'))
-        {
-            content.includes.push(value);
-            continue;
-        }
-        // In a tree, the last name counts, or the last ones.
-        let ends = name.match_indices('.').map(|(at, _)| &name[at + 1..]);
-        let setting = std::iter::once(name).chain(ends).find_map(|name| product.setting(name));
-        let Some(setting) = setting.filter(|setting| !setting.line.is_empty()) else {
-            content.others += 1;
-            continue;
-        };
-        let value = (setting.read)(setting, &value)
-            .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
-        content.found.push(Found { line, setting, value });
+    pairs.into_iter().map(|pair| statement(product, pair)).collect()
+}
+
+fn statement(product: &Product, Pair { line, name, value }: Pair) -> Result<Statement, String> {
+    let name = name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(&name);
+    if ["include", "include_dir", "include_if_exists", "includedir"]
+        .contains(&name.trim_start_matches('!'))
+    {
+        return Ok(Statement::Include { path: value, is_optional: name == "include_if_exists" });
     }
-    Ok(content)
+    // In a tree, the last name counts, or the last ones.
+    let ends = name.match_indices('.').map(|(at, _)| &name[at + 1..]);
+    let setting = std::iter::once(name).chain(ends).find_map(|name| product.setting(name));
+    Ok(match setting.filter(|setting| !setting.line.is_empty()) {
+        Some(setting) => {
+            let value = (setting.read)(setting, &value)
+                .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
+            Statement::Modelled(Found { line, setting, value })
+        }
+        None if product.is_harmless(name, &value) => Statement::Harmless,
+        None => Statement::NotUnderstood(line, name.to_owned()),
+    })
 }

@@ -9,6 +9,7 @@ mod page;
 mod print;
 pub mod product;
 mod promise;
+mod settings_files;
 mod ways;
 mod words;
 
@@ -33,6 +34,7 @@ use crate::verdict::Status;
 use holdfast_ask::advice::{Cure, Search};
 use holdfast_ask::{Decision, properties, safeguards};
 use options::{JUDGED, Options, with_limits};
+use print::Unknown;
 use words::Words;
 
 /// Default time limit. Most questions take a few seconds.
@@ -131,9 +133,16 @@ impl Ask {
             let configuration = (family.read)(&self.flags)?;
             let words = Words::of_family(family.name);
             let cure = |search: Search<'_>| search.one_setting(&configuration);
-            return self.answer(family, &configuration, (&words, &[]), &cure, out);
+            return self.answer(
+                family,
+                &configuration,
+                (&words, &[], Unknown::default()),
+                &cure,
+                out,
+            );
         };
-        let product::Asked { chosen, read } = product::chosen(product, &self.flags)?;
+        let product::Asked { chosen, read, not_understood, is_accepted } =
+            product::chosen(product, &self.flags)?;
         let configured = |chosen: &Chosen<'_>| -> Result<_, Failure> {
             let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
             let flags = product::flags(&families, &translation, product::more(&self.flags))?;
@@ -155,7 +164,8 @@ impl Ask {
         let cure = |search: Search<'_>| {
             search.of_product(product, &chosen, |chosen| Ok(configured(chosen)?.1))
         };
-        self.answer(family, &configuration, (&words, &notes), &cure, out)
+        let unknown = Unknown { settings: &not_understood, is_accepted };
+        self.answer(family, &configuration, (&words, &notes, unknown), &cure, out)
     }
 
     /// Decides the question, and prints the answer in `words`, with `notes`.
@@ -163,7 +173,7 @@ impl Ask {
         &self,
         family: &Family,
         configuration: &Configuration,
-        (words, notes): (&Words, &[String]),
+        (words, notes, unknown): (&Words, &[String], Unknown<'_>),
         cure: &dyn Fn(Search<'_>) -> Option<Cure>,
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
@@ -206,6 +216,7 @@ impl Ask {
             family,
             configuration,
             notes,
+            unknown,
             asked: &asked,
             cure,
             time_for_a_cure: self.time_for_a_cure(begun.elapsed()),

@@ -38,6 +38,10 @@ $ check ask postgresql \"synchronous_standby_names = 'ANY 1 (a, b)'\"
 $ check ask postgresql --config postgresql.conf
 ```
 
+Each setting is modelled, known not to matter, or not understood. Beside one that is not understood, a *yes* is *not decided* (exit code 3), \
+unless you add `--accept-unknown`. Includes are read if they are below the folder of the file, and so is a postgresql.auto.conf beside it. Commands and \
+environments in Compose files and manifests are not understood: paste their settings.
+
 This page is generated: `check ask databases > spec-docs/your-database.md`.
 ";
 

@@ -2,19 +2,19 @@
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use holdfast_products::file::{self, Content, pasted};
+use holdfast_products::file::pasted;
 use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
 
 use super::lines::{is_alike, lines, settings};
+use super::settings_files::Said;
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
-use crate::files::failed;
 use crate::report::{Tone, styled};
 
 /// The argument after `--`: further flags of the protocol.
@@ -23,6 +23,8 @@ const MORE: &str = "more";
 const LINES: &str = "lines";
 /// Configuration files.
 const CONFIG: &str = "config";
+/// The user vouches for what is not understood.
+const ACCEPT: &str = "accept-unknown";
 /// The release of a product, whose defaults count.
 const RELEASE: &str = "release";
 
@@ -55,8 +57,11 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
             .value_name("FLAGS")
             .help_heading(None)
             .help("Flags of the protocol behind the settings, such as --suspicions 2");
+        let accept = Arg::new(ACCEPT).long(ACCEPT).action(ArgAction::SetTrue).help_heading(None);
+        let accept =
+            accept.help("Answers as if the settings that are not understood did not matter");
         let settings = product.settings.iter().map(argument);
-        command.arg(lines).arg(config).arg(release).args(settings).arg(more)
+        command.arg(lines).arg(config).arg(accept).arg(release).args(settings).arg(more)
     })
 }
 
@@ -146,6 +151,10 @@ pub(super) struct Asked {
     pub(super) chosen: Chosen<'static>,
     /// For each file, what was read from it.
     pub(super) read: Vec<String>,
+    /// The settings and files that are not understood, each with its place.
+    pub(super) not_understood: Vec<String>,
+    /// Whether the user says that they do not matter.
+    pub(super) is_accepted: bool,
 }
 
 /// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one counts.
@@ -165,23 +174,21 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         }
         said.extend(older.iter().map(|(setting, usual)| (setting.name.into(), (*usual).into())));
     }
-    for file in matches.get_many::<PathBuf>(CONFIG).into_iter().flatten() {
-        let bytes = std::fs::read(file).map_err(failed("reading", file))?;
-        // Comments are often in other encodings, settings are in ASCII.
-        let content = file::read(product, &String::from_utf8_lossy(&bytes))
-            .map_err(|wrong| Failure::Usage(format!("{}, {wrong}", file.display())))?;
-        read.push(told(product, file, &content));
-        let found = content.found.into_iter();
-        said.extend(found.map(|found| (found.setting.name.to_owned(), found.value)));
-    }
-    let pasted = matches.get_many::<String>(LINES).into_iter().flatten();
-    for line in lines(product, pasted) {
+    let mut given = Said::default();
+    given.read_all(product, &matches.get_many(CONFIG).into_iter().flatten().collect::<Vec<_>>())?;
+    said.append(&mut given.settings);
+    read.append(&mut given.read);
+    for line in lines(product, matches.get_many::<String>(LINES).into_iter().flatten()) {
         let found = settings(product, &line)?;
-        if found.is_empty() {
-            let name = product.words.name;
-            read.push(format!("{line}: changes nothing that {name} promises here."));
+        match pasted(&line) {
+            _ if !found.is_empty() => said.extend(found),
+            Some((name, value)) if product.is_harmless(name, &value) => {
+                read.push(format!("{line}: known not to matter."));
+            }
+            // Without its value, which may be a password.
+            Some((name, _)) => given.not_understood.push(name.to_owned()),
+            None => given.not_understood.push(line),
         }
-        said.extend(found);
     }
     for setting in product.settings {
         if matches.value_source(setting.name) == Some(ValueSource::CommandLine)
@@ -193,26 +200,8 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
             said.push((setting.name.to_owned(), value));
         }
     }
-    Ok(Asked { chosen: Chosen::new(product, said), read })
-}
-
-/// What was read from a file, as sentences.
-fn told(product: &Product, file: &Path, content: &Content) -> String {
-    let found = content.found.iter();
-    let found: Vec<_> = found.map(|found| found.setting.written(&found.value)).collect();
-    let found = if found.is_empty() {
-        format!("nothing that changes what {} promises", product.words.name)
-    } else {
-        found.join(", ")
-    };
-    let others = match content.others {
-        0 => String::new(),
-        1 => " 1 other setting makes no difference here.".to_owned(),
-        count => format!(" {count} other settings make no difference here."),
-    };
-    let unread = |file| format!(" Not read: {file}, which it includes.");
-    let includes: String = content.includes.iter().map(unread).collect();
-    format!("{}: {found}.{others}{includes}", file.display())
+    let (not_understood, is_accepted) = (given.not_understood, matches.get_flag(ACCEPT));
+    Ok(Asked { chosen: Chosen::new(product, said), read, not_understood, is_accepted })
 }
 
 /// The settings of a product in pasted lines, with its defaults.

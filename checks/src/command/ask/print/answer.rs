@@ -22,6 +22,9 @@ const WIDTH: usize = 80;
 /// The most steps of a story on one screen.
 const MOST_STEPS: usize = 14;
 
+/// The number of settings that are named as not understood.
+const MOST_UNKNOWN: usize = 12;
+
 /// What is known of one promise.
 enum Told {
     Kept,
@@ -44,6 +47,10 @@ pub(super) fn write(
     for name in report.asked.iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
         match (told(report, find(name), name), find(name)) {
+            (Told::Kept, _) if report.unknown.matters() => {
+                let whether = lowered(&report.says(&statement, true));
+                put(out, Tone::Open, &format!("Not decided: whether {whether}."))?;
+            }
             (Told::Kept, _) => {
                 put(out, Tone::Good, &format!("{}.", report.says(&statement, true)))?;
             }
@@ -69,6 +76,7 @@ pub(super) fn write(
     if is_missed {
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
     }
+    not_understood(report, out)?;
     evidence(report, out)?;
     for (setting, elsewhere) in &report.idle {
         let said = format!("--{} {} changes nothing here.", setting.flag, setting.value);
@@ -168,11 +176,30 @@ fn lowered(sentence: &str) -> String {
     sentence.replace("This ", "this ")
 }
 
+/// Names the settings that are not understood. With `--all`, every one.
+fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    let all = report.unknown.settings;
+    let shown = if report.options.all { all } else { &all[..all.len().min(MOST_UNKNOWN)] };
+    if all.is_empty() {
+        return Ok(());
+    }
+    let more = match all.len() - shown.len() {
+        0 => String::new(),
+        more => format!(", and {more} more (--all)"),
+    };
+    let then = if report.unknown.matters() {
+        "They may change the answer. If you know that they do not: --accept-unknown"
+    } else {
+        "You have accepted that they do not matter"
+    };
+    put(out, Tone::Open, &format!("Not understood: {}{more}. {then}.", shown.join(", ")))
+}
+
 /// Prints what the answer rests on.
 fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
     proofs(report, out)?;
-    let is_kept = report.asked.iter().all(|name| decision.holds(name));
+    let is_kept = !report.unknown.matters() && report.asked.iter().all(|name| decision.holds(name));
     let ways = decision.ways().len();
     let (states, time) = decision.found().fold((0, Duration::ZERO), |(states, time), (_, of)| {
         (states + of.exploration.states, time + of.exploration.time)
@@ -207,7 +234,7 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let kept: Vec<_> = report.asked.iter().filter(|name| decision.holds(name)).collect();
     let proved: Vec<_> = kept.iter().filter(|name| decision.theorem(name).is_some()).collect();
     let theorems: BTreeSet<_> = proved.iter().filter_map(|name| decision.theorem(name)).collect();
-    if theorems.is_empty() {
+    if theorems.is_empty() || report.unknown.matters() {
         return Ok(());
     }
     let what = if proved.len() == report.asked.len() {
@@ -221,7 +248,8 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     };
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
-    let said = format!("{what} is proved for any number of replicas: {}.", commands.join(", "));
+    let of = if report.words.product.is_some() { " of its model, not of the product," } else { "" };
+    let said = format!("{what} is proved{of} for any number of replicas: {}.", commands.join(", "));
     put(out, Tone::Quiet, &said)
 }
 

@@ -42,6 +42,7 @@ pub(super) fn write(
         "status": word(status),
         "asked": report.asked,
         "properties": properties.collect::<Vec<_>>(),
+        "not_understood": report.unknown.settings,
         "to_prevent_it": cure,
         "known_ways_tried": report.decision.ways(),
         "settings_without_effect": untested.collect::<Vec<_>>(),
@@ -55,15 +56,16 @@ pub(super) fn write(
 /// The property called `name`, if a theorem decides it. It has the fields of an explored one.
 fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
     let (theorem, statement) = (report.decision.theorem(name)?, report.statement(name)?);
+    let is_decided = !report.unknown.matters();
     Some(json!({
         "property": statement.name,
         "sentence": statement.sentence,
-        "answer": report.says(&statement, true),
+        "answer": is_decided.then(|| report.says(&statement, true)),
         "what_happened": null,
         "only_read_modify_write": false,
         "about": report.subject(&statement).name(),
-        "found": finding(Finding::Decided(Verdict::Holds)),
-        "proved_by": theorem,
+        "found": finding(if is_decided { Finding::Decided(Verdict::Holds) } else { Finding::Undecided }),
+        "proved_by": is_decided.then_some(theorem),
         "worlds": [],
         "trace": null,
     }))
@@ -73,7 +75,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let judged = answer.judged;
     let statement = &judged.statement;
     let is_untested = answer.is_vacuous() || answer.is_not_asked();
-    let is_open = report.decision.is_open(statement.name);
+    let is_open = report.decision.is_open(statement.name) || report.unknown.matters();
     let found = match judged.finding {
         Finding::Decided(Verdict::Holds) if is_open => finding(Finding::Undecided),
         Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),
@@ -90,7 +92,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
         "only_read_modify_write": answer.is_of_modifying,
         "about": report.subject(statement).name(),
         "found": found,
-        "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated),
+        "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated && !report.unknown.matters()),
         "worlds": answer.found_in,
         "trace": told(judged.trace.as_ref()),
     })

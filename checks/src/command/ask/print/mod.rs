@@ -24,6 +24,22 @@ use crate::verdict::{Kind, Statement, Status};
 use holdfast_ask::Decision;
 use holdfast_ask::advice::{Cure, Search};
 
+/// What was given and is not understood.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Unknown<'a> {
+    /// Settings and files, each with its place.
+    pub(super) settings: &'a [String],
+    /// Whether the user says that they do not matter.
+    pub(super) is_accepted: bool,
+}
+
+impl Unknown<'_> {
+    /// Whether what holds in the model is not decided for the product.
+    const fn matters(self) -> bool {
+        !self.settings.is_empty() && !self.is_accepted
+    }
+}
+
 /// The results, with the options for their output.
 pub(super) struct Report<'a> {
     pub(super) decision: &'a Decision,
@@ -32,6 +48,7 @@ pub(super) struct Report<'a> {
     pub(super) configuration: &'a Configuration,
     /// What was read from files, and what the model leaves out.
     pub(super) notes: &'a [String],
+    pub(super) unknown: Unknown<'a>,
     /// The properties that the answer and the exit code are about, the most important first.
     pub(super) asked: &'a [&'static str],
     /// Finds the change with which a property is kept that a world violates.
@@ -84,7 +101,7 @@ impl Report<'_> {
         }
         let status = |name: &&'static str| {
             if self.decision.holds(name) {
-                return Status::Fine;
+                return if self.unknown.matters() { Status::Truncated } else { Status::Fine };
             }
             let about = answers.iter().filter(|answer| answer.judged.statement.name == *name);
             // Nothing was found, but not everything was tried.
