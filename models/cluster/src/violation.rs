@@ -29,7 +29,8 @@ pub fn violation<P: Narrate>(
         Judge::Eventually(is_good) | Judge::Recoverable(is_good) => {
             // A cycle may pass through good states, too.
             let bad = past.views.iter().rposition(|view| !is_good(view))?;
-            Some(stuck(cluster, &path[bad].0, causes(cluster, path, past.first)))
+            let is_cycle = path[..path.len() - 1].iter().any(|(earlier, _)| earlier == state);
+            Some(stuck(cluster, &path[bad].0, is_cycle, causes(cluster, path, past.first)))
         }
         Judge::Guarantee(_) => observed(&state.history).map(|what| Violation {
             what,
@@ -94,7 +95,12 @@ fn acted_on(delivery: Moment) -> Violation {
 }
 
 /// What never comes to an end in `state`, and its `cause`.
-fn stuck<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, cause: Option<String>) -> Violation {
+fn stuck<P: Narrate>(
+    cluster: &Cluster<P>,
+    state: &State<P>,
+    is_cycle: bool,
+    cause: Option<String>,
+) -> Violation {
     let open = state.history.operations().filter(|(id, record)| {
         let waiting = state.clients.get(id.client().0 as usize).and_then(|client| client.waiting);
         record.outcome().is_none() && waiting.is_some_and(|it| it.request == id.request())
@@ -103,10 +109,11 @@ fn stuck<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, cause: Option<Strin
         format!("{} gets no answer to {}", id.client(), named(&record.operation))
     });
     let open = Some(open.collect::<Vec<_>>().join(", and ")).filter(|told| !told.is_empty());
+    let when = if is_cycle && open.is_none() { "Again and again" } else { "For ever" };
     let rows = rows(cluster, state);
     let stays = open.unwrap_or_else(|| told_replicas(&rows, &differing(&rows)));
     let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
-    Violation { what: format!("For ever: {stays}{after}"), why: cause }
+    Violation { what: format!("{when}: {stays}{after}"), why: cause }
 }
 
 /// The faults on `path`, and those that are there from the start, as a clause.
