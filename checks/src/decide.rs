@@ -11,7 +11,6 @@ use crate::explore::Cause;
 use crate::schedule::Resources;
 use crate::verdict::Judgement;
 
-#[doc(hidden)]
 #[deprecated = "use `holdfast_ask::Decision`"]
 #[derive(Debug)]
 pub struct Decision(holdfast_ask::Decision);

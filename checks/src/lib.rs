@@ -18,7 +18,7 @@ mod explorer;
 pub mod faults;
 mod files;
 pub mod generated;
-mod limits;
+pub mod limits;
 pub mod meaning;
 pub mod mutants;
 pub mod report;

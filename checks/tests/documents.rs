@@ -99,8 +99,9 @@ fn generated_sections_are_up_to_date() {
 #[test]
 fn every_mentioned_scenario_and_property_exists() {
     let families = families();
-    // The foundation of every scenario, features of packages, and a program.
+    // The foundation of every scenario, a meaning for the judge, features of packages, and a program.
     let others = [
+        "if-absent",
         "no-handler-panics",
         "model-checking",
         "command-line",

@@ -47,9 +47,6 @@ fn mentioned(text: &str, is_top: bool) -> Vec<String> {
         .collect()
 }
 
-/// Types that contain each other: a task may be a transaction, which has tasks.
-const RECURSIVE: [&str; 2] = ["task", "transaction"];
-
 /// For each file directly in `folder`, the neighbours that it names after `super::`.
 fn neighbours(folder: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let is_here = |file: &PathBuf| file.parent() == Some(folder);
@@ -112,8 +109,7 @@ fn neighbouring_files_have_no_cyclic_imports() {
             circles.push(format!("{}: {circle:?}", name(folder)));
         }
     }
-    let expected = format!("impl/src/redis/commands: {RECURSIVE:?}");
-    assert_eq!(circles, [expected], "\n{}", circles.join("\n"));
+    assert!(circles.is_empty(), "\n{}", circles.join("\n"));
 }
 
 #[test]

@@ -141,3 +141,8 @@ fn a_refactoring_changes_no_definition() {
     }
     assert!(changed.is_empty(), "definitions have changed:\n{}", changed.join("\n"));
 }
+
+#[test]
+fn the_generator_of_walks_keeps_its_path_and_its_numbers() {
+    assert_eq!(holdfast_space::walk::Random(0).next(), 0xe220_a839_7b1d_cdaf);
+}

@@ -96,5 +96,4 @@ pub use machine::state::{
     Role, Timer,
 };
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub use proof::abstraction as shown;

@@ -111,8 +111,11 @@ fn what_may_never_end_is_given_up_with_the_reason() {
         let endless = order & forall(|t| !before(t, t)) & forall(|t| exists(|u| before(t, u)));
         epochs(endless, |s| vec![("nothing is seen", forall(|t| !s.seen(t)))])
     });
-    let Some(Answer::Undecided(why)) = answers.last() else { panic!("{answers:?}") };
+    let [.., Answer::Undecided(why), Answer::Undecided(start)] = &answers[..] else {
+        panic!("{answers:?}")
+    };
     assert_eq!(why, "there can always be one more: Epoch → Epoch");
+    assert_eq!(start, "no small state allows it");
 }
 
 #[test]

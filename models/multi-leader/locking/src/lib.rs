@@ -61,5 +61,4 @@ pub use machine::state::{
     Transaction,
 };
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub use proof::abstraction as shown;

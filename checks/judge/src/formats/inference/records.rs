@@ -139,23 +139,11 @@ impl Record {
                 Role::Call | Role::Return | Role::Time if value.is_nil() => {}
                 Role::Call | Role::Return | Role::Time => self.time(role, &name, &value, schema)?,
                 Role::Duration if digits.is_none() && seems_in_seconds(schema.clock, &value) => {
-                    let name = shown(&name);
-                    let reason = format!(
-                        "`{name}` is `{value}`, which seems to have another unit than the times. Say it, for \
-                         example `--columns duration_s={name}`"
-                    );
-                    return Err(Unusable::at(self.line, reason));
+                    return Err(other_unit(self.line, shown(&name), &value));
                 }
                 Role::Duration => self.duration = length(schema.clock, &value, digits),
                 Role::Transaction | Role::Expiry if value.is_nil() => {}
-                Role::Expiry => {
-                    let reason = format!(
-                        "`{}` says that the value disappears by itself, which no guarantee here knows. If \
-                         nothing expired during the test, say `--columns ignore={0}`",
-                        shown(&name)
-                    );
-                    return Err(Unusable::at(self.line, reason));
-                }
+                Role::Expiry => return Err(expiring(self.line, shown(&name))),
                 Role::Offset => self.offset = Some(value),
                 Role::Transaction => self.transaction = value,
                 Role::Affected => self.is_without_effect = value == Value::Int(0),
@@ -368,6 +356,22 @@ impl Record {
         }
         Ok(())
     }
+}
+
+fn other_unit(line: u32, name: &str, value: &Value) -> Unusable {
+    let reason = format!(
+        "`{name}` is `{value}`, which seems to have another unit than the times. Say it, for example `--columns \
+         duration_s={name}`"
+    );
+    Unusable::at(line, reason)
+}
+
+fn expiring(line: u32, name: &str) -> Unusable {
+    let reason = format!(
+        "`{name}` says that the value disappears by itself, which no guarantee here knows. If nothing expired during the \
+         test, say `--columns ignore={name}`"
+    );
+    Unusable::at(line, reason)
 }
 
 /// The resource that a URL names, without its server and its query.
