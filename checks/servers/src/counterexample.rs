@@ -46,7 +46,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// A violated promise, and how it comes to that on servers.
+/// A violated promise, with the steps that real servers take to violate it.
 #[derive(Debug)]
 pub(super) struct Counterexample {
     pub(super) statement: Statement,

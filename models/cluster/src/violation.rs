@@ -94,7 +94,7 @@ fn acted_on(delivery: Moment) -> Violation {
     Violation { what, why: None }
 }
 
-/// What never comes to an end in `state`, and its `cause`.
+/// A liveness violation in words: the clients that wait in `state`, or else how the replicas differ, and the `cause`.
 fn stuck<P: Narrate>(
     cluster: &Cluster<P>,
     state: &State<P>,
