@@ -1,5 +1,6 @@
-//! Tests of the shorter time limit after a violation.
+//! Tests of tickets: the shorter time limit after a violation, pauses, and what a search reports.
 
+use std::thread;
 use std::time::Duration;
 
 use holdfast_check::catalog::{families, find};
@@ -27,4 +28,44 @@ fn a_violation_shortens_the_time_limit_of_all_searches() {
     assert!(matches!(end, End::Truncated(Cause::Violation)), "{end:?}");
     assert_eq!(exploration.states.min(1), exploration.states, "it has not begun");
     assert!(!unhurried.is_stopped(), "a violation does not shorten its time");
+}
+
+#[test]
+fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
+    let families = families();
+    let small = find(&families, "asynchronous-failover").expect("the table has it");
+    let supervisor = Supervisor::new(4 << 30);
+    let unpaused = small.cluster.explore(&Sought::Everything, 1, &supervisor.watch(MINUTE));
+    for goes_on in [true, false] {
+        let ticket = supervisor.watch(MINUTE);
+        ticket.set_paused(true);
+        let exploration = thread::scope(|scope| {
+            let search = scope.spawn(|| small.cluster.explore(&Sought::Everything, 1, &ticket));
+            thread::sleep(Duration::from_millis(100));
+            assert_eq!(ticket.states(), 0);
+            if goes_on {
+                ticket.set_paused(false)
+            } else {
+                ticket.stop(Cause::Time)
+            }
+            search.join().expect("a search does not panic")
+        });
+        assert_eq!(matches!(exploration.end, End::Exhausted), goes_on);
+        assert_eq!(exploration.traces == unpaused.traces, goes_on);
+        let lost = small.property("no-acknowledged-update-is-lost").expect("it is judged");
+        assert_eq!(ticket.has_violated(lost), goes_on);
+    }
+}
+
+#[test]
+fn a_search_reports_the_states_of_each_replica() {
+    let families = families();
+    let small = find(&families, "asynchronous-failover").expect("the table has it");
+    let ticket = Supervisor::new(4 << 30).watch(MINUTE);
+    let states = small.cluster.explore(&Sought::Everything, 1, &ticket).states;
+    let [(leader, one), (follower, other)] = ticket.replica_states() else {
+        panic!("it has two replicas: {:?}", ticket.replica_states())
+    };
+    assert_eq!([leader, follower], ["Replica 0", "Replica 1"]);
+    assert!((2..states).contains(one) && (2..states).contains(other), "{one}, {other}");
 }

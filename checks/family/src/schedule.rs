@@ -92,7 +92,7 @@ enum Event {
 
 /// What follows the jobs while they run. Each is named by its index.
 pub trait Observer {
-    /// Sees a running job, many times a second. It may stop it.
+    /// Sees a running job, many times a second, and once more when it has ended. It may stop it.
     fn running(&mut self, job: usize, ticket: &Ticket) {
         let _ = (job, ticket);
     }
@@ -228,6 +228,8 @@ fn gather(jobs: &[Job<'_>], hear: &Receiver<Event>, observer: &mut dyn Observer)
         match hear.recv_timeout(REFRESH) {
             Ok(Event::Started(index, ticket)) => progress.start(index, jobs[index].name, ticket),
             Ok(Event::Finished(index, judgement)) => {
+                let own = progress.tickets().filter(|(other, _)| *other == index);
+                own.for_each(|(_, ticket)| observer.running(index, ticket));
                 progress.finish(index);
                 observer.finished(index, &judgement).iter().for_each(|line| progress.say(line));
                 results[index] = Some(*judgement);

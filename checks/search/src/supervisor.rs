@@ -3,7 +3,7 @@
 //! Stateright ignores its own time limit on one thread, and has no memory limit.
 
 use std::fmt;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -87,8 +87,12 @@ pub struct Ticket {
     patience: Patience,
     /// Whether a search of the same supervisor has found a violation.
     violated: Arc<AtomicBool>,
+    /// The properties that this search has found violated, as bits.
+    own_violations: AtomicU32,
+    is_paused: AtomicBool,
     cause: OnceLock<Cause>,
     states: AtomicUsize,
+    replica_states: OnceLock<Vec<(String, usize)>>,
     storage: Arc<Storage>,
     /// The memory limit of the process, in bytes.
     memory: u64,
@@ -126,6 +130,24 @@ impl Ticket {
         self.violated.store(true, Ordering::Relaxed);
     }
 
+    /// Reports a violation of the property with this index.
+    pub(crate) fn found_violation_of(&self, property: usize) {
+        self.own_violations.fetch_or(1 << property, Ordering::Relaxed);
+        self.found_violation();
+    }
+
+    /// Whether the search has reached a state that violates the property with this index.
+    #[must_use]
+    pub fn has_violated(&self, property: usize) -> bool {
+        property < 32 && self.own_violations.load(Ordering::Relaxed) & 1 << property != 0
+    }
+
+    /// Lets the search wait before its next states, or go on. Its time limit runs on. A paused search ends if it is stopped,
+    /// or if its memory is needed.
+    pub fn set_paused(&self, is_paused: bool) {
+        self.is_paused.store(is_paused, Ordering::Relaxed);
+    }
+
     fn is_out_of_time(&self) -> Option<Cause> {
         let elapsed = self.elapsed();
         if elapsed >= self.patience.time {
@@ -137,8 +159,14 @@ impl Ticket {
         }
     }
 
-    /// Adds `count` explored states.
+    /// Adds `count` explored states. Waits while the search is paused.
     pub fn visit(&self, count: usize) {
+        while self.is_paused.load(Ordering::Relaxed) && !self.is_stopped() {
+            if self.spills.load(Ordering::Relaxed) {
+                self.stop(Cause::Time);
+            }
+            thread::sleep(HEARTBEAT);
+        }
         self.states.fetch_add(count, Ordering::Relaxed);
     }
 
@@ -146,6 +174,17 @@ impl Ticket {
     #[must_use]
     pub fn states(&self) -> usize {
         self.states.load(Ordering::Relaxed)
+    }
+
+    /// Reports how many different states each replica had, with its title. Only the first report counts.
+    pub fn report_replica_states(&self, counts: Vec<(String, usize)>) {
+        let _ = self.replica_states.set(counts);
+    }
+
+    /// How many different states each replica had, with its title. Empty until the search has ended.
+    #[must_use]
+    pub fn replica_states(&self) -> &[(String, usize)] {
+        self.replica_states.get().map_or(&[], Vec::as_slice)
     }
 
     /// The storage of states.
@@ -245,8 +284,11 @@ impl Supervisor {
             started: Instant::now(),
             patience: patience.into(),
             violated: Arc::clone(&self.watched.violated),
+            own_violations: AtomicU32::new(0),
+            is_paused: AtomicBool::new(false),
             cause: OnceLock::new(),
             states: AtomicUsize::new(0),
+            replica_states: OnceLock::new(),
             storage: Arc::clone(&self.storage),
             memory: self.watched.memory,
             spills: AtomicBool::new(false),

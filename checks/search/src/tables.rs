@@ -4,6 +4,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use crate::store::cache::entry;
 use crate::store::intern::{Answers, Interner};
 use crate::store::rows::COLUMNS;
 
@@ -203,6 +204,14 @@ impl Tables {
     #[must_use]
     pub fn node(&self, me: usize, id: u32) -> &Node {
         self.nodes[me].get(id)
+    }
+
+    /// The number of different states of replica `me` in its nodes.
+    #[must_use]
+    pub fn replica_states(&self, me: usize) -> usize {
+        let mut is_seen = Vec::new();
+        let places = self.nodes[me].values().map(|node| node.place as usize);
+        places.filter(|place| !std::mem::replace(entry(&mut is_seen, *place, false), true)).count()
     }
 
     /// Adds a reaction, and returns its number.

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_cluster::{Cluster, Kind, Narrate, growth};
+use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::Orbits;
 use holdfast_search::found::{Found, Then};
 use holdfast_search::storage::Kept;
@@ -66,6 +67,9 @@ impl Exploration {
         let mut ways =
             Ways { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
         let cluster = &parts.judged;
+        let states =
+            |id: ReplicaId| (cluster.protocol.title(id), parts.tables.replica_states(id.0.into()));
+        ticket.report_replica_states(cluster.replicas().map(states).collect());
         // Before the traces: the time limit may pass while they are written.
         let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket);
         let traces = routes.iter().enumerate().map(|(property, route)| {

@@ -7,6 +7,7 @@
 mod alike;
 mod race;
 mod rounds;
+mod search;
 
 use std::collections::BTreeSet;
 

@@ -3,9 +3,14 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
+use std::time::Duration;
 
 use super::alike::Alike;
+use super::search::Search;
 use holdfast_family::explore::{Cause, End, Exploration, Ticket};
+
+/// Paused searches with the indices of their worlds, the oldest first.
+pub(super) type Paused = Vec<(usize, Search)>;
 
 /// Worlds on their way, by their index.
 pub(super) struct Race<'a> {
@@ -18,6 +23,7 @@ struct State {
     waiting: VecDeque<usize>,
     running: Vec<(usize, Arc<Ticket>)>,
     ended: Vec<(usize, Exploration)>,
+    paused: Paused,
 }
 
 impl<'a> Race<'a> {
@@ -26,16 +32,20 @@ impl<'a> Race<'a> {
         Self { alike, state: Mutex::new(state) }
     }
 
-    /// Explores the worlds on this number of threads. `watch` starts the clock of one.
+    /// Gives each world a turn of `time`, on this number of threads. `search` begins the search of one, or finds the paused one.
+    /// Returns the results of those that have ended, and the others.
     pub(super) fn run(
         self,
         threads: usize,
-        watch: &(impl Fn() -> Arc<Ticket> + Sync),
-        explore: &(impl Fn(usize, &Arc<Ticket>) -> Exploration + Sync),
-    ) -> Vec<(usize, Exploration)> {
+        time: Duration,
+        search: &(impl Fn(usize) -> Search + Sync),
+    ) -> (Vec<(usize, Exploration)>, Paused) {
         let one_after_the_other = || {
-            while let Some((world, ticket)) = self.start(watch) {
-                self.end(world, explore(world, &ticket));
+            while let Some((world, search)) = self.start(search) {
+                match search.turn(time) {
+                    Ok(exploration) => self.end(world, exploration),
+                    Err(search) => self.state().paused.push((world, search)),
+                }
             }
         };
         thread::scope(|scope| {
@@ -43,21 +53,23 @@ impl<'a> Race<'a> {
                 scope.spawn(one_after_the_other);
             }
         });
-        self.state.into_inner().unwrap_or_else(PoisonError::into_inner).ended
+        let State { ended, paused, .. } =
+            self.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+        (ended, paused)
     }
 
     /// The next world that no other one has decided.
-    fn start(&self, watch: impl Fn() -> Arc<Ticket>) -> Option<(usize, Arc<Ticket>)> {
+    fn start(&self, search: impl Fn(usize) -> Search) -> Option<(usize, Search)> {
         let mut state = self.state();
-        let State { waiting, running, ended } = &mut *state;
+        let State { waiting, running, ended, .. } = &mut *state;
         let is_decided = |world: usize| {
             let mut whole = ended.iter().filter(|(_, exploration)| is_whole(exploration));
             whole.any(|(other, _)| self.alike.deciding[world].contains(other))
         };
         let world = std::iter::from_fn(|| waiting.pop_front()).find(|world| !is_decided(*world))?;
-        let ticket = watch();
-        running.push((world, Arc::clone(&ticket)));
-        Some((world, ticket))
+        let search = search(world);
+        running.push((world, Arc::clone(&search.ticket)));
+        Some((world, search))
     }
 
     fn end(&self, world: usize, exploration: Exploration) {

@@ -1,12 +1,13 @@
-//! Exploration of a question's worlds, in rounds with growing time limits.
+//! Exploration of a question's worlds, in rounds with growing time limits. A search that needs more is paused until the next.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::Decision;
 use super::alike::can_violate;
-use super::race::Race;
-use holdfast_family::explore::{Exploration, Sought, Supervisor, Ticket, interrupt};
+use super::race::{Paused, Race};
+use super::search::Search;
+use holdfast_family::explore::{Exploration, Supervisor, Ticket, interrupt};
 use holdfast_family::schedule::Resources;
 use holdfast_family::verdict::Judgement;
 
@@ -16,9 +17,20 @@ const TOGETHER: usize = 4;
 /// The time for each world at first, so that a large one does not keep the others waiting.
 const AT_FIRST: Duration = Duration::from_millis(500);
 
+/// The number of paused searches that are kept, with their memory. Others begin again.
+const MOST_PAUSED: usize = 16;
+
 impl Decision {
     /// Explores until every property is decided, or `time` is used.
     pub fn run(&mut self, time: Duration, resources: &Resources) {
+        let mut paused = Paused::new();
+        self.rounds(time, resources, &mut paused);
+        for (index, search) in paused {
+            self.note(index, search.end());
+        }
+    }
+
+    fn rounds(&mut self, time: Duration, resources: &Resources, paused: &mut Paused) {
         let begun = Instant::now();
         let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
         for (round, limit) in [AT_FIRST, AT_FIRST * 10, Duration::MAX].into_iter().enumerate() {
@@ -40,8 +52,9 @@ impl Decision {
                 if interrupt::is_raised() || is_over && round > 0 {
                     return;
                 }
-                let left = || time.saturating_sub(begun.elapsed()).min(limit);
-                self.explore(&some, &left, resources, &supervisor);
+                let watch = || supervisor.watch(time.saturating_sub(begun.elapsed()));
+                self.explore(&some, (limit, &watch), resources, paused);
+                self.keep_useful(paused);
             }
         }
     }
@@ -72,26 +85,43 @@ impl Decision {
         open.map(|(index, _)| index).collect()
     }
 
+    /// Gives `some` worlds a turn of `time`. `watch` starts the clock of a new search.
     fn explore(
         &mut self,
         some: &[usize],
-        left: &(impl Fn() -> Duration + Sync),
+        (time, watch): (Duration, &(impl Fn() -> Arc<Ticket> + Sync)),
         resources: &Resources,
-        supervisor: &Supervisor,
+        paused: &mut Paused,
     ) {
-        let explore = |index: usize, ticket: &Arc<Ticket>| {
-            let sought = Sought::Nearest(self.open_in(index));
-            let cluster = &self.worlds[index].cluster;
-            if resources.whole {
-                cluster.explore_whole(&sought, 1, ticket)
-            } else {
-                cluster.explore(&sought, 1, ticket)
-            }
+        let earlier = Mutex::new(&mut *paused);
+        let search = |index: usize| {
+            let mut earlier = earlier.lock().unwrap_or_else(PoisonError::into_inner);
+            let own = earlier.extract_if(.., |(world, _)| *world == index).next();
+            own.map(|(_, search)| search).unwrap_or_else(|| {
+                let cluster = Arc::clone(&self.worlds[index].cluster);
+                Search::begin(cluster, self.open_in(index), resources.whole, watch())
+            })
         };
         let threads = resources.threads.min(some.len());
-        let watch = || supervisor.watch(left());
-        for (index, exploration) in Race::of(some, &self.alike).run(threads, &watch, &explore) {
+        let (ended, more) = Race::of(some, &self.alike).run(threads, time, &search);
+        paused.extend(more);
+        for (index, exploration) in ended {
             self.note(index, exploration);
+        }
+    }
+
+    /// Ends the paused searches that will not go on: first looks, those that were stopped or seek what is decided by now, and the
+    /// oldest of too many.
+    fn keep_useful(&mut self, paused: &mut Paused) {
+        let is_useless = |(index, search): &(usize, Search)| {
+            self.alike.is_part[*index]
+                || search.ticket.is_stopped()
+                || search.sought != self.open_in(*index)
+        };
+        let mut ending: Vec<_> = paused.extract_if(.., |it| is_useless(it)).collect();
+        ending.extend(paused.drain(..paused.len().saturating_sub(MOST_PAUSED)));
+        for (index, search) in ending {
+            self.note(index, search.end());
         }
     }
 

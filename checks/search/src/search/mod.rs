@@ -199,7 +199,7 @@ impl Search<'_> {
         for (property, state) in findings.found {
             shown[property].get_or_insert(state);
             if !self.properties[property].is_witness() {
-                ticket.found_violation();
+                ticket.found_violation_of(property);
             }
         }
         *panicked = panicked.or(findings.panicked);

@@ -42,6 +42,10 @@ impl<T: Hash + Eq> Interner<T> {
         &self.values[id as usize]
     }
 
+    pub(crate) fn values(&self) -> impl Iterator<Item = &T> {
+        self.values.iter().map(|(_, value)| value)
+    }
+
     /// The size of the tables in bytes, without data that values refer to.
     pub fn bytes(&self) -> usize {
         // For each value, boxcar also stores whether it is present.
