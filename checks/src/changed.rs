@@ -34,7 +34,7 @@ impl Changed {
     }
 
     /// The new lines in a difference without context.
-    fn told(difference: &str) -> Self {
+    pub(crate) fn told(difference: &str) -> Self {
         let mut changed = Self::default();
         let mut file = PathBuf::new();
         for line in difference.lines() {
@@ -51,6 +51,11 @@ impl Changed {
             }
         }
         changed
+    }
+
+    /// The files that have changed.
+    pub(crate) fn files(&self) -> impl Iterator<Item = &Path> {
+        self.0.keys().map(PathBuf::as_path)
     }
 
     /// Whether a file below `folder` has changed.

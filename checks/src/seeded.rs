@@ -1,8 +1,10 @@
-//! Recorded results of `seed-faults --derived`: how many mistakes in the handlers the scenarios notice.
+//! Recorded results of `seed-faults --derived`: how many mistakes in the handlers the scenarios notice, and which
+//! functions each scenario reaches.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
@@ -10,6 +12,9 @@ use crate::files;
 use crate::units::thousands;
 
 const FILE: &str = "checks/recorded/seeded.json";
+
+const REACHED: &str = "checks/recorded/reached.tsv";
+const HEAD: &str = "# Scenario, and the functions that it reaches and most others do not. `seed-faults --record` writes this file.\n";
 
 /// The results by protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,5 +81,40 @@ impl Seeded {
             thousands(harmless),
             thousands(sum(Tally::unexplained))
         )
+    }
+}
+
+/// By scenario, the functions that it reaches and most others of its protocol do not.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct RareFunctions(pub BTreeMap<String, BTreeSet<String>>);
+
+impl RareFunctions {
+    /// The name of a fault's function, after that of its file.
+    #[must_use]
+    pub fn name(fault: &Fault) -> String {
+        format!("{}::{}", fault.file.file_stem().unwrap_or_default().display(), fault.function)
+    }
+
+    /// The record. What cannot be read is left out: no verdict depends on it.
+    pub(crate) fn read(root: &Path) -> Self {
+        let text = files::read(&root.join(REACHED)).unwrap_or_default();
+        let row = |(name, functions): (&str, &str)| {
+            (name.to_owned(), functions.split(' ').map(str::to_owned).collect())
+        };
+        Self(text.lines().filter_map(|line| line.split_once('\t')).map(row).collect())
+    }
+
+    /// Records these scenarios, and keeps the others.
+    ///
+    /// # Errors
+    /// If the file cannot be written.
+    pub fn record(self, root: &Path) -> Result<(), Failure> {
+        let mut all = Self::read(root).0;
+        all.extend(self.0);
+        all.retain(|_, functions| !functions.is_empty());
+        let line = |(name, functions)| format!("{name}\t{}\n", Vec::from_iter(functions).join(" "));
+        let lines: String = all.into_iter().map(line).collect();
+        files::write(&root.join(REACHED), &(HEAD.to_owned() + &lines))
     }
 }

@@ -81,7 +81,8 @@ struct CommandLine {
     #[arg(long)]
     survivors: bool,
     /// Runs the unit tests with each fault that survives, and records which notice it. With all derived faults of a
-    /// protocol, also records the number of results in checks/recorded/seeded.json, for the documents.
+    /// protocol, also records the number of results in checks/recorded/seeded.json, for the documents. Records which
+    /// scenarios reach which functions, for the order of `check`.
     #[arg(long)]
     record: bool,
 }
@@ -125,6 +126,10 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let threads = command_line.threads.unwrap_or_else(cores);
     let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
     let reached = Reached::of(&program, &scenarios, threads, effort.time)?;
+    if command_line.record {
+        let rare = reached.rare_functions(&sources.faults);
+        rare.record(&root).map_err(|failure| failure.to_string())?;
+    }
     let (harmless, mut unit_tests) = (Harmless::read(&root)?, Findings::read(&root)?);
     let needs_all = |fault: &Fault| {
         let is_explained = harmless.why(fault).or_else(|| unit_tests.test(fault)).is_some();

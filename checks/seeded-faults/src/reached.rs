@@ -1,11 +1,14 @@
 //! Coverage: the faults that each scenario reaches, and what the scenario takes without any.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
+use holdfast_check::catalog::{entries, families};
 use holdfast_check::faults::about;
+use holdfast_check::seeded::RareFunctions;
+use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 
 use crate::process::{Heard, Worker, in_parallel};
@@ -16,6 +19,9 @@ const GROWTH: usize = 4;
 
 /// How many times longer it may take. Some faults make each step slower than the one before.
 const SLOWDOWN: u32 = 20;
+
+/// A function is rare if at most one in so many scenarios of a protocol reaches it.
+const RARE: usize = 3;
 
 /// The scenarios of one build, and what each reaches.
 #[derive(Default, Serialize, Deserialize)]
@@ -65,6 +71,27 @@ impl Reached {
     /// What a scenario takes without a fault.
     pub(crate) fn cost(&self, scenario: &str) -> Cost {
         self.scenarios.get(scenario).map(Cost::of).unwrap_or_default()
+    }
+
+    /// The rare functions of the explored scenarios of the tables. `faults` are those of the build.
+    pub(crate) fn rare_functions(&self, faults: &BTreeMap<u32, Fault>) -> RareFunctions {
+        let mut rare = RareFunctions::default();
+        for family in families().chunks(1) {
+            let reached = entries(family).filter_map(|entry| {
+                let passed = self.scenarios.get(entry.name)?.passed.iter();
+                let functions = passed.filter_map(|number| faults.get(number));
+                Some((entry.name, functions.map(RareFunctions::name).collect()))
+            });
+            let reached: Vec<(_, BTreeSet<_>)> = reached.collect();
+            let is_rare = |function: &&String| {
+                let reaching = reached.iter().filter(|(_, all)| all.contains(*function));
+                reaching.count() * RARE <= reached.len()
+            };
+            rare.0.extend(reached.iter().map(|(name, functions)| {
+                ((*name).to_owned(), functions.iter().filter(is_rare).cloned().collect())
+            }));
+        }
+        rare
     }
 
     /// Whether a scenario reaches the place of `fault`.

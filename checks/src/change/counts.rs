@@ -9,12 +9,16 @@ use holdfast_cluster::{Kind, Tier};
 use super::Sources;
 use crate::catalog::Entry;
 use crate::error::Failure;
+use crate::explore::Exploration;
 use crate::files;
 use crate::report::Outcome;
 use crate::units::thousands;
 use crate::verdict::{Judgement, Status};
 
-const HEAD: &str = "# Scenario, states, deliveries of each kind of message. `--accept` rewrites a line that is off by half.\n";
+const HEAD: &str = "# Scenario, states, deliveries of each kind of message, states of each replica. `--accept` rewrites a line that is off by half.\n";
+
+/// What stands before the title of a replica in the file.
+const STATES_OF: &str = "states of ";
 
 /// A search has exploded with so many times its states, unless it still has few.
 const FACTOR: usize = 10;
@@ -23,14 +27,22 @@ const FEW: usize = 100_000;
 /// The number of explosions that a summary tells.
 const MOST_TOLD: usize = 3;
 
+/// Numbers by the kind of a message, or by the title of a replica.
+type Numbers = BTreeMap<String, usize>;
+
 /// By scenario.
 #[derive(Debug, Default)]
-pub(crate) struct Counts(BTreeMap<String, Count>);
+pub(crate) struct Counts {
+    recorded: BTreeMap<String, Count>,
+    /// The states of each replica in this run.
+    replicas: BTreeMap<&'static str, Numbers>,
+}
 
 #[derive(Debug)]
 struct Count {
     states: usize,
-    deliveries: BTreeMap<String, usize>,
+    deliveries: Numbers,
+    replicas: Numbers,
 }
 
 impl Counts {
@@ -43,47 +55,66 @@ impl Counts {
         let line = |line: &str| {
             let mut fields = line.split('\t');
             let (name, states) = (fields.next()?.to_owned(), fields.next()?.parse().ok()?);
-            let deliveries = fields.filter_map(|field| field.rsplit_once(' '));
-            let deliveries =
-                deliveries.filter_map(|(kind, it)| Some((kind.to_owned(), it.parse().ok()?)));
-            Some((name, Count { states, deliveries: deliveries.collect() }))
+            let mut count = Count { states, deliveries: Numbers::new(), replicas: Numbers::new() };
+            for (what, number) in fields.filter_map(|field| field.rsplit_once(' ')) {
+                match what.strip_prefix(STATES_OF) {
+                    Some(title) => count.replicas.insert(title.to_owned(), number.parse().ok()?),
+                    None => count.deliveries.insert(what.to_owned(), number.parse().ok()?),
+                };
+            }
+            Some((name, count))
         };
-        Self(text.lines().filter_map(line).collect())
+        Self { recorded: text.lines().filter_map(line).collect(), replicas: BTreeMap::new() }
+    }
+
+    /// Notes how many states each replica had in a search. Of two searches, the larger one counts.
+    pub(super) fn observe(&mut self, entry: &Entry, replica_states: &[(String, usize)]) {
+        for (title, states) in replica_states {
+            let known = self.replicas.entry(entry.name).or_default();
+            let known = known.entry(title.to_lowercase()).or_default();
+            *known = *states.max(known);
+        }
+    }
+
+    fn count(&self, entry: &Entry, judgement: &Judgement) -> Count {
+        let Exploration { states, coverage, .. } = &judgement.exploration;
+        let deliveries = coverage.iter().filter_map(|(kind, count)| match kind {
+            Kind::Message(kind) if *count > 0 => Some(((*kind).to_owned(), *count)),
+            _ => None,
+        });
+        let replicas = self.replicas.get(entry.name).cloned().unwrap_or_default();
+        Count { states: *states, deliveries: deliveries.collect(), replicas }
     }
 
     /// The states that a search is expected to have. A new scenario is what its author waits for.
     pub(super) fn expected(&self, entry: &Entry) -> usize {
         let unknown = if entry.tier == Tier::Quick { 0 } else { usize::MAX };
-        self.0.get(entry.name).map_or(unknown, |count| count.states)
+        self.recorded.get(entry.name).map_or(unknown, |count| count.states)
     }
 
     pub(super) fn has_exploded(&self, entry: &Entry, states: usize) -> bool {
-        self.0
+        self.recorded
             .get(entry.name)
             .is_some_and(|count| states > FEW.max(count.states.saturating_mul(FACTOR)))
     }
 
     /// The explosion of a search as a sentence, if it is one.
     pub(super) fn explosion(&self, entry: &Entry, judgement: &Judgement) -> Option<String> {
-        let (before, now) = (self.0.get(entry.name)?, Count::of(judgement));
-        let factor = |(kind, count): (&String, &usize)| {
-            *count / before.deliveries.get(kind).map_or(1, |it| *it.max(&1))
-        };
-        let most = now.deliveries.iter().max_by_key(|it| factor(*it)).map(|(kind, count)| {
-            let before = thousands(before.deliveries.get(kind).copied().unwrap_or_default());
-            format!(
-                " Deliveries of \"{kind}\" have multiplied most: {}, from {before}.",
-                thousands(*count)
-            )
-        });
+        let (before, now) = (self.recorded.get(entry.name)?, self.count(entry, judgement));
+        let replica = most_multiplied(&before.replicas, &now.replicas)
+            .filter(|_| !before.replicas.is_empty())
+            .map(|(title, told)| format!(" Among replicas, the states of {title} {told}."));
+        let message = most_multiplied(&before.deliveries, &now.deliveries)
+            .map(|(kind, told)| format!(" Among messages, deliveries of \"{kind}\" {told}."));
         self.has_exploded(entry, now.states).then(|| {
             format!(
-                "{} has exploded: {}{} states, from {}.{}",
+                "{} has exploded: {}{} states, from {}.{}{}",
                 entry.name,
                 if judgement.truncated().is_some() { "over " } else { "" },
                 thousands(now.states),
                 thousands(before.states),
-                most.unwrap_or_default()
+                replica.unwrap_or_default(),
+                message.unwrap_or_default()
             )
         })
     }
@@ -108,25 +139,32 @@ impl Counts {
         outcomes: &[Outcome<'_>],
         all: Option<&[&Entry]>,
     ) -> Result<Option<String>, Failure> {
-        let known = self.0.len();
-        self.0.retain(|name, _| all.is_none_or(|all| all.iter().any(|entry| entry.name == name)));
-        let mut changed = known - self.0.len();
+        let known = self.recorded.len();
+        self.recorded
+            .retain(|name, _| all.is_none_or(|all| all.iter().any(|entry| entry.name == name)));
+        let mut changed = known - self.recorded.len();
         for Outcome { entry, judgement } in outcomes {
-            let now = Count::of(judgement);
-            let is_near =
-                |was: &Count| was.states / 2 <= now.states && now.states / 2 <= was.states;
-            if judgement.status() == Status::Fine && !self.0.get(entry.name).is_some_and(is_near) {
-                self.0.insert(entry.name.to_owned(), now);
+            let now = self.count(entry, judgement);
+            let is_near = |was: &Count| {
+                was.states / 2 <= now.states
+                    && now.states / 2 <= was.states
+                    && was.replicas.keys().eq(now.replicas.keys())
+            };
+            if judgement.status() == Status::Fine
+                && !self.recorded.get(entry.name).is_some_and(is_near)
+            {
+                self.recorded.insert(entry.name.to_owned(), now);
                 changed += 1;
             }
         }
         if changed == 0 {
             return Ok(None);
         }
-        let lines = self.0.iter().map(|(name, Count { states, deliveries })| {
-            let deliveries: String =
-                deliveries.iter().map(|(kind, it)| format!("\t{kind} {it}")).collect();
-            format!("{name}\t{states}{deliveries}\n")
+        let fields = |prefix: &str, numbers: &Numbers| -> String {
+            numbers.iter().map(|(what, number)| format!("\t{prefix}{what} {number}")).collect()
+        };
+        let lines = self.recorded.iter().map(|(name, Count { states, deliveries, replicas })| {
+            format!("{name}\t{states}{}{}\n", fields("", deliveries), fields(STATES_OF, replicas))
         });
         files::write(
             &sources.root.join(Sources::counts()),
@@ -139,29 +177,30 @@ impl Counts {
     }
 }
 
-impl Count {
-    fn of(judgement: &Judgement) -> Self {
-        let deliveries =
-            judgement.exploration.coverage.iter().filter_map(|(kind, count)| match kind {
-                Kind::Message(kind) if *count > 0 => Some(((*kind).to_owned(), *count)),
-                _ => None,
-            });
-        Self { states: judgement.exploration.states, deliveries: deliveries.collect() }
-    }
+/// The name whose number has grown by the largest factor, with a predicate that says so.
+fn most_multiplied<'a>(before: &Numbers, now: &'a Numbers) -> Option<(&'a str, String)> {
+    let was = |name: &String| before.get(name).copied().unwrap_or_default();
+    let factor = |(name, number): &(&String, &usize)| **number as f64 / was(name).max(1) as f64;
+    let (name, number) = now.iter().max_by(|one, other| factor(one).total_cmp(&factor(other)))?;
+    let told =
+        format!("have multiplied most: {}, from {}", thousands(*number), thousands(was(name)));
+    Some((name, told))
 }
 
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
     use super::*;
     use crate::catalog::{families, find};
-    use crate::explore::Exploration;
 
     #[test]
-    fn an_explosion_names_the_states_before_and_the_message_that_multiplied() {
+    fn an_explosion_names_the_states_before_and_the_replica_and_message_that_multiplied() {
         let families = families();
         let entry = find(&families, "asynchronous-failover").expect("the table has it");
-        let counts =
-            Counts::parse(&format!("{HEAD}{}\t40000\tappend 10\tnot appended 9000\n", entry.name));
+        let mut counts = Counts::parse(&format!(
+            "{HEAD}{}\t40000\tappend 10\tnot appended 9000\tstates of replica 0 900\tstates of replica 1 20\n",
+            entry.name
+        ));
+        counts.observe(entry, &[("Replica 0".to_owned(), 3_000), ("Replica 1".to_owned(), 2_000)]);
         let told = |states| {
             let coverage =
                 vec![(Kind::Message("append"), 50_000), (Kind::Message("not appended"), 90_000)];
@@ -172,7 +211,8 @@ mod tests {
         assert_eq!(
             told(400_001).as_deref(),
             Some(
-                "asynchronous-failover has exploded: over 400,001 states, from 40,000. Deliveries of \"append\" have \
+                "asynchronous-failover has exploded: over 400,001 states, from 40,000. Among replicas, the states of \
+                 replica 1 have multiplied most: 2,000, from 20. Among messages, deliveries of \"append\" have \
                  multiplied most: 50,000, from 10."
             )
         );

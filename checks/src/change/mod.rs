@@ -3,6 +3,7 @@
 mod accept;
 mod counts;
 mod order;
+mod reach;
 mod row;
 mod since;
 mod sources;

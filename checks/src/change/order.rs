@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use super::reach::reaching;
 use super::{Counts, Sources};
 use crate::catalog::{Entry, Family, program};
 use crate::changed::Changed;
@@ -17,33 +18,44 @@ use crate::verdict::{Judgement, Status};
 /// The file with the scenarios that have failed when they were last explored, one in each line.
 const FAILED: &str = "failed";
 
+/// A scenario that reaches an edited function goes before others unless it has so many times their states. The record may be
+/// old, and an edit may also concern functions that every scenario reaches.
+const HEAD_START: usize = 100;
+
 /// What is known before a run.
 pub(crate) struct Order<'a> {
     sources: Option<&'a Sources>,
-    counts: &'a Counts,
+    counts: &'a mut Counts,
     /// The families whose packages differ from the last commit.
     edited: Vec<&'static str>,
+    /// The scenarios that are recorded to reach an edited function which most others do not reach.
+    reaching: BTreeSet<String>,
     failed: BTreeSet<String>,
     /// The scenarios that have exploded, and were stopped so that others need not wait.
     postponed: BTreeSet<&'static str>,
 }
 
 impl<'a> Order<'a> {
+    /// The order of a run with so many `scenarios`, of these families.
     pub(crate) fn new(
         sources: Option<&'a Sources>,
-        counts: &'a Counts,
+        counts: &'a mut Counts,
         families: &[&Family],
+        scenarios: usize,
     ) -> Self {
-        let edited = sources.filter(|_| families.len() > 1).and_then(|sources| {
-            let changed = Changed::below(&sources.root).ok()?;
+        let ordered = sources.filter(|_| scenarios.max(families.len()) > 1);
+        let changed = ordered.and_then(|it| Some((it, Changed::below(&it.root).ok()?)));
+        let changed = changed.filter(|(_, changed)| changed.files().next().is_some());
+        let edited = changed.as_ref().filter(|_| families.len() > 1).map(|(sources, changed)| {
             let is_edited = |family: &&&Family| {
                 let first = family.sections.first().and_then(|section| section.entries.first());
                 first
                     .and_then(|it| sources.row(it))
                     .is_some_and(|(file, ..)| changed.touches(sources.package(file)))
             };
-            Some(families.iter().filter(is_edited).map(|family| family.name).collect())
+            families.iter().filter(is_edited).map(|family| family.name).collect()
         });
+        let reaching = changed.map(|(sources, changed)| reaching(&sources.root, &changed));
         let failed =
             sources.and_then(|sources| fs::read_to_string(sources.scratch().join(FAILED)).ok());
         let failed = failed.unwrap_or_default().lines().map(str::to_owned).collect();
@@ -51,6 +63,7 @@ impl<'a> Order<'a> {
             sources,
             counts,
             edited: edited.unwrap_or_default(),
+            reaching: reaching.unwrap_or_default(),
             failed,
             postponed: BTreeSet::new(),
         }
@@ -60,7 +73,13 @@ impl<'a> Order<'a> {
         self.edited.contains(&family)
     }
 
-    /// Explores `entries`: edited families first; in each family what failed last time, then from small to large. The
+    /// The expected states of a scenario, or a fraction of them if it reaches an edited function.
+    fn cost(&self, entry: &Entry) -> usize {
+        let factor = if self.reaching.contains(entry.name) { 1 } else { HEAD_START };
+        self.counts.expected(entry).saturating_mul(factor)
+    }
+
+    /// Explores `entries`: edited families first; in each family what failed last time, then by their costs. The
     /// outcomes are in the order of `entries`. With `is_told`, findings go to standard error at once.
     pub(crate) fn explore<'e>(
         &mut self,
@@ -77,7 +96,7 @@ impl<'a> Order<'a> {
                 !self.is_edited(entry.family),
                 family,
                 !self.failed.contains(entry.name),
-                self.counts.expected(entry),
+                self.cost(entry),
             )
         });
         let mut news = News {
@@ -94,7 +113,7 @@ impl<'a> Order<'a> {
 
     /// Explores the postponed scenarios among `outcomes` again, within the usual limits.
     pub(crate) fn catch_up(
-        &self,
+        &mut self,
         outcomes: &mut [Outcome<'_>],
         (limits, fail_fast, storage): (&Limits, bool, Storage),
     ) {
@@ -103,10 +122,10 @@ impl<'a> Order<'a> {
         };
         let mut postponed: Vec<_> = outcomes.iter_mut().filter(is_postponed).collect();
         postponed.sort_by_key(|outcome| self.counts.expected(outcome.entry));
-        let entries = postponed.iter().map(|outcome| outcome.entry).collect();
-        for (first, again) in
-            postponed.into_iter().zip(explore_storing(entries, limits, fail_fast, storage, &mut ()))
-        {
+        let entries: Vec<_> = postponed.iter().map(|outcome| outcome.entry).collect();
+        let mut counting = Counting { counts: self.counts, entries: &entries };
+        let again = explore_storing(entries.clone(), limits, fail_fast, storage, &mut counting);
+        for (first, again) in postponed.into_iter().zip(again) {
             // After Ctrl-C, the first search has seen more.
             if again.judgement.exploration.states >= first.judgement.exploration.states {
                 *first = again;
@@ -132,6 +151,18 @@ impl<'a> Order<'a> {
     }
 }
 
+/// An observer that only notes the states of replicas.
+struct Counting<'a> {
+    counts: &'a mut Counts,
+    entries: &'a [&'a Entry],
+}
+
+impl Observer for Counting<'_> {
+    fn running(&mut self, job: usize, ticket: &Ticket) {
+        self.counts.observe(self.entries[job], ticket.replica_states());
+    }
+}
+
 /// What has been said during a run.
 struct News<'a, 'o> {
     order: &'a mut Order<'o>,
@@ -146,8 +177,10 @@ struct News<'a, 'o> {
 impl Observer for News<'_, '_> {
     fn running(&mut self, job: usize, ticket: &Ticket) {
         let entry = self.entries[job];
+        self.order.counts.observe(entry, ticket.replica_states());
+        let has_ended = ticket.is_stopped() || !ticket.replica_states().is_empty();
         if self.entries.len() > 1
-            && !ticket.is_stopped()
+            && !has_ended
             && self.order.counts.has_exploded(entry, ticket.states())
         {
             self.order.postponed.insert(entry.name);
@@ -179,6 +212,10 @@ impl Observer for News<'_, '_> {
             && self.told.insert((entry.family, String::new()))
         {
             lines.push(format!("{explosion} Such searches are finished last."));
+        }
+        // A run that was ended has no verdict on the protocols that it has not finished.
+        if matches!(judgement.truncated(), Some(Cause::Interrupted | Cause::Failure)) {
+            return lines;
         }
         let statuses = self.statuses.entry(entry.family).or_default();
         statuses.push(judgement.status());

@@ -137,13 +137,13 @@ impl Run {
             joined.tell(out)?;
             return Ok(joined.outcome.judgement.status());
         }
-        let counts = sources.map(Counts::read).unwrap_or_default();
+        let mut counts = sources.map(Counts::read).unwrap_or_default();
         let is_wanted = |family: &&Family| {
             wanted.iter().any(|it| it.family == family.name)
                 || generating.iter().any(|it| it.name == family.name)
         };
-        let order =
-            Order::new(sources, &counts, &families.iter().filter(is_wanted).collect::<Vec<_>>());
+        let involved: Vec<_> = families.iter().filter(is_wanted).collect();
+        let order = Order::new(sources, &mut counts, &involved, wanted.len());
         let (mut outcomes, surveys) = self.explore(order, &wanted, generating.clone())?;
         results.explosions = counts.explosions(&outcomes);
         let mut written = Vec::new();
