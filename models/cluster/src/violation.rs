@@ -77,6 +77,10 @@ pub fn wrongly_obsolete<P: Narrate>(
         let after = (is_obsolete && cluster.acts_on(place, to, from, message))
             .then(|| keeping.next_state(&state, &delivery))??;
         let mut told = moment(cluster, &state, &delivery, &after);
+        // A protocol tells a refusal by the replica's state alone, so it may say that the message is ignored.
+        let refusal = super::trace::refusal(cluster, &state, &delivery, &after);
+        let refusal = refusal.map(|text| with_titles(cluster, &text));
+        told.changes.retain(|change| Some(change) != refusal.as_ref());
         let sent = super::trace::sent_after(&path[..path.len() - 1], envelope);
         told.arrow.as_mut()?.sent_after = preparation(cluster.clients).len() + sent;
         Some(told)
