@@ -2,6 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+pub(crate) use holdfast_cluster::possible;
 use holdfast_cluster::{
     Action, Address, Cluster, Crash, Envelope, FaultBudget, Shared, State, Stimulus,
 };
@@ -9,13 +10,6 @@ use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_search::TICK;
 use holdfast_search::silence::message;
 use holdfast_search::tables::Conditions;
-
-/// The actions that are possible in `state`, in order.
-pub(crate) fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Action<P>> {
-    let mut actions = Vec::new();
-    cluster.actions(state, &mut actions);
-    actions
-}
 
 /// The result of `action` in `state`, if it changes something. A panic of the cluster itself is one, too.
 pub(crate) fn next_state<P: Protocol>(

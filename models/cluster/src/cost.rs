@@ -2,7 +2,7 @@
 
 use holdfast_contract::vocabulary::Outcome;
 
-use super::{Action, Body, Cluster, Narrate, NetworkKind, State};
+use super::{Action, Body, Cluster, Narrate, NetworkKind, State, possible};
 
 /// A cluster that is not quiet after so many message delays, or with so many messages at once, has no cost to tell.
 const MOST: usize = 64;
@@ -98,10 +98,4 @@ fn take<P: Narrate>(
     cost.syncs += places.filter(|(was, is)| was.disk.synced != is.disk.synced).count();
     *state = after;
     true
-}
-
-fn possible<P: Narrate>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Action<P>> {
-    let mut actions = Vec::new();
-    cluster.actions(state, &mut actions);
-    actions
 }

@@ -9,6 +9,14 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Timestamp};
 /// Limit of effects in one step, where crashes are tried after each of them.
 pub(super) const MOST_EFFECTS: u8 = 16;
 
+/// The list of [`Cluster::actions`].
+#[must_use]
+pub fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Action<P>> {
+    let mut actions = Vec::new();
+    cluster.actions(state, &mut actions);
+    actions
+}
+
 impl<P: Protocol> Cluster<P> {
     /// Every action that may be possible in `state`, in a fixed order. Some change nothing.
     pub fn actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {

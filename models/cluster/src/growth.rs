@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::printed::Printed;
 use super::trace::headline;
-use super::{Action, Address, Cluster, Kind, Narrate, State};
+use super::{Action, Address, Cluster, Kind, Narrate, State, possible};
 
 /// How often a loop has to grow again. Nothing that the bounds of a scenario limit gets so large.
 const REPETITIONS: usize = 24;
@@ -67,8 +67,7 @@ fn once_more<P: Narrate>(
     let likeness = |action: &Action<P>| {
         (Kind::of(action), action.place(), action.arriving().map(|envelope| envelope.from))
     };
-    let mut actions = Vec::new();
-    cluster.actions(state, &mut actions);
+    let actions = possible(cluster, state);
     let alike = actions.iter().filter(|action| likeness(action) == likeness(earlier));
     let after = alike.filter_map(|action| cluster.next_state(state, action));
     after.max_by_key(|after| {

@@ -66,6 +66,7 @@ pub use client::{Ask, At, Client, ClientState, Custom, CustomRequest, Session, S
 pub use cost::{Cost, costs};
 pub use describe::{Description, Field, Item};
 pub use directive::{Directive, Stage, preparation};
+pub use enabled::possible;
 pub use environment::{CrashPoints, Environment, Links, Symmetry};
 pub use faults::FaultBudget;
 pub use frame::{Choice, Film, Frame};
