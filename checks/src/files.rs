@@ -1,7 +1,7 @@
 //! Reading and writing of files, with errors that name them.
 
 use std::fmt::Display;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use serde::Serialize;
@@ -29,6 +29,13 @@ pub(crate) fn read_json<T: DeserializeOwned>(file: &Path) -> Result<Option<T>, F
 pub(crate) fn write_json(file: &Path, record: &impl Serialize) -> Result<(), Failure> {
     let text = serde_json::to_string_pretty(record).map_err(|error| invalid(file, error))?;
     write(file, &(text + "\n"))
+}
+
+/// The nearest folder with a Cargo.lock, from this one upwards. `unfound` words the error for this folder.
+pub(crate) fn nearest_root(unfound: impl FnOnce(&Path) -> Failure) -> Result<PathBuf, Failure> {
+    let here = std::env::current_dir().map_err(Failure::while_doing("finding this folder"))?;
+    let root = here.ancestors().find(|folder| folder.join("Cargo.lock").is_file());
+    root.map(Path::to_path_buf).ok_or_else(|| unfound(&here))
 }
 
 /// An error of the system while `doing` something to `path`.

@@ -7,6 +7,7 @@ use std::{env, fs};
 use super::row::Row;
 use crate::catalog::{Entry, is_own};
 use crate::error::Failure;
+use crate::files;
 
 /// What this project records, below its root.
 const RECORDED: &str = "checks/recorded";
@@ -21,16 +22,14 @@ pub(crate) struct Sources {
 impl Sources {
     /// The nearest folder with a Cargo.lock, from this one upwards, if it has the sources.
     pub(crate) fn nearest() -> Result<Self, Failure> {
-        let here = env::current_dir().map_err(Failure::while_doing("finding this folder"))?;
-        let root = here.ancestors().find(|folder| folder.join("Cargo.lock").is_file());
-        let root =
-            root.filter(|root| is_own() || root.join(RECORDED).is_dir()).ok_or_else(|| {
-                Failure::Usage(format!(
-                    "{} is not among the sources of this program",
-                    here.display()
-                ))
-            })?;
-        Ok(Self { root: root.to_owned(), tables: OnceCell::new() })
+        let elsewhere = |folder: &Path| {
+            Failure::Usage(format!("{} is not among the sources of this program", folder.display()))
+        };
+        let root = files::nearest_root(elsewhere)?;
+        if !is_own() && !root.join(RECORDED).is_dir() {
+            return Err(elsewhere(&root));
+        }
+        Ok(Self { root, tables: OnceCell::new() })
     }
 
     /// The file and line of a scenario's row.

@@ -208,9 +208,7 @@ fn pages(root: &Path) -> Result<Vec<Page>, Failure> {
 }
 
 pub(crate) fn nearest_root() -> Result<PathBuf, Failure> {
-    let here = std::env::current_dir().map_err(Failure::while_doing("finding this folder"))?;
-    let root = here.ancestors().find(|folder| folder.join("Cargo.lock").exists());
-    root.map(Path::to_path_buf).ok_or_else(|| {
+    files::nearest_root(|here| {
         let said = format!("no folder above {} has a Cargo.lock: use --root", here.display());
         Failure::Usage(said)
     })
