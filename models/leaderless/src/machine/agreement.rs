@@ -18,6 +18,12 @@ pub(crate) const fn rank(ballot: Version) -> (u64, u64, ReplicaId) {
 
 impl Turn<'_> {
     /// Prepare phase: asks homes to promise a new ballot, and to ignore lower ones.
+    ///
+    /// # Rule 6.1: Prepare
+    /// 1. Raise the time of `clock` above itself, the key's promised ballot and its version, and persist. The ballot is
+    ///    (that time, `incarnation`, the request, this replica). Ballots compare without their requests.
+    /// 2. The request is `Preparing`. Send `Prepare` to the other homes; a coordinator that is a home promises, too.
+    ///    Arm `Resend` and `Deadline`.
     pub(crate) fn prepare(&mut self, author: Author, operation: Operation, key: &Key) {
         let ballot = self.next_ballot(author, key);
         let mut promises = BTreeMap::new();
@@ -57,6 +63,10 @@ impl Turn<'_> {
     }
 
     /// Handles a proposer's request for a promise.
+    ///
+    /// # Rule 6.2: On message `Prepare`, at a home that is not in doubt
+    /// 1. If `promised` is above the ballot, answer `Preempted`. Otherwise persist the ballot as `promised`, and answer
+    ///    `Promise` with the key's register.
     pub(crate) fn on_prepare(&mut self, from: ReplicaId, tag: Tag, key: &Key, ballot: Version) {
         if !self.is_home(key) {
             // ignored: the sender has another configuration.
@@ -72,6 +82,14 @@ impl Turn<'_> {
     }
 
     /// Handles a home's promise.
+    ///
+    /// # Rule 6.3: On message `Promise`, while the request is `Preparing` this ballot
+    /// 1. With r promises, let found be the highest register. If it is not below the ballot, prepare again above it
+    ///    (6.1).
+    /// 2. Execute the operation on found, as 2.3 does. The proposal is the new value with the ballot as its version;
+    ///    or, if nothing is written, found's value and request under the ballot.
+    /// 3. The request is `Accepting`. Send `Propose` to the other homes; a coordinator that is a home holds it, and
+    ///    counts, unless it has promised more.
     pub(crate) fn on_promise(
         &mut self,
         from: ReplicaId,
@@ -182,6 +200,10 @@ impl Turn<'_> {
     }
 
     /// Handles a proposal.
+    ///
+    /// # Rule 6.4: On message `Propose`, at a home that is not in doubt
+    /// 1. If `promised` is above its ballot, answer `Preempted`. Otherwise persist the ballot as `promised`, hold the
+    ///    register (1.2), and answer `Accepted`.
     pub(crate) fn on_propose(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         let Some(ballot) = register.latest().map(|cell| cell.version) else {
             // ignored: nothing is proposed.
@@ -201,6 +223,9 @@ impl Turn<'_> {
     }
 
     /// Handles a home's acceptance.
+    ///
+    /// # Rule 6.5: On message `Accepted`, while the request is `Accepting` this ballot
+    /// 1. Count the sender. With w homes, answer the client.
     pub(crate) fn on_accepted(&mut self, from: ReplicaId, tag: Tag, ballot: Version) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Accepting { register, accepted, .. })
@@ -237,6 +262,10 @@ impl Turn<'_> {
     /// Handles the answer of a home that has promised a higher ballot, to another proposer. If this
     /// proposer has proposed nothing yet, it has changed nothing. A proposal may still be accepted, by
     /// other homes or under a later ballot. The next ballot is above the one that was promised.
+    ///
+    /// # Rule 6.6: On message `Preempted`, for the request's ballot
+    /// 1. Raise `clock` to the time of `m.promised`, and persist. Answer an update that was proposed with
+    ///    `Indeterminate`, any other request with `Unavailable`.
     pub(crate) fn on_preempted(&mut self, tag: Tag, refused: Version, promised: Version) {
         let Some(Pending { operation, stage, .. }) = self.pending_for(tag) else {
             // ignored: enough others agreed.

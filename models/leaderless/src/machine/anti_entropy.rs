@@ -29,6 +29,15 @@ impl Leaderless {
 
 impl Turn<'_> {
     /// Compares the next range with every replica that is a home of some of its keys.
+    ///
+    /// # Rule 5.1: On timer `Compare`
+    /// 1. Arm the timer. Take the next 16 × `batch` keys after `compared`, and begin again after the last.
+    /// 2. Send each other replica `Compare` for the keys of which it is a home: up to 16 parts of at least `batch`
+    ///    keys, each with a digest of keys and versions.
+    ///
+    /// # Other settings
+    /// - `anti-entropy ranges`: 1.1 arms `Compare` (5.1).
+    /// - `batch N`: the most keys in one message of 3.4, 5.2 and 7.2.
     pub(crate) fn on_compare_timer(&mut self) {
         if self.policy.anti_entropy == AntiEntropy::Off {
             return;
@@ -78,6 +87,12 @@ impl Turn<'_> {
 
     /// Handles another home's digests. Where they differ, the replica that holds more keys divides the
     /// range, until one message covers it.
+    ///
+    /// # Rule 5.2: On message `Compare`, unless it is in doubt
+    /// 1. For each part whose digest differs from its own: if neither has more than `batch` keys there, answer
+    ///    `Summary`.
+    /// 2. Otherwise answer `Compare`: with that range divided if it has at least as many keys as the sender, else with
+    ///    its own digest of it.
     pub(crate) fn on_compare(&mut self, from: ReplicaId, mut after: Option<Key>, parts: Vec<Part>) {
         let most = u64::from(self.policy.batch);
         for theirs in parts {
@@ -100,6 +115,10 @@ impl Turn<'_> {
     }
 
     /// Another home holds other versions in this range: each sends the other the newer ones.
+    ///
+    /// # Rule 5.3: On message `Summary`, unless it is in doubt
+    /// 1. Send `Repair` for each own key whose versions are not in it, and `Fetch` for each key whose versions it does
+    ///    not hold.
     pub(crate) fn on_summary(
         &mut self,
         from: ReplicaId,
@@ -119,6 +138,9 @@ impl Turn<'_> {
     }
 
     /// Another home asks for the contents of `keys`.
+    ///
+    /// # Rule 5.4: On message `Fetch`, unless it is in doubt
+    /// 1. Send `Repair` for each of the keys that it holds, and of which the sender is a home.
     pub(crate) fn on_fetch(&mut self, from: ReplicaId, keys: &[Key]) {
         for key in keys {
             let register = self.replica.durable.registers.get(key).cloned();

@@ -14,6 +14,20 @@ use holdfast_contract::vocabulary::{
 
 impl Turn<'_> {
     /// Handles a client's request, as its coordinator.
+    ///
+    /// # Rule 2.1: On request
+    /// 1. In doubt, refuse with `Behind`. Drop a request that is in `pending`, or older than the client's in
+    ///    `answered`; repeat the answer to that one.
+    /// 2. Refuse an operation that does not concern exactly one register: `ChangeImpossible` for a change of members,
+    ///    otherwise `Unsupported`.
+    /// 3. Add it to `pending` as `Asking`, with its own register as an answer if it is a home. Send `Ask` to the other
+    ///    homes, arm `Resend` and `Deadline`, and go on with 2.3.
+    ///
+    /// # Other settings
+    /// - `n N`, `replicas N`: the homes of a key are the first n replicas of its preference list.
+    /// - `w N`, `r N`: the quorums of 2.6 and 2.3. A request may name its own; an update still asks at least r.
+    /// - `agreement everything`, `agreement conditional`: every operation, or all but `Write` and `Delete`, goes to 6.1
+    ///   in place of step 3.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {
@@ -173,6 +187,10 @@ impl Turn<'_> {
     }
 
     /// Repeats messages to homes that have not answered.
+    ///
+    /// # Rule 2.7: On timer `Resend`
+    /// 1. Repeat the message of each request, and of a recovery, to the replicas that have not answered. Arm the timer
+    ///    while any waits.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -223,6 +241,13 @@ impl Turn<'_> {
     }
 
     /// Deadline: too few homes have answered in time. Homes that have stored the update keep it.
+    ///
+    /// # Rule 2.8: On timer `Deadline`
+    /// 1. Answer each overdue request: an update that it is storing or proposing with `Indeterminate`, any other with
+    ///    `Unavailable`. Arm the timer while any waits.
+    ///
+    /// # Other settings
+    /// - `partial failed`: 2.8 answers such an update with `Unavailable`, too.
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {

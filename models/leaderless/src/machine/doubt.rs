@@ -27,6 +27,12 @@ impl Turn<'_> {
     }
 
     /// Asks the replicas that have not answered, if this one is in doubt.
+    ///
+    /// # Rule 3.1: Recover
+    /// 1. At the start, persist `doubt` = a new nonce, and `incarnation` = max(`incarnation` + 1, the nonce). It stays
+    ///    through restarts.
+    /// 2. Send `Disregard` to all other replicas. Once all have answered, send them `Recover`, for one range of keys
+    ///    after another. Arm `Resend`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, after, pieces } = &self.replica.recovery;
@@ -43,6 +49,10 @@ impl Turn<'_> {
     }
 
     /// Another replica may have forgotten what it stored and promised.
+    ///
+    /// # Rule 3.2: On message `Disregard`
+    /// 1. In every request and deletion, stop counting what the sender has stored, promised or accepted, and all hints.
+    ///    Answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
@@ -63,6 +73,8 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
+    /// # Rule 3.3: On message `Disregarded`, with its nonce
+    /// 1. Count the sender, and go on with 3.1.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -76,6 +88,9 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 3.4: On message `Recover`
+    /// 1. Answer `Recovered` with the first `batch` registers after `m.after`, and the promised ballots in that range.
+    ///    `last` is empty if no register follows.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {
         let piece = self.piece(after.as_ref());
         let promised = self.replica.durable.promised.after(after.as_ref());
@@ -86,6 +101,11 @@ impl Turn<'_> {
     }
 
     /// Another replica has sent what it holds in a range of keys. Once all have, the next range follows.
+    ///
+    /// # Rule 3.5: On message `Recovered`, with its nonce and range
+    /// 1. Raise `promised` to the sender's ballots, and persist. Once all others have answered, hold their registers
+    ///    (1.2) up to the least `last`, where it is a home.
+    /// 2. Go on after that key. If there is none, clear `doubt`, and persist.
     pub(crate) fn on_recovered(
         &mut self,
         from: ReplicaId,

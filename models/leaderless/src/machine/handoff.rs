@@ -17,6 +17,19 @@ impl Leaderless {
 
 impl Turn<'_> {
     /// Fallback timeout: homes do not answer, so the coordinator turns to stand-ins.
+    ///
+    /// # Rule 4.3: On timer `Fallback`
+    /// 1. For each overdue request that waits for w homes, pair the silent homes, by id, with the stand-ins, by
+    ///    preference. Send each stand-in `Keep`; it may be this replica.
+    /// 2. Do the same once for each overdue update in `owed`: those that were answered before every home had stored
+    ///    them. Arm the timer while any waits.
+    ///
+    /// # Other settings
+    /// - `fallback keeps-hints`: requests also arm `Fallback` (4.3). Stand-ins are the replicas after the homes in the
+    ///   preference list.
+    /// - `fallback counts-for-writes`: the same, and 2.6 counts a home for which a hint is kept.
+    /// - `fallback counts-for-reads`: as `keeps-hints`, and 4.3 sends `Ask` to the stand-ins. They answer with their
+    ///   hints, and count in 2.3.
     pub(crate) fn on_fallback(&mut self) {
         for author in self.authors_since(|patience| patience.fallback) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -136,6 +149,9 @@ impl Turn<'_> {
     }
 
     /// Handles a coordinator's request to keep a hint for a home.
+    ///
+    /// # Rule 4.4: On message `Keep`, at a stand-in of the home `m.owner`
+    /// 1. Merge the register into `hints` as 1.2 does, and persist. Arm `Handoff`, and answer `Kept`.
     pub(crate) fn on_keep(
         &mut self,
         from: ReplicaId,
@@ -154,6 +170,9 @@ impl Turn<'_> {
     }
 
     /// A stand-in keeps the update for `owner`.
+    ///
+    /// # Rule 4.5: On message `Kept`, while the request is `Storing` these versions
+    /// 1. Add `m.owner` to `hinted`, and go on with 2.6.
     pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
         self.count_as_kept(tag, owner, versions);
     }
@@ -183,6 +202,9 @@ impl Turn<'_> {
     }
 
     /// Offers every hint to its owner.
+    ///
+    /// # Rule 4.6: On timer `Handoff`
+    /// 1. Send each hint to its owner as `HandOver`. Arm the timer while any is left.
     pub(crate) fn on_handoff(&mut self) {
         for (hint, register) in self.hints() {
             let receiver = self.receiver(&hint);
@@ -219,6 +241,9 @@ impl Turn<'_> {
     }
 
     /// Handles a stand-in's hint for this home.
+    ///
+    /// # Rule 4.7: On message `HandOver`, at a home
+    /// 1. Hold the register (1.2), and answer `HandedOver` with its versions.
     pub(crate) fn on_hand_over(&mut self, from: ReplicaId, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);
@@ -228,6 +253,9 @@ impl Turn<'_> {
     }
 
     /// A home has stored the hint that was kept for it.
+    ///
+    /// # Rule 4.8: On message `HandedOver`
+    /// 1. Drop the sender's hint for the key if it has exactly these versions, and persist.
     pub(crate) fn on_handed_over(&mut self, from: ReplicaId, key: &Key, versions: &[Version]) {
         for (hint, register) in self.hints() {
             let is_meant = hint.key == *key && self.receiver(&hint) == from;
@@ -239,6 +267,12 @@ impl Turn<'_> {
     }
 
     /// Hints expire.
+    ///
+    /// # Rule 4.9: On timer `ExpireHints`
+    /// 1. Drop all hints, and persist.
+    ///
+    /// # Other settings
+    /// - `hints expire`: whatever arms `Handoff` for a new hint, or at a start, also arms `ExpireHints` (4.9).
     pub(crate) fn on_expire_hints(&mut self) {
         if self.policy.hints == HintExpiry::Never {
             return;

@@ -65,6 +65,17 @@ impl Turn<'_> {
     }
 
     /// Handles an operator's change of homes, or a repetition of one that is not settled yet.
+    ///
+    /// # Rule 7.1: Change the homes
+    /// 1. Only replica 0 does; others refuse with `NotLeader`. It refuses with `ChangeUnderWay` while another change is
+    ///    `unsettled`.
+    /// 2. Set `unsettled` to the old homes, adopt the new ones (7.6) with the next number, and send `Gather` to both
+    ///    sets.
+    ///
+    /// # Other settings
+    /// - `membership one-by-one`: the first n replicas are the homes of every key, quorums are majorities of `homes`,
+    ///   and 2.1 gives a change of members to 7.1. `Ask`, `Store`, `Gather` and `Settle` with later homes in their tag
+    ///   are adopted first (7.6); with earlier ones they are only answered with `Outdated`.
     pub(crate) fn on_change(&mut self, author: Author, request: &Request) {
         let wanted = match self.wanted_homes(&request.operation) {
             Ok(wanted) => wanted,
@@ -166,6 +177,10 @@ impl Turn<'_> {
     }
 
     /// Another replica knows of later homes.
+    ///
+    /// # Rule 7.6: On message `Outdated`, with later homes
+    /// 1. Adopt them: persist them as `homes`, and begin the present stage of each request again. Earlier answers do
+    ///    not count.
     pub(crate) fn on_outdated(&mut self, homes: Homes) {
         if self.replica.durable.is_news(self.policy, homes) {
             self.adopt(homes);

@@ -32,6 +32,9 @@ impl Turn<'_> {
     }
 
     /// Handles a coordinator's question.
+    ///
+    /// # Rule 2.2: On message `Ask`, unless it is in doubt
+    /// 1. Send `Answer` with the key's register, which may be empty.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -41,6 +44,13 @@ impl Turn<'_> {
     }
 
     /// Handles a home's answer.
+    ///
+    /// # Rule 2.3: On message `Answer`, while the request is `Asking`
+    /// 1. Keep the first answer of each home. With r of them, let found be the one with the highest version.
+    /// 2. A read has found's value as its outcome. Answer at once if found is empty; otherwise store found (2.4).
+    /// 3. If found is the result of this very update, store it again with the same outcome; `Indeterminate` for `Take`.
+    /// 4. Otherwise execute the update on found's value. Answer at once if it writes nothing. Else store its value, or
+    ///    a tombstone, with the version (found's `time` + 1, `incarnation`, the request, this replica).
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: enough others were faster.

@@ -102,6 +102,16 @@ impl Turn<'_> {
     }
 
     /// Merges `register` into what this home holds.
+    ///
+    /// # Rule 1.2: Hold a register
+    /// 1. Of its cell and the one in `registers`, keep that of the higher version. Persist if that is a change.
+    ///
+    /// # Other settings
+    /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins, or the one
+    ///   that arrives later.
+    /// - `versions siblings`: a cell stays unless the other register has its dot in `seen` and does not hold it. `seen`
+    ///   is the union.
+    /// - `deletion erased`: 1.2 keeps no tombstone.
     pub(crate) fn hold(&mut self, key: &Key, register: &Register) {
         let held = self.replica.durable.registers.get(key).cloned().unwrap_or_default();
         let mut next = if self.policy.has(Safeguard::OlderContentsIgnored) {

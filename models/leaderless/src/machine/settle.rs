@@ -60,6 +60,9 @@ impl Turn<'_> {
     }
 
     /// The keeper asks for this replica's registers.
+    ///
+    /// # Rule 7.2: On message `Gather`, unless it is in doubt
+    /// 1. Answer `Gathered` with the first `batch` registers after `m.after`.
     pub(crate) fn on_gather(&mut self, from: ReplicaId, tag: Tag, after: Option<Key>) {
         if self.is_about_changes(from, tag) {
             let piece = self.piece(after.as_ref());
@@ -68,6 +71,10 @@ impl Turn<'_> {
     }
 
     /// A home has sent its registers.
+    ///
+    /// # Rule 7.3: On message `Gathered`, for the present range
+    /// 1. With a majority of the old homes, merge their registers up to the least `last`. Send them as `Settle` to the
+    ///    new homes that lack any.
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,
@@ -144,6 +151,9 @@ impl Turn<'_> {
     }
 
     /// The keeper sends this home what the old homes held.
+    ///
+    /// # Rule 7.4: On message `Settle`
+    /// 1. Hold each register (1.2), and answer `Settled`.
     pub(crate) fn on_settle(&mut self, from: ReplicaId, tag: Tag, piece: Piece) {
         if self.is_about_changes(from, tag) {
             self.hold_all(&piece);
@@ -152,6 +162,10 @@ impl Turn<'_> {
     }
 
     /// A home has stored it.
+    ///
+    /// # Rule 7.5: On message `Settled`, for the present range
+    /// 1. Once a majority of the new homes holds it, gather the next range. After the last, clear `unsettled`, persist,
+    ///    and answer `Done`.
     pub(crate) fn on_settled(&mut self, from: ReplicaId, tag: Tag, until: &Option<Key>) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {

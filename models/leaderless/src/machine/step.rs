@@ -29,6 +29,10 @@ impl Protocol for Leaderless {
         }
     }
 
+    /// # Rule 1.1: On start
+    /// 1. After a crash, add 1 to `incarnation`. Persist.
+    /// 2. If something is missing that was synced, and there are other replicas, recover (3.1).
+    /// 3. Arm the timers of hints, tombstones and anti-entropy, where the settings have them.
     fn start(
         &self,
         me: ReplicaId,

@@ -65,6 +65,13 @@ impl Turn<'_> {
     }
 
     /// Drops a tombstone that all homes hold. Siblings that it had not seen stay.
+    ///
+    /// # Rule 4.10: On message `Reap`
+    /// 1. Drop the tombstone of `m.version`, if the key has it, and persist.
+    ///
+    /// # Other settings
+    /// - `deletion reaped-everywhere`: the coordinator of a deletion repeats `Store` in 2.7 until every home has
+    ///   answered. Then it sends them `Reap` (4.10).
     pub(crate) fn on_reap(&mut self, key: &Key, version: Version) {
         let registers = &mut self.replica.durable.registers;
         let Some(mut register) = registers.get(key).cloned() else { return };
@@ -100,6 +107,12 @@ impl Turn<'_> {
     }
 
     /// Tombstones expire on every replica that holds them.
+    ///
+    /// # Rule 4.11: On timer `Reap`
+    /// 1. Drop every register that has only tombstones, and persist.
+    ///
+    /// # Other settings
+    /// - `deletion reaped-after-a-while`: each change in 1.2 arms `Reap` (4.11) if there are tombstones.
     pub(crate) fn on_reap_timer(&mut self) {
         if self.policy.deletion != Deletion::ReapedAfterAWhile {
             return;

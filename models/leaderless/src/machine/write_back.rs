@@ -8,6 +8,12 @@ use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaSet};
 impl Turn<'_> {
     /// Answers a read that found `found`, once the required homes hold it. Those in `behind` answered
     /// with something else.
+    ///
+    /// # Other settings
+    /// - `write-back nobody`: a read is answered at once.
+    /// - `write-back asynchronous`: the same, and homes that answered with something else get `Repair`.
+    /// - `write-back contacted`: a read stores found at exactly those homes, and waits for all of them.
+    /// - `write-back unless-unanimous`: a read stores found only if some home answered with something else.
     pub(crate) fn answer(
         &mut self,
         author: Author,
@@ -48,6 +54,9 @@ impl Turn<'_> {
     }
 
     /// Handles a repair of this home.
+    ///
+    /// # Rule 4.1: On message `Repair`, at a home
+    /// 1. Hold the register (1.2).
     pub(crate) fn on_repair(&mut self, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);

@@ -19,6 +19,9 @@ impl Turn<'_> {
     }
 
     /// The leader asks this member whether it still leads.
+    ///
+    /// # Rule 4.2: On message `Confirm`
+    /// 1. Follow the sender (1.4). Unless it is in doubt, answer `Confirmed` with the same fields.
     pub(crate) fn on_confirm(
         &mut self,
         from: ReplicaId,
@@ -78,6 +81,15 @@ impl Leading<'_> {
     ///
     /// A duplicate of an answered read gets the same answer, which was current at some moment since the
     /// client first asked. It starts no new round: duplicates may arrive without end.
+    ///
+    /// # Rule 4.1: On request to read
+    /// 1. A replica that does not lead refuses with `NotLeader`. A leader first settles TTLs (5.5).
+    /// 2. Repeat the answer if this request is in `served`; drop it if it is older, or waits. Otherwise add it to
+    ///    `reads` for `round` + 1, and serve reads (4.4).
+    ///
+    /// # Other settings
+    /// - `read follower`: every replica answers at once from `exposed`.
+    /// - `read token`: the same, but it refuses with `Behind` if the request's token is beyond `exposed`.
     fn await_confirmation(&mut self, client: ClientId, request: RequestId, operation: Operation) {
         if let Some(last) = self.leader.served.get(&client).filter(|last| last.request >= request) {
             if last.request == request {
@@ -121,6 +133,9 @@ impl Leading<'_> {
     }
 
     /// A member confirms that we lead.
+    ///
+    /// # Rule 4.3: On message `Confirmed`, at a leader
+    /// 1. Observe (1.3), add the sender to `heard`, raise its `round` to `m.round`, and serve reads (4.4).
     pub(crate) fn on_confirmed(&mut self, from: ReplicaId, round: u64, asked_at: Timestamp) {
         let Some(progress) = self.leader.followers.get_mut(&from) else { return };
         progress.round = progress.round.max(round);
@@ -132,6 +147,17 @@ impl Leading<'_> {
     ///
     /// A new leader may hold acknowledged entries without knowing that they are. So it answers no read
     /// before an entry of its own epoch is acknowledged (Ongaro, *Consensus*, 2014, §6.4).
+    ///
+    /// # Rule 4.4: Serve reads
+    /// 1. If `commit_position` ≥ `epoch_start`: answer from `exposed` each read whose round a majority has confirmed,
+    ///    itself included. Keep the answer in `served`.
+    /// 2. If reads wait, all of them for `round` + 1: add 1 to `round`, and send `Confirm` to the other members.
+    ///
+    /// # Other settings
+    /// - `read leader`: 4.4 waits for no confirmation, and sends none.
+    /// - `read lease=D/P`: every 3.9 sends `Confirm` with the leader's clock. 4.4 answers while a majority has
+    ///   confirmed one from less than D ticks ago. For P ticks after 4.2, and after its start, a replica ignores
+    ///   `PreVote` and `RequestVote`, and does not stand.
     pub(crate) fn serve_reads(&mut self) {
         let knows_all = self.replica.commit_position >= self.leader.epoch_start;
         if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {

@@ -60,6 +60,11 @@ impl<'a> Turn<'a> {
     /// Takes part in `epoch` from now on, and in no older one. Returns whether that is possible.
     ///
     /// A newer epoch is persisted before any message in it is sent.
+    ///
+    /// # Rule 1.3: Observe `m.epoch`
+    /// 1. If it is above `epoch`: take it, clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A
+    ///    former leader clears `leader`.
+    /// 2. If it is below `epoch`, drop the message without an answer.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
         if epoch > self.replica.durable.epoch {
             self.replica.durable.epoch = epoch;
@@ -77,6 +82,11 @@ impl<'a> Turn<'a> {
     }
 
     /// Recognises `leader` as the leader of `epoch`. Returns whether that is possible.
+    ///
+    /// # Rule 1.4: Follow the sender
+    /// 1. Observe (1.3). A leader drops the message. A candidate becomes a follower, sets `vote` = the sender, and
+    ///    persists.
+    /// 2. `leader` = the sender, `contact` = `Heard`. Arm `Suspect`.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
         if !self.observe_epoch(epoch) {
             return false;
@@ -125,6 +135,11 @@ impl<L> Turn<'_, L> {
     }
 
     /// Keeps what the policy keeps, exactly as safely as `sync`.
+    ///
+    /// # Other settings
+    /// - `persistence lazy`: only the first state and `incarnation` are synced before messages leave.
+    /// - `persistence epoch-only`, `persistence log-only`, `persistence nothing`: a crash keeps only `epoch`, `vote`
+    ///   and `incarnation`; all but `epoch` and `vote`; or nothing.
     pub(crate) fn keep(&mut self, sync: SyncPolicy) {
         if self.policy.truncation == Truncation::HighWatermark {
             self.replica.durable.checkpoint = self.replica.commit_position;

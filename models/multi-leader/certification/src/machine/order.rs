@@ -17,6 +17,10 @@ impl Turn<'_> {
     }
 
     /// Repeats messages that may have been lost.
+    ///
+    /// # Rule 2.6: On timer `Repeat`
+    /// 1. Send the known leader `Submit` for the first `batch` requests in `pending`, and with a barrier `End` for as
+    ///    many in `asked` without an `end`. Arm the timer.
     pub(crate) fn on_repeat(&mut self) {
         let at_once = usize::from(self.policy.log.batch);
         let pending = self.replica.pending.iter().take(at_once);
@@ -32,11 +36,19 @@ impl Turn<'_> {
 
     /// Handles a submitted transaction. The log recognises duplicates, and a replica that does not lead
     /// refuses.
+    ///
+    /// # Rule 2.4: On message `Submit`
+    /// 1. Give the log the request `Certify`, in the name of its client. Each replica that applies it refuses it with
+    ///    `Conflict` if a key in `compared` was written after the snapshot.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
 
     /// Handles the question where the log ends.
+    ///
+    /// # Rule 3.1: On message `End`
+    /// 1. Add the sender to `ends`, and drop the client's earlier requests there. Give the log a read of no keys, in
+    ///    the name of the client.
     pub(crate) fn on_end(&mut self, from: ReplicaId, author: Author) {
         let is_later = |other: &Author| other.client != author.client || *other >= author;
         self.replica.ends.retain(|other, _| is_later(other));
@@ -55,6 +67,10 @@ impl Turn<'_> {
     }
 
     /// Handles a reply of the log. Clients hear the results of updates from the replica that they asked.
+    ///
+    /// # Rule 2.5: Reply of the log
+    /// 1. If replicas in `ends` wait for this request, forget them, and send them `EndsAt` with the reply's token
+    ///    unless it is a refusal. Drop any other reply.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         let Some(asking) = self.replica.ends.remove(&author) else { return };

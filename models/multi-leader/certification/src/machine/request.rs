@@ -12,6 +12,17 @@ use holdfast_single_leader as single_leader;
 
 impl Turn<'_> {
     /// Handles a client's request.
+    ///
+    /// # Rule 2.1: On request
+    /// 1. Refuse `Clear`, `Edit`, `Certify`, and `Custom` unless it is a `Timed` update, as `Unsupported`, and a change
+    ///    of members as `ChangeImpossible`.
+    /// 2. Drop it if it or a later request of its client is in `asked` or `pending`. Drop the client's earlier ones
+    ///    from both.
+    /// 3. Add it to `asked`, with its token as `seen`.
+    ///
+    /// # Other settings
+    /// - `snapshot barrier`: 2.1 also sends `End` to the leader, and 2.2 executes a request only once `exposed` has
+    ///   reached its `end`.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let Request { id, token, operation, .. } = request;
         let author = Author { client, request: id };
@@ -87,6 +98,9 @@ impl Turn<'_> {
     }
 
     /// The leader has answered where the log ended after the request arrived.
+    ///
+    /// # Rule 3.2: On message `EndsAt`
+    /// 1. If the request is in `asked` without an `end`, set that.
     pub(crate) fn on_ends_at(&mut self, author: Author, position: LogPosition) {
         if let Some(asked) = self.replica.asked.get_mut(&author) {
             asked.end.get_or_insert(position);
@@ -95,6 +109,11 @@ impl Turn<'_> {
     }
 
     /// Answers requests that the log has decided, and executes those whose snapshot is complete.
+    ///
+    /// # Rule 2.2: After every input
+    /// 1. If the client table of `exposed` has a waiting request, and its entry is committed: answer with the recorded
+    ///    outcome. If it has a later one, drop the request.
+    /// 2. Execute each other request in `asked` (2.3) once `exposed` has reached its `seen`.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;

@@ -25,6 +25,8 @@ impl Protocol for Certification {
         }
     }
 
+    /// # Rule 1.1: On start
+    /// 1. Start the log, by the single leader's rules. Arm `Repeat`.
     fn start(
         &self,
         me: ReplicaId,
@@ -129,6 +131,16 @@ impl<'a> Turn<'a> {
     }
 
     /// Gives an input to the log's protocol.
+    ///
+    /// # Rule 1.2: On message `Log`
+    /// 1. Give it to the log. Its effects are this replica's, except for its replies (2.5). A replica that does not
+    ///    lead clears `ends`.
+    ///
+    /// # Rule 1.3: On timer `Log`
+    /// 1. As 1.2.
+    ///
+    /// # Other settings
+    /// - `replicas N`: the replicas of the log.
     pub(crate) fn step_log(&mut self, input: Input<SingleLeader>) {
         let mut effects = Effects::none();
         self.policy.log.step(self.me, &mut self.replica.log, self.now, input, &mut effects);

@@ -55,6 +55,10 @@ impl Turn<'_> {
     }
 
     /// Drops the tombstones that the policy no longer needs. Returns whether there were any.
+    ///
+    /// # Other settings
+    /// - `collection after-a-while`, `collection when-all-have-them`: 2.3 drops all of `removed`; or each addition that
+    ///   has arrived and whose removal every replica is known to have.
     pub(crate) fn drop_tombstones(&mut self) -> bool {
         if self.policy.set != SetRule::Tombstones {
             return false;

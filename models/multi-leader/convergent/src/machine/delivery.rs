@@ -16,6 +16,19 @@ const MOST_WAITING: usize = 1 << 12;
 
 impl Turn<'_> {
     /// Handles updates from another replica.
+    ///
+    /// # Rule 2.1: On message `Events`
+    /// 1. Skip each event that is in `delivered`. Keep in `waiting`, up to 4,096, each that is not its maker's next, or
+    ///    whose past is not within `delivered`.
+    /// 2. Apply the others (2.2), and each waiting event as soon as it is due.
+    /// 3. If any was applied, persist, and answer a message of `batch` events with `Have`.
+    ///
+    /// # Other settings
+    /// - `delivery fifo`, `delivery any`: an event waits only for its maker's earlier ones, or for none.
+    /// - `topology ring`, `topology star`: a replica sends to the next id; or to replica 0, which sends to all. It
+    ///   passes on what is new to it, except to the sender and the maker.
+    /// - `batch N`: the most events in one message.
+    /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
         let mut applied = Vec::new();
         let may_be_more = events.len() >= usize::from(self.policy.batch);
@@ -76,6 +89,11 @@ impl Turn<'_> {
     }
 
     /// Applies an update and records that.
+    ///
+    /// # Rule 2.2: Apply an event
+    /// 1. Add its dot to `delivered`, and its dot and past to `seen`. An insertion raises `time` to its own.
+    /// 2. Change the key's cell, by 3.1 to 3.4. Record its request in `answered`, unless a later one is there, and keep
+    ///    it in `events`.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
         let keeps = self.policy.propagation == Propagation::Events
@@ -103,6 +121,9 @@ impl Turn<'_> {
     }
 
     /// Handles the complete state of another replica.
+    ///
+    /// # Rule 5.1: On message `State`
+    /// 1. Merge it (4.4). If that is a change, pass the own state on, as `topology` says.
     pub(crate) fn on_state(&mut self, from: ReplicaId, told: &Told) {
         let has_changed = self.merge(told);
         if self.policy.collects_knowingly() {
@@ -116,6 +137,13 @@ impl Turn<'_> {
     }
 
     /// Merges the complete state of another replica. Returns whether that changes anything.
+    ///
+    /// # Rule 4.4: Merge a state
+    /// 1. Apply each version of its registers (3.1), each sum (3.2) and gift, and each insertion and erasure in the
+    ///    order of stamps (3.4).
+    /// 2. An addition to a set stays unless one side has it in `delivered`, as before the merge, and not in the set.
+    /// 3. Add its `delivered` to `delivered` and `seen`. Take the later `time`, the later request of each client, and
+    ///    the union of `removed`. Persist if anything has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;

@@ -34,6 +34,16 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 3.3: Sets
+    /// 1. `Include` adds its dot to the element's additions, unless the dot is in `removed`; then that entry is
+    ///    dropped. An element is in the set while it has an addition.
+    /// 2. `Exclude` names the additions that its maker shows, and changes nothing if there are none. To apply it,
+    ///    remove these, and keep in `removed` those that are not in `delivered`.
+    ///
+    /// # Other settings
+    /// - `set additions`: nothing is kept in `removed`, and 5.1 takes the union.
+    /// - `set elements`: the same, and `Exclude` removes all additions.
+    /// - `set tombstones`: `removed` keeps every removed addition, and 5.1 decides by it.
     fn decide_exclusion(&self, key: &Key, element: &Value) -> Decision {
         let additions = self.cell(key).set.additions_of(element);
         if additions.is_empty() {

@@ -24,6 +24,11 @@ impl Turn<'_> {
 
     /// Another replica lacks rights: it gets as many as it lacks, or half of the local ones if that is
     /// more, so that it need not ask each time.
+    ///
+    /// # Rule 5.2: On message `Want`, unless it is in doubt
+    /// 1. Drop it if this replica has given the sender more than `m.given`, or has no rights.
+    /// 2. Give `m.lacking` rights, or half of its own if that is more, and at most all. Make an event `Give` with the
+    ///    total given, as 1.3 does.
     pub(crate) fn on_want(&mut self, from: ReplicaId, want: Want) {
         let Want { key, lacking, given, author } = want;
         let counter = self.cell(&key).counter;

@@ -23,6 +23,8 @@ impl Protocol for Convergent {
         }
     }
 
+    /// # Rule 1.1: On start
+    /// 1. Persist the first state. Arm `Gossip`. If something is missing that was synced, recover (4.1).
     fn start(
         &self,
         me: ReplicaId,

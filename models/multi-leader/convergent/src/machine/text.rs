@@ -87,6 +87,20 @@ impl Text {
     }
 
     /// Applies an insertion, perhaps a duplicate.
+    ///
+    /// # Rule 3.4: Texts
+    /// 1. Refuse with `Behind` unless the client's context is within `delivered`. Places count the elements that this
+    ///    context shows.
+    /// 2. `Insert` names as `left` the element before its place, and as `right` the next that the client knows, erased
+    ///    or not. `Erase` takes an element's value, and leaves its place.
+    /// 3. To apply an insertion, scan the elements between its neighbours. Stop at one whose left neighbour is further
+    ///    left, or that has both the same neighbours and a higher stamp.
+    /// 4. The new element goes after the last one scanned, but before a final run in which each element with the same
+    ///    left neighbour has a nearer right one, and the first is such an element (FugueMax).
+    ///
+    /// # Other settings
+    /// - `text later-first`: it goes after its left neighbour and the elements with higher stamps that follow that
+    ///   directly (RGA).
     pub(crate) fn insert(&mut self, policy: &Convergent, new: Element) {
         let is_known = self.index(new.name).is_some();
         // dropped without its left neighbour: it is delivered after that where causes come first.

@@ -20,6 +20,10 @@ impl HomeRegion {
 
 impl Turn<'_> {
     /// Asks the regions that have not answered, if this one is in doubt.
+    ///
+    /// # Rule 3.1: Recover
+    /// 1. At the start, persist `doubt` = a new nonce, if there are other regions. It stays through restarts.
+    /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -30,6 +34,9 @@ impl Turn<'_> {
     }
 
     /// Another region is in doubt.
+    ///
+    /// # Rule 3.2: On message `Recover`
+    /// 1. Merge its state (3.4), if it has one. Answer `Recovered`, with the own state if the message has none.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
@@ -39,6 +46,10 @@ impl Turn<'_> {
     }
 
     /// Another region has answered.
+    ///
+    /// # Rule 3.3: On message `Recovered`, with its nonce
+    /// 1. Merge its state (3.4), if it has one. Count the sender if it answers the present phase. Once all have
+    ///    answered the second phase, clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: this region is not in that doubt.
@@ -67,6 +78,11 @@ impl Turn<'_> {
 
     /// Merges the state of region `from`. Each consists of the first entries of every region, so the result does,
     /// too. Returns whether that changes anything.
+    ///
+    /// # Rule 3.4: Merge a state
+    /// 1. Take the greater `time`, `applied`, `closed`, request of each client, and (`epoch`, `home`) of each key. The
+    ///    sender's `closed` rises to its `time`.
+    /// 2. Add its versions, as 2.2 does. Persist if anything has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;

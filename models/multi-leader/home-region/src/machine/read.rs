@@ -7,6 +7,16 @@ use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
 impl Turn<'_> {
     /// Handles a client's read, sent here or forwarded by another region.
+    ///
+    /// # Rule 1.2: On request to read
+    /// 1. In doubt, refuse with `Behind`. Unless this region is the key's home, also if the token is above the stable
+    ///    time: the least of `time` and the others' `closed`.
+    /// 2. Answer with the key's latest version, and its time as the token.
+    ///
+    /// # Other settings
+    /// - `read home`: a read is routed as an update is, without a takeover, and only the home answers.
+    /// - `read snapshot`: every region refuses a token above the stable time, and answers with the key's version as of
+    ///   that time, which is the token. Versions are kept from there on.
     pub(crate) fn on_read(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.key().cloned() else {
             return self.answer(&asked, Outcome::Refused(Refusal::Unsupported), 0);

@@ -81,6 +81,10 @@ impl Turn<'_> {
     }
 
     /// Silence timeout: nothing was heard from `region` for too long.
+    ///
+    /// # Rule 4.1: On timer `Silence`
+    /// 1. Add its region to `suspected`. The start arms it for each other region. Each message of a region arms it
+    ///    again, and ends the suspicion.
     pub(crate) fn on_silence(&mut self, region: ReplicaId) {
         if region.0 < self.policy.replicas && region != self.me {
             self.replica.suspected = self.replica.suspected.with(region);

@@ -28,6 +28,12 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 2.2: Apply an entry
+    /// 1. Count it in `applied`. Raise `time`, and another maker's `closed`, to its time.
+    /// 2. `Put` adds a version with the stamp (epoch, time, maker); `Move` adds the one that it carries. Only the
+    ///    latest version is kept.
+    /// 3. Raise the key's (`epoch`, `home`) to (the entry's epoch, the maker of a `Put` or the target of a `Move`).
+    ///    Record its requests in `answered`, unless later ones are there.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -74,6 +80,14 @@ impl Turn<'_> {
     }
 
     /// Handles entries of another region.
+    ///
+    /// # Rule 2.1: On message `Entries`
+    /// 1. Apply each entry (2.2) that is the next of the sender's log, and drop the others.
+    /// 2. If any was applied, persist, and answer a message of `batch` entries with `Have`.
+    ///
+    /// # Other settings
+    /// - `batch N`: the most entries in one message.
+    /// - `replicas N`: the number of regions.
     pub(crate) fn on_entries(&mut self, from: ReplicaId, entries: Vec<Entry>) {
         let before = self.replica.durable.applied(from);
         let may_be_more = entries.len() >= usize::from(self.policy.batch);
@@ -96,6 +110,8 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 2.3: On timer `Gossip`
+    /// 1. In doubt, repeat the message of 3.1. Send each other region `Have`, and arm the timer.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
@@ -111,6 +127,12 @@ impl Turn<'_> {
     }
 
     /// Handles another region's progress: it gets the entries that it lacks, oldest first.
+    ///
+    /// # Rule 2.4: On message `Have`
+    /// 1. If it has applied `m.made` entries of the sender, raise its `closed` to `m.time`. Raise its `known` to
+    ///    `m.applied`.
+    /// 2. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
+    /// 3. Answer `Entries` with up to `batch` own entries after `m.applied`, if there are any.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         let has_all = self.replica.durable.applied(from) >= made;
         let counts = has_all || !self.policy.has(Safeguard::GapsNoticed);

@@ -25,6 +25,8 @@ impl Protocol for HomeRegion {
         }
     }
 
+    /// # Rule 1.1: On start
+    /// 1. Persist the first state. Arm `Gossip`. If something is missing that was synced, recover (3.1).
     fn start(
         &self,
         me: ReplicaId,
@@ -112,6 +114,11 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 1.5: On message `Forward`
+    /// 1. Handle it as a request (1.2, 1.3).
+    ///
+    /// # Rule 1.6: On message `Answer`
+    /// 1. Give the reply to the client.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
             // ignored: there is no such other region.

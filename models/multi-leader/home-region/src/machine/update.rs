@@ -12,6 +12,17 @@ const MOST_AHEAD: u64 = 1 << 32;
 
 impl Turn<'_> {
     /// Handles a client's update, sent here or forwarded by another region.
+    ///
+    /// # Rule 1.3: On request to update
+    /// 1. In doubt, refuse with `Behind`. Refuse an operation that does not concern exactly one register.
+    /// 2. Drop a request that is older than the client's in `answered`; repeat the answer to that one. Refuse with
+    ///    `Behind` a token more than 2³² above `time`.
+    /// 3. The key's home decides (1.4). Another region refuses with `Unavailable` if the request was forwarded for a
+    ///    later epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch.
+    ///
+    /// # Other settings
+    /// - `disaster take-over`: a region that suspects the home (4.1) makes an entry `Move` to itself, in the key's next
+    ///   epoch, and decides.
     pub(crate) fn on_update(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.register().cloned() else {
             let (_, refused) = resulting(&asked.request.operation, None);
@@ -45,6 +56,16 @@ impl Turn<'_> {
     }
 
     /// Decides an update as the home: the result is persisted, replicated and answered.
+    ///
+    /// # Rule 1.4: Decide
+    /// 1. Execute the operation on the latest version. Make the next entry of the own log: `Put` if it writes, else
+    ///    `Keep`, at the time max(`time`, the token) + 1.
+    /// 2. Apply it (2.2), keep it in `entries`, persist, and send it to all others as `Entries`.
+    /// 3. Answer with its time as the token. Every answer to a forwarded request goes as `Answer` to the region `by`.
+    ///
+    /// # Other settings
+    /// - `homing follows-writers`: after a forwarded update, 1.4 also makes an entry `Move` to the region `by`, in the
+    ///   key's next epoch, with the latest version and `answered`.
     fn decide(&mut self, key: &Key, asked: &Asked, mut new: Vec<Entry>) {
         let record = self.replica.durable.record(self.policy, key);
         let operation = &asked.request.operation;

@@ -27,6 +27,10 @@ impl Turn<'_> {
     }
 
     /// Asks the replicas that have not answered, if this one is in doubt.
+    ///
+    /// # Rule 4.1: Recover
+    /// 1. At the start, persist `doubt` = a new nonce, if there are other replicas. It stays through restarts.
+    /// 2. Send `Disregard` to all others. Once all have answered, send them `Recover`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -42,6 +46,10 @@ impl Turn<'_> {
     }
 
     /// Another replica may have forgotten that it is prepared, and what it has applied.
+    ///
+    /// # Rule 4.2: On message `Disregard`
+    /// 1. Abort every pending transaction (2.5): with `Indeterminate` if it has a change, else with `Locked`. Remove
+    ///    the sender from `heard`, and answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
             // All others may be prepared. If this disk forgets the abort, too, the transaction is committed.
@@ -57,6 +65,8 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
+    /// # Rule 4.3: On message `Disregarded`, with its nonce
+    /// 1. Count the sender, and go on with 4.1.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -71,11 +81,19 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 4.4: On message `Recover`
+    /// 1. Answer `Recovered` with the own state.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64) {
         let told = self.replica.durable.told();
         self.send(from, Message::Recovered(nonce, told));
     }
 
+    /// # Rule 4.5: On message `Recovered`, with its nonce, after all have disregarded it
+    /// 1. Keep the state. Once all others have sent theirs, clear `doubt`, and raise `time` to the latest.
+    /// 2. From the first that is not in doubt, take `prepared` and the values, and the greater `grants`, `granted` and
+    ///    request of each client.
+    /// 3. Decide each own transaction that another replica has prepared: commit if it is in `decided`, or if every
+    ///    other replica has prepared it or has its value. Record a commit, persist, and send all `Decided`.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {

@@ -7,6 +7,11 @@ use holdfast_contract::vocabulary::Key;
 
 impl Turn<'_> {
     /// Handles a coordinator's request to prepare.
+    ///
+    /// # Rule 3.3: On message `Prepare`
+    /// 1. If the key is prepared, answer `Prepared` for the same transaction, and `Refused` for another. Stop.
+    /// 2. Answer `Refused` unless the transaction holds the lock by `m.grant`. Otherwise replace the lock by an entry
+    ///    in `prepared`, persist, and answer `Prepared`.
     pub(crate) fn on_prepare(
         &mut self,
         transaction: Transaction,
@@ -35,6 +40,12 @@ impl Turn<'_> {
     }
 
     /// Handles the coordinator's decision.
+    ///
+    /// # Rule 3.4: On message `Decided`
+    /// 1. If the transaction is prepared: with `m.commit`, write its value and record its request in `answered`. Drop
+    ///    it from `prepared`, persist, and pass the key on (3.2).
+    /// 2. Otherwise release it: it waits no longer, and a lock of it is passed on.
+    /// 3. With `m.commit`, answer `Applied`.
     pub(crate) fn on_decided(&mut self, transaction: Transaction, key: &Key, commit: bool) {
         let durable = &mut self.replica.durable;
         let is_prepared = durable.is_prepared(transaction, key);

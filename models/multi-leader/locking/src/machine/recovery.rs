@@ -6,6 +6,10 @@ use crate::{Message, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
+    /// # Rule 3.5: On timer `Repeat`
+    /// 1. Arm the timer. In doubt, only repeat the message of 4.1.
+    /// 2. Repeat `Lock`, `Prepare` and committed `Decided` to the replicas that have not answered. Send `Inquire` for
+    ///    each transaction that is prepared, holds a lock, or waits here.
     pub(crate) fn on_repeat(&mut self) {
         let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
         for (transaction, pending) in pending {
@@ -44,6 +48,9 @@ impl Turn<'_> {
 
     /// Handles the question about a decision. If the transaction is neither pending nor recorded as
     /// committed, it was aborted, or all replicas have applied it.
+    ///
+    /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
+    /// 1. Answer `Decided`, with `commit` exactly if it is in `decided`.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
             // ignored: it is not decided.
@@ -55,6 +62,9 @@ impl Turn<'_> {
 
     /// Handles a replica's confirmation that it has applied the decision: once all have, the decision is
     /// dropped.
+    ///
+    /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
+    /// 1. Count the sender in `heard`. Once all have applied it, drop it, and persist.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
             // ignored: all have.
@@ -76,6 +86,9 @@ impl Turn<'_> {
 
     /// Silence timeout of a replica: its locks here are released, unless this replica is prepared. A
     /// prepared replica does not know whether the others have applied the change.
+    ///
+    /// # Rule 3.6: On timer `Silence`
+    /// 1. Arm the timer. Release each transaction of the silent coordinator, as 3.4 does, unless it is prepared.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
         self.effects.arm.push(Timer::Silence(silent));
         for (transaction, key) in self.involved() {

@@ -26,6 +26,12 @@ impl Protocol for Locking {
         }
     }
 
+    /// # Rule 1.1: On start
+    /// 1. Persist the first state. Arm `Repeat`, and `Silence` for each other replica. If something is missing that was
+    ///    synced, recover (4.1).
+    ///
+    /// # Other settings
+    /// - `replicas N`: the number of replicas. All take part in every update.
     fn start(
         &self,
         me: ReplicaId,
@@ -123,6 +129,10 @@ impl<'a> Turn<'a> {
         }
     }
 
+    /// # Rule 1.2: Before every message
+    /// 1. Arm the sender's `Silence`. In doubt, drop all messages but those of 4.2 to 4.5.
+    /// 2. Drop a message about a transaction unless it comes from its coordinator (`Lock`, `Prepare`, `Decided`) or
+    ///    arrives there (all others).
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -173,6 +183,13 @@ impl<'a> Turn<'a> {
     }
 
     /// Handles a client's read of the local value, unless the key is prepared to change.
+    ///
+    /// # Rule 1.3: On request to read
+    /// 1. In doubt, refuse with `Behind`. Refuse with `Locked` if the key is in `prepared`. Otherwise answer with its
+    ///    value.
+    ///
+    /// # Other settings
+    /// - `read heedless`: 1.3 answers although the key is prepared.
     fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));

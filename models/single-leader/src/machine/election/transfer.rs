@@ -20,6 +20,13 @@ impl<L> Turn<'_, L> {
 
 impl Leading<'_> {
     /// This replica is about to stop. Any choice of a successor is safe, and one with the whole log is quick.
+    ///
+    /// # Rule 7.1: On timer `HandOver`, at a leader
+    /// 1. If the chosen replica is a member with data: send it `TakeOver`, set `leader` to it, and become a follower.
+    ///
+    /// # Other settings
+    /// - `leaving hands-over`: where majorities elect, 2.7 arms `HandOver` for each follower. A node fires one before
+    ///   it stops.
     pub(crate) fn on_hand_over(&mut self, successor: ReplicaId) {
         let successors = self.others().difference(self.policy.without_data());
         if !self.policy.hands_over() || !successors.contains(successor) {
@@ -39,6 +46,9 @@ impl Leading<'_> {
 
 impl Turn<'_> {
     /// The leader asks this replica to take over.
+    ///
+    /// # Rule 6.6: On message `TakeOver`
+    /// 1. Observe (1.3). A follower that is no outsider, is not in doubt, and whose last mark ≥ `m.last` stands (2.4).
     pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
         if !self.policy.elects_by_majority() || !self.observe_epoch(epoch) {
             return;

@@ -13,6 +13,21 @@ use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, Replic
 
 impl Turn<'_> {
     /// Election timeout: a follower has not heard from its leader, or a candidate from enough voters.
+    ///
+    /// # Rule 2.1: On timer `Suspect`, unless it leads
+    /// 1. An outsider (5.4) clears `contact`, and stops. A replica in doubt arms `Suspect`, and stops.
+    /// 2. Become a follower with `contact` = `Missed` by itself. Send `PreVote` to the other members, and arm
+    ///    `Suspect`. If it alone is a majority, stand (2.4).
+    ///
+    /// # Other settings
+    /// - `election never`, `election appointed`: `Suspect` is never armed.
+    /// - `election majority`: 2.1 stands at once (2.4). `contact` stays empty, and `CheckQuorum` is never armed.
+    /// - `election anyone`: 2.1 begins the next epoch, votes for itself, persists, and leads as in 2.6, without a
+    ///   message.
+    /// - `election fenced`: 2.1 stands at once, and needs the votes of all members but the suspected leader. A refusal
+    ///   is sent as `Vote`, and makes the candidate a follower.
+    /// - `election best-reachable`: as `fenced`, but a voter only compares logs and changes no state. The candidate
+    ///   also arms `Decide` (7.2).
     pub(crate) fn on_suspect(&mut self) {
         if matches!(self.replica.role, Role::Leader(_)) {
             // ignored: a leader does not suspect itself.
@@ -60,6 +75,10 @@ impl Turn<'_> {
         }
     }
 
+    /// # Rule 2.4: Stand for election
+    /// 1. Add 1 to `epoch`, set `vote` = itself, clear `contact`, become a candidate that has its own vote, and
+    ///    persist.
+    /// 2. Send `RequestVote` to the other members, and arm `Suspect`. If it alone is a majority, it has won (2.6).
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.become_candidate(electorate);
         let epoch = self.replica.durable.epoch;
@@ -95,6 +114,10 @@ impl Turn<'_> {
     }
 
     /// Handles a candidate's request for a vote.
+    ///
+    /// # Rule 2.5: On message `RequestVote`, unless it is in doubt
+    /// 1. Observe (1.3). If it is a follower, `vote` is empty or the sender, and `m.last` ≥ its last mark: set `vote` =
+    ///    the sender, persist, and answer `Vote` with `granted`. A refusal is not sent.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if epoch < self.replica.durable.epoch
             || self.has_promised()
@@ -148,6 +171,11 @@ impl Turn<'_> {
     }
 
     /// Handles a member's answer to this replica's candidacy.
+    ///
+    /// # Rule 2.6: On message `Vote`
+    /// 1. Observe (1.3). A candidate counts the sender if `m.granted`. With a majority it has won:
+    /// 2. Lead (2.7) with `epoch_start` = its last position + 1. Append `NewEpoch` (3.2), commit (3.7), and replicate
+    ///    (3.3).
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
         if !self.observe_epoch(epoch) {
             return;
@@ -184,6 +212,9 @@ impl Turn<'_> {
     }
 
     /// The candidate stops waiting for answers: members that have not answered count as unreachable.
+    ///
+    /// # Rule 7.2: On timer `Decide`, at a candidate
+    /// 1. It has won (2.6): members that have not answered count as unreachable.
     pub(crate) fn on_decide(&mut self) {
         if matches!(self.replica.role, Role::Candidate(_)) {
             self.become_leader(self.replica.members);
@@ -213,6 +244,10 @@ impl Turn<'_> {
     /// Starts to lead. Everything that was acknowledged earlier lies at `epoch_start` or before it.
     ///
     /// The leader does not know yet what followers hold, and tries to continue where its own log ends.
+    ///
+    /// # Rule 2.7: Lead
+    /// 1. `leader` = itself, `tip` = the store after the whole log, `synced` = the last position. For each other
+    ///    member, `next` = the last position + 1. Arm `Heartbeat` and `CheckQuorum`.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
         let last = self.replica.durable.log.last_position();
         let exposed = &self.replica.exposed;

@@ -159,6 +159,11 @@ impl Controller {
     }
 
     /// A leader proposes who is in sync: a compare-and-set on the registry.
+    ///
+    /// # Rule 7.6: On message `Propose`, at the controller
+    /// 1. Drop it unless `m.version` is the registry's. Arm `Appoint` for each replica. Stop if the set is the same.
+    /// 2. Take `m.in_sync`. If it has fewer than the N of `ack in-sync=N`, replicas that have left it become
+    ///    `eligible`; otherwise none is. Publish (7.9).
     fn on_propose(
         &mut self,
         policy: &SingleLeader,
@@ -181,6 +186,12 @@ impl Controller {
 
     /// Registers a restart. A replica that may have lost acknowledged entries leaves the in-sync set;
     /// whether it may still lead is decided anew.
+    ///
+    /// # Rule 7.7: On message `Register`, at the controller
+    /// 1. Drop it unless `m.incarnation` is above the known one, and take that. If `m.unclean`, remove the sender from
+    ///    `in_sync` and `eligible`.
+    /// 2. If the sender is the leader, begin the next epoch: with it if it is in sync, otherwise with no leader.
+    ///    Publish (7.9).
     fn on_register(
         &mut self,
         policy: &SingleLeader,
@@ -206,6 +217,14 @@ impl Controller {
     }
 
     /// Failover: the leader is silent, and `replica` is the next choice.
+    ///
+    /// # Rule 7.8: On timer `Appoint`, at the controller
+    /// 1. Arm the timer. Stop if its replica leads, or is neither in sync nor eligible.
+    /// 2. Put it into `in_sync` in place of the old leader, as 7.6 takes a set. It leads the next epoch. Publish (7.9).
+    ///
+    /// # Other settings
+    /// - `election appointed-unclean`: as `appointed`, and 7.8 also appoints a replica that is neither. It alone is in
+    ///   sync then, and none is eligible.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,
@@ -222,6 +241,9 @@ impl Controller {
         }
     }
 
+    /// # Rule 7.9: Publish the registry
+    /// 1. Add 1 to its version, persist, and send `Announce` to every replica. The controller's `Heartbeat` repeats
+    ///    that message.
     fn change(&mut self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         self.registry.version += 1;
         self.keep(effects);

@@ -21,6 +21,17 @@ impl<L> Turn<'_, L> {
 
 impl Leading<'_> {
     /// Silence timeout: nothing was heard from `follower` for too long.
+    ///
+    /// # Rule 7.4: On timer `Evict`, at a leader
+    /// 1. It is armed for each follower in 2.7, at each of its acknowledgements, and here. Remove the follower from
+    ///    `in_sync`, as `eviction` says.
+    /// 2. In 3.6, a member returns in the same way once its `matched` ≥ max(`commit_position`, `epoch_start`).
+    ///
+    /// # Other settings
+    /// - `eviction deposed`: a new leader begins without the one that it replaces in `in_sync`. `Evict` is never armed.
+    /// - `eviction local`: 7.4 changes `in_sync` at once, and commits.
+    /// - `eviction registered`: 7.4 sends `Propose`, unless a proposal is open. Until 7.5, the leader waits for both
+    ///   sets, and only the registered one counts for `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
         if !self.leader.in_sync.contains(follower) {
@@ -72,6 +83,19 @@ impl Leading<'_> {
 
 impl Turn<'_> {
     /// Handles an announcement by the registry's controller.
+    ///
+    /// # Rule 7.5: On message `Announce`, at a replica
+    /// 1. If the registry has another `incarnation` of this replica, send `Register`, and stop. Observe its epoch
+    ///    (1.3).
+    /// 2. A leader takes a later version: `in_sync`, the followers' incarnations, and no open proposal. Then it
+    ///    commits.
+    /// 3. Another replica that the registry names as the leader has won (2.6), and takes the same. Otherwise it sets
+    ///    `leader`.
+    ///
+    /// # Other settings
+    /// - `election appointed`: a controller, with the last id, keeps the registry: at first epoch 1, version 0, leader
+    ///   0, and all members in sync. It refuses requests with `NotLeader`. 1.2 sends it `Register`. Members do not
+    ///   change.
     pub(crate) fn on_announce(&mut self, registry: &Registry) {
         if registry.incarnation(self.me) != self.replica.durable.incarnation {
             // It is older than this replica's last restart: the registration may be lost.

@@ -84,6 +84,10 @@ impl Monitor {
 
 impl Controller {
     /// Handles what another monitor wants the registry to be: a compare-and-set, as every change is.
+    ///
+    /// # Other settings
+    /// - `monitors two`: a second monitor applies 7.8 to the last registry that it has heard, and sends the result as
+    ///   `Announce`. The controller takes and announces it only if it has the next version and no older epoch.
     pub(crate) fn on_replacement(
         &mut self,
         policy: &SingleLeader,

@@ -130,6 +130,14 @@ impl<L> Turn<'_, L> {
 
 impl Leading<'_> {
     /// Ends a joint change whose entries are committed. Returns whether there was one.
+    ///
+    /// # Other settings
+    /// - `changing jointly`: from the first change on, a majority means one of the old members and one of the new.
+    ///   Further changes may follow at once, unless the change is an earlier leader's and `commit_position` <
+    ///   `epoch_start`. Once all are committed, and `epoch_start` too, the leader appends `NewEpoch`, which ends the
+    ///   change. The operator is answered when that is committed.
+    /// - `changing jointly-once-committed`: the same, but a replica counts by a change only once it knows it to be
+    ///   committed, or holds its end.
     pub(crate) fn end_joint_change(&mut self) -> bool {
         // First: this runs for each update, and looking for uncommitted changes takes longer the more updates wait.
         if self.policy.outgoing(&self.replica.durable).is_empty() {

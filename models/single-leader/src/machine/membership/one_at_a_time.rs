@@ -23,6 +23,20 @@ impl Leading<'_> {
     /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
     /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
+    ///
+    /// # Rule 5.3: Check a change of members
+    /// 1. Refuse with `ChangeImpossible` if the replica is not in the configuration, or no member would be left.
+    /// 2. A replica to add becomes a learner, and is replicated to. Refuse with `ChangeUnderWay` at that request, and
+    ///    until its `matched` ≥ `commit_position`.
+    /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
+    /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
+    ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.
+    /// 5. A change counts at each replica as soon as it is in its log, and until it is truncated.
+    ///
+    /// # Other settings
+    /// - `joining at-once`: 5.3 has no steps 2 and 4.
+    /// - `members`: the first members. Other replicas take no part until they are added.
+    /// - `replicas N`: the replicas that can be members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
@@ -121,6 +135,13 @@ impl Leading<'_> {
 
     /// A removed leader steps down once its removal is acknowledged (Ongaro, *Consensus*, 2014, §4.2.2):
     /// by then the others hold the entry, and hear that it is committed.
+    ///
+    /// # Rule 5.4: Leave
+    /// 1. A replica is an outsider if it is a member neither by its log nor by `exposed`, and no uncommitted entry
+    ///    removes it.
+    /// 2. A leader that is an outsider replicates once more, clears `leader`, and becomes a follower.
+    /// 3. `PreVote` and `RequestVote` also go to replicas that an uncommitted entry removes. Their answers do not
+    ///    count.
     pub(crate) fn leave_if_removed(&mut self) {
         let exposed = &self.replica.exposed;
         let is_removed = !self.replica.members.union(exposed.members).contains(self.me)

@@ -30,6 +30,12 @@ impl Turn<'_> {
 
     /// The leader's log ends at `last`. A witness never returns to an earlier mark: it may have acknowledged the later
     /// one under another leader.
+    ///
+    /// # Other settings
+    /// - `witnesses`: such a member gets `Append` without entries, with the leader's last mark. It persists the highest
+    ///   mark as its log's base, acknowledges the position, and votes by that mark. It never stands.
+    /// - `arbiters`: such a member keeps no mark, acknowledges position 0, and votes for any candidate. It never
+    ///   stands.
     pub(crate) fn bear_witness(&mut self, leader: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.policy.arbiters.contains(self.me) {
             // A sign of life.

@@ -7,6 +7,9 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
 impl Turn<'_> {
+    /// # Rule 1.1: On start, the first time
+    /// 1. `epoch` = 1, `vote` = `leader` = replica 0, and `snapshot` is empty with the first members. Persist.
+    /// 2. Replica 0 leads (2.7) with `epoch_start` = 0. The others follow, set `contact` = `Heard`, and arm `Suspect`.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -21,6 +24,18 @@ impl Turn<'_> {
 
     /// A restarted replica becomes a follower. Where takeovers need no votes, no other replica would
     /// notice that the leader is gone either. There it leads again.
+    ///
+    /// # Rule 1.2: On start, after a crash
+    /// 1. Apply 6.1. `exposed` = `snapshot`, `commit_position` = the log's base. Follow no known leader, and arm
+    ///    `Suspect`.
+    ///
+    /// # Other settings
+    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`,
+    ///   `election appointed`: 1.2 first adds 1 to `incarnation`, and syncs that.
+    /// - `election never`, `election anyone`, `election best-reachable`: in 1.2, a replica that led its epoch leads
+    ///   again (2.7), with `epoch_start` = its last position.
+    /// - `truncation high-watermark`: every save sets `checkpoint` = `commit_position`, and 1.2 truncates the log after
+    ///   it.
     pub(crate) fn start_again(&mut self) {
         if self.policy.may_forget() || self.policy.controller().is_some() {
             self.replica.durable.incarnation += 1;

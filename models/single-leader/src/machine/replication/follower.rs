@@ -8,6 +8,15 @@ use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, Repli
 
 impl Turn<'_> {
     /// Handles entries from the leader: appends them if they continue this log.
+    ///
+    /// # Rule 3.4: On message `Append`
+    /// 1. Follow the sender (1.4). If `m.previous` is before the log's base, see 5.6.
+    /// 2. If the log has no entry with the mark `m.previous`, reject (3.5), and stop.
+    /// 3. For each entry: keep one of the same epoch at its position; otherwise truncate from there, and append it.
+    ///    Persist if the log has changed.
+    /// 4. Let p = `m.previous`'s position + the number of entries. Raise `commit_position` to min(`m.commit`, p), apply
+    ///    the log up to there to `exposed`, and compact (5.1).
+    /// 5. Answer `Appended` with p; in doubt, by 6.2.
     pub(crate) fn on_append(
         &mut self,
         from: ReplicaId,
@@ -66,6 +75,12 @@ impl Turn<'_> {
 
     /// Whether `entries` that end before the base of this log equal those that were compacted here;
     /// `None` if that cannot be told. Entries that reach the base are compared there.
+    ///
+    /// # Rule 5.6: Compare with a compacted log
+    /// 1. If the base is of `m.epoch`, or the entries reach the base: `m.previous` counts as found, and entries before
+    ///    the base are skipped. If the entry at the base has another epoch, answer `NotAppended` without `resume`.
+    /// 2. Otherwise, if the message's last mark has the base's epoch, it counts as found, too. If it has a later one,
+    ///    answer `NotAppended` without `resume`; if an earlier one, with the base.
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,
@@ -102,6 +117,13 @@ impl Turn<'_> {
     ///
     /// Entries that match stay, and so does what follows them: a delayed, shorter message of the same
     /// epoch must not undo what was acknowledged since (Raft, §5.3).
+    ///
+    /// # Other settings
+    /// - `ack-means received`: 3.4 persists lazily.
+    /// - `ack-means applied`: a follower applies its whole log to `exposed`, also in 1.2.
+    /// - `truncation never`: 3.4 compares no epochs, and keeps every entry that it has.
+    /// - `truncation snapshot`: instead of truncating, and in 3.5 unless its log is too short, a follower asks for a
+    ///   snapshot.
     fn append_entries(
         &mut self,
         previous: LogPosition,
@@ -152,6 +174,14 @@ impl Turn<'_> {
     }
 
     /// Log mismatch: tells the leader from which earlier position the logs can agree.
+    ///
+    /// # Rule 3.5: Reject
+    /// 1. Answer `NotAppended`. `resume` is the log's last position before `m.previous` whose epoch is at most that of
+    ///    `m.previous`, or the base. It is empty if `m.previous` is at the base.
+    ///
+    /// # Other settings
+    /// - `truncation high-watermark`: unless its log is too short, 3.5 truncates after `commit_position`, and resumes
+    ///   there.
     pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;

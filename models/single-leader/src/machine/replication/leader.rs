@@ -18,6 +18,14 @@ use holdfast_contract::vocabulary::{
 impl Leading<'_> {
     /// Handles a client's request. A read that finds an expired key becomes an update: it is answered once the deletion
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
+    ///
+    /// # Rule 5.5: Settle TTLs
+    /// 1. If the operation meets or sets a TTL, decide it on `tip`, by the leader's clock: delete the expired keys that
+    ///    it names, then execute it.
+    /// 2. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on in 3.1 with `Certify` of
+    ///    the resulting writes and outcome, also for a read.
+    /// 3. The leader may move a condition on an absent key forward, if its log shows that no entry since has written
+    ///    that key.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
@@ -49,6 +57,13 @@ impl Leading<'_> {
 
     /// Handles a client's update: appends it, replicates it, and answers once the acknowledgement rule is
     /// satisfied.
+    ///
+    /// # Rule 3.1: On request to update
+    /// 1. A replica that does not lead refuses with `NotLeader`. A leader first settles TTLs (5.5).
+    /// 2. If `tip` has a later request of the client, drop this one. If it has this one, answer with the recorded
+    ///    outcome once that is committed, and stop.
+    /// 3. Refuse `Edit` and `Custom` as `Unsupported`, and a change of members by 5.3.
+    /// 4. Append `Update` (3.2), add the client to `pending`, commit (3.7), and replicate (3.3).
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         let known = self.leader.tip.answered(client).filter(|last| last.request >= request.id);
         if let Some(last) = known
@@ -86,6 +101,11 @@ impl Leading<'_> {
     }
 
     /// Why the update cannot be appended now, if it cannot.
+    ///
+    /// # Other settings
+    /// - `lag-limit N`: 3.1 refuses with `Unavailable` while a follower's `matched` is N or more behind the last
+    ///   position.
+    /// - `accepting while-leased`: 3.1 refuses with `Unavailable` unless the lease runs.
     pub(crate) fn refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if let AckRule::InSync { at_least } = self.policy.ack
             && self.leader.surely_in_sync().len() < usize::from(at_least)
@@ -122,6 +142,14 @@ impl Leading<'_> {
     }
 
     /// Appends an entry of the leader's own epoch and keeps it.
+    ///
+    /// # Rule 3.2: Append a command
+    /// 1. Add an entry of `epoch` to the log, apply it to `tip`, and persist lazily: the disk answers by 3.6.
+    ///
+    /// # Other settings
+    /// - `persistence before-ack`: 3.2 syncs before anything is sent, and the leader counts its whole log in 3.7.
+    /// - `persistence while-sending`: the leader counts its whole log in 3.7, and syncs it whenever `commit_position`
+    ///   grows.
     pub(crate) fn append(&mut self, command: Command) -> LogPosition {
         let entry = LogEntry { epoch: self.replica.durable.epoch, command };
         let before = self.replica.members;
@@ -174,6 +202,13 @@ impl Leading<'_> {
     }
 
     /// Sends `follower` the next entries, as many as one message carries; none is a heartbeat.
+    ///
+    /// # Rule 3.3: Replicate, to each other member and learner
+    /// 1. If `next` − 1 is before the log's base, send a snapshot (5.2). Otherwise send `Append` with the mark at
+    ///    `next` − 1, up to `batch` entries from `next` on, and `commit_position`; move `next` behind them.
+    ///
+    /// # Other settings
+    /// - `batch N`: the most entries in one `Append`.
     pub(crate) fn send_entries(&mut self, follower: ReplicaId) {
         let commit = self.shared_position();
         let log = &self.replica.durable.log;
@@ -200,6 +235,12 @@ impl Leading<'_> {
     }
 
     /// Handles a follower's acknowledgement: its log matches this one up to `position`.
+    ///
+    /// # Rule 3.6: On message `Appended`, at a leader
+    /// 1. From its own disk: if `m.epoch` = `epoch`, raise `synced` to `m.position`, and commit (3.7). From a follower:
+    ///    hear it (3.10).
+    /// 2. Raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If `matched` has
+    ///    grown and entries are unsent, replicate to it. Commit (3.7).
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
         let last = self.replica.durable.log.last_position();
         let Some(progress) = self.heard_from(from, incarnation) else { return };
@@ -227,6 +268,9 @@ impl Leading<'_> {
     }
 
     /// Advances the commit index after an acknowledgement, and tells the followers if the policy says so.
+    ///
+    /// # Other settings
+    /// - `notice at-once`: if `commit_position` grows in 3.6, the leader replicates to all.
     pub(crate) fn advance_and_notify(&mut self) {
         let known = self.replica.commit_position;
         self.advance_commit_index();
@@ -237,6 +281,17 @@ impl Leading<'_> {
 
     /// Advances the commit index as far as the rule allows, answers the clients that waited for it, and
     /// exposes what readers may see.
+    ///
+    /// # Rule 3.7: Commit
+    /// 1. Let p be the highest position that a majority of the members holds, by `matched` and its own `synced`. If p ≥
+    ///    `epoch_start`, raise `commit_position` to p.
+    /// 2. Apply the log up to there to `exposed`, compact (5.1), answer committed updates in `pending` from `tip`,
+    ///    serve reads (4.4), and leave if it is removed (5.4).
+    ///
+    /// # Other settings
+    /// - `visibility appended`: `exposed` follows the whole log, at leaders and followers.
+    /// - `visibility committed`: `exposed` and the `commit` of messages follow what a majority holds, whatever `ack`
+    ///   is.
     pub(crate) fn advance_commit_index(&mut self) {
         let (known, reached) = (self.replica.commit_position, self.acknowledged_position());
         let own_epoch = reached >= self.leader.epoch_start;
@@ -287,6 +342,13 @@ impl Leading<'_> {
 
     /// Heartbeat: repeats what followers have not acknowledged, and keeps them from suspecting the
     /// leader.
+    ///
+    /// # Rule 3.9: On timer `Heartbeat`, at a leader
+    /// 1. For each follower, `next` = max(`matched`, `held`) + 1. Arm the timer, and replicate. If reads wait, repeat
+    ///    `Confirm` with `round`.
+    ///
+    /// # Other settings
+    /// - `election appointed`: 3.9 also sends `Propose` with the open proposal, or else with `in_sync`.
     pub(crate) fn on_heartbeat(&mut self) {
         for progress in self.leader.followers.values_mut() {
             progress.next = progress.matched.max(progress.held).next();
@@ -303,6 +365,11 @@ impl Leading<'_> {
     }
 
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
+    ///
+    /// # Rule 3.8: On message `NotAppended`, at a leader
+    /// 1. Observe (1.3), remind the sender (6.4), and hear it (3.10). Without `m.resume`, send a snapshot (5.2).
+    /// 2. Unless `m.resume` is below `matched`: set `next` = min(`m.resume`, the last position) + 1, and replicate to
+    ///    it.
     pub(crate) fn on_not_appended(
         &mut self,
         from: ReplicaId,
@@ -325,6 +392,10 @@ impl Leading<'_> {
 
     /// The progress of a follower that answers, unless the answer is from before its last restart: what it held then
     /// may be gone (Kafka, KIP-903).
+    ///
+    /// # Rule 3.10: Hear a follower
+    /// 1. Observe (1.3), and add it to `heard`. Drop the message if `m.incarnation` is below the known one. If it is
+    ///    above, take it, and set `matched` = `held` = 0.
     pub(crate) fn heard_from(
         &mut self,
         follower: ReplicaId,
@@ -339,6 +410,16 @@ impl Leading<'_> {
     }
 
     /// Acknowledgement timeout: the acknowledgements did not come in time.
+    ///
+    /// # Rule 7.3: On timer `AckTimeout`, at a leader
+    /// 1. It is armed when `pending` gets its first update. If updates still wait, do what `ack-timeout` says.
+    ///
+    /// # Other settings
+    /// - `ack-timeout degrade`: 7.3 sets `degraded`: 3.7 counts the leader alone, until the rule of `ack` covers the
+    ///   whole log again.
+    /// - `ack-timeout indeterminate`: 7.3 answers all of `pending` with `Indeterminate`.
+    /// - `ack-timeout expose`: the same, and it applies the whole log to `exposed`. So does a leader that leads again
+    ///   after a crash.
     pub(crate) fn on_ack_timeout(&mut self) {
         if self.leader.pending.is_empty() {
             // ignored: they came.

@@ -35,6 +35,13 @@ impl Turn<'_> {
     ///
     /// A delayed snapshot may be a prefix of a log that has grown since under the same leader. It must
     /// not undo the rest.
+    ///
+    /// # Rule 5.2: On message `Snapshot`
+    /// 1. A leader sends it with `snapshot`, its whole log and `commit_position`, and moves `next` behind the log. The
+    ///    receiver follows the sender (1.4).
+    /// 2. Let p be the message's last position. Unless the log has that mark, or it is before a base of the same epoch:
+    ///    replace `snapshot`, `exposed` and the log, bring `commit_position` between the new base and p, and persist.
+    /// 3. Go on as 3.4 does with p.
     pub(crate) fn on_snapshot(
         &mut self,
         from: ReplicaId,
@@ -79,6 +86,14 @@ impl Turn<'_> {
 impl<L> Turn<'_, L> {
     /// Replaces applied entries by a snapshot, once there are enough of them and enough follow. Only
     /// what is acknowledged is compacted: the rest may have to be truncated.
+    ///
+    /// # Rule 5.1: Compact
+    /// 1. Once `exposed` is `compact-after` entries beyond the log's base, remember it as `compacts_to`.
+    /// 2. Once `exposed` is `compact-keeping` entries beyond that, make it the `snapshot`, drop the entries up to it,
+    ///    and persist; a leader lazily.
+    ///
+    /// # Other settings
+    /// - `compact-after N`, `compact-keeping N`: the lengths in 5.1.
     pub(crate) fn compact(&mut self, sync: SyncPolicy) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;
