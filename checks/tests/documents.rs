@@ -96,6 +96,25 @@ fn generated_sections_are_up_to_date() {
     assert!(sections.is_empty(), "\n{}\nto mend it: {REWRITE}", sections.join("\n"));
 }
 
+/// `check document` refuses an input without a rule. This finds a section of rules that no page asks for.
+#[test]
+fn every_rule_of_a_handler_is_in_its_specification() {
+    let mut missing = Vec::new();
+    let several = ["convergent", "certification", "home-region", "locking"];
+    let several = several.map(|protocol| format!("multi-leader/{protocol}"));
+    for protocol in several.iter().map(String::as_str).chain(["single-leader", "leaderless"]) {
+        let page =
+            format!("spec-docs/specification/{}.md", protocol.trim_start_matches("multi-leader/"));
+        let page = text(&root().join(page));
+        let handlers = files(&root().join(format!("models/{protocol}/src/machine")), "rs");
+        let handlers: String = handlers.iter().map(|file| text(file)).collect();
+        let rules = handlers.split("/// # Rule ").skip(1).filter_map(|rule| rule.split(':').next());
+        let absent = rules.filter(|rule| !page.contains(&format!("- **{rule}** ")));
+        missing.extend(absent.map(|rule| format!("{protocol}: rule {rule}")));
+    }
+    assert_none(&missing);
+}
+
 #[test]
 fn every_mentioned_scenario_and_property_exists() {
     let families = families();
@@ -113,6 +132,7 @@ fn every_mentioned_scenario_and_property_exists() {
     for family in &families {
         known.insert(family.name.to_owned());
         known.extend(family.safeguards.iter().cloned());
+        known.extend(family.choices().into_iter().flatten().map(|choice| choice.name.to_owned()));
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
         let Some(generated) = family.generated() else { continue };

@@ -2,6 +2,7 @@
 
 mod dependencies;
 mod documents;
+mod formats;
 mod kv;
 mod libraries;
 mod load;

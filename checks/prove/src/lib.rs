@@ -19,6 +19,7 @@ pub mod counterexample;
 pub mod induction;
 pub mod theorem;
 pub mod facts;
+mod notation;
 
 /// The names that a theorem usually needs.
 pub mod prelude {

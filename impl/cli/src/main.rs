@@ -12,8 +12,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const PROGRAM: &str = "holdfast";
 
-const ABOUT: &str =
-    "Tells what a replicated store promises, and under which faults it breaks that promise";
+const ABOUT: &str = "A formally checked specification of replication: check a change, browse a counterexample, run the nodes";
 
 const EXAMPLES: &str = "Examples:
   holdfast check                        does every scenario come out as claimed?
@@ -24,10 +23,13 @@ const EXAMPLES: &str = "Examples:
   holdfast reenact postgresql           see it happen on real servers
   holdfast judge log.jsonl              which guarantees did a database keep?";
 
-/// The commands in the order in which newcomers need them. Others follow.
-const ORDER: [&str; 13] = [
-    "check", "explore", "demo", "node", "kv", "list", "explain", "run", "simulate", "prove", "ask",
-    "reenact", "judge",
+/// The commands in the order in which newcomers need them. Others join the last group.
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("Check a change", &["check", "run", "simulate", "prove"]),
+    ("Browse a counterexample", &["explore", "explain", "list"]),
+    ("Run nodes", &["demo", "node", "kv"]),
+    ("Your database, your implementation, your log", &["ask", "reenact", "new", "judge"]),
+    ("Other commands", &["completions"]),
 ];
 
 fn main() -> ExitCode {
@@ -91,10 +93,29 @@ fn whole(check: Command) -> Command {
         .subcommand_required(true)
         .arg_required_else_help(true)
         .subcommands(others.into_iter().chain(demo));
-    let names: Vec<_> =
-        all.get_subcommands().map(|command| command.get_name().to_owned()).collect();
-    names.into_iter().fold(all, |all, name| {
-        let place = ORDER.iter().position(|ordered| *ordered == name).unwrap_or(ORDER.len());
-        all.mut_subcommand(name, |command| command.display_order(place))
-    })
+    let template = format!(
+        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{}Options:\n{{options}}{{after-help}}",
+        grouped(&all)
+    );
+    all.help_template(template)
+}
+
+/// The subcommands of `all` under the headings of their groups. Clap has one heading for all.
+fn grouped(all: &Command) -> String {
+    let is_grouped = |name: &&str| GROUPS.iter().any(|(_, names)| names.contains(name));
+    let shown = all.get_subcommands().filter(|command| !command.is_hide_set());
+    let others: Vec<_> = shown.map(Command::get_name).filter(|name| !is_grouped(name)).collect();
+    let mut text = String::new();
+    for (index, (title, names)) in GROUPS.iter().enumerate() {
+        let others = others.iter().filter(|_| index + 1 == GROUPS.len());
+        let commands = names.iter().chain(others).filter_map(|name| all.find_subcommand(name));
+        let commands =
+            commands.zip(0..).map(|(command, place)| command.clone().display_order(place));
+        let mut group = Command::new(PROGRAM)
+            .subcommands(commands)
+            .disable_help_subcommand(true)
+            .help_template("{subcommands}");
+        text += &format!("{title}:\n{}\n", group.render_help());
+    }
+    text
 }

@@ -8,6 +8,7 @@ use clap::CommandFactory;
 use super::delays::delays;
 use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
+use super::specification::{declared, specified};
 use super::tables::{answers, comparison, diagram, steps};
 use crate::catalog::{Family, find};
 use crate::command::CommandLine;
@@ -20,7 +21,7 @@ use crate::staleness::{self, Staleness};
 use crate::suggest::unknown;
 use crate::verdict::Judged;
 
-const NAMES: [&str; 12] = [
+const NAMES: [&str; 15] = [
     "explained",
     "asked",
     "answers",
@@ -33,6 +34,9 @@ const NAMES: [&str; 12] = [
     "staleness",
     "seeded",
     "commands",
+    "specification",
+    "fields",
+    "types",
 ];
 
 /// The generator of one section.
@@ -46,7 +50,7 @@ pub(super) enum Generator {
     Table(fn(&[&Outcome<'_>]) -> String, Vec<&'static str>),
     /// The counterexample to a property of a scenario: as a diagram, or as a list of steps.
     Counterexample(fn(&Judged, &Trace) -> String, &'static str, usize),
-    /// Text that needs no search: the help of all commands, or recorded results of `check bench`, of an atlas, how often
+    /// Text that needs no search: a part of a specification, the help of all commands, or recorded results of `check bench`, of an atlas, how often
     /// reads are stale, or how many seeded faults are noticed.
     Known(String),
 }
@@ -85,6 +89,12 @@ impl Generator {
             })),
             ("seeded", []) => Ok(Self::Known(Seeded::read(root)?.sentence())),
             ("commands", []) => Ok(Self::Known(commands())),
+            ("specification", [protocol, part @ ..]) => {
+                specified(root, protocol, part).map(Self::Known)
+            }
+            ("fields" | "types", [path, types @ ..]) => {
+                declared(root, name, path, types).map(Self::Known)
+            }
             (name, _) if NAMES.contains(&name) => {
                 let said = format!("{name} takes other arguments than: {}", arguments.join(" "));
                 Err(Failure::Usage(said))

@@ -8,10 +8,10 @@ mod mapped;
 mod markers;
 mod measured;
 mod recorded;
+mod specification;
 mod tables;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -21,7 +21,7 @@ use holdfast_cluster::Tier;
 use crate::catalog::{Entry, Family, entries, families};
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::files::{self, failed};
+use crate::files;
 use crate::limits::{Limits, Tiers, explore};
 use crate::report::{Outcome, status};
 use crate::verdict::Status;
@@ -135,7 +135,7 @@ pub struct Stale {
 }
 
 impl Pages {
-    /// Reads README.md and spec-docs/*.md in `root`. One of the two may be missing.
+    /// Reads README.md and the pages below spec-docs in `root`. One of the two may be missing.
     ///
     /// # Errors
     /// If there is no page, if one cannot be read, or a marker in it not understood.
@@ -196,14 +196,9 @@ fn pages(root: &Path) -> Result<Vec<Page>, Failure> {
         let said = format!("{} has neither README.md nor spec-docs", root.display());
         return Err(Failure::Usage(said));
     }
-    let mut found = BTreeSet::new();
-    if folder.is_dir() {
-        for file in fs::read_dir(&folder).map_err(failed("reading", &folder))? {
-            found.insert(file.map_err(failed("reading", &folder))?.path());
-        }
-    }
-    let is_page = |file: &PathBuf| file.extension().is_some_and(|end| end == "md") && file.exists();
-    let pages = [readme].into_iter().chain(found).filter(is_page);
+    let found =
+        if folder.is_dir() { specification::files_below(&folder, "md")? } else { Vec::new() };
+    let pages = [readme].into_iter().filter(|file| file.exists()).chain(found);
     pages.map(|file| files::read(&file).and_then(|text| Page::parse(file, &text))).collect()
 }
 

@@ -1,0 +1,244 @@
+//! A theorem in ordinary logical notation, for documents.
+
+use std::collections::BTreeSet;
+
+use crate::formula::{Formula, Name, Term, Variable};
+use crate::protocol::{Described, Effect, Safeguards};
+use crate::theorem::Theorem;
+use crate::vocabulary::Vocabulary;
+
+/// The width beyond which a formula is broken at its operators.
+const WIDTH: usize = 110;
+
+impl Theorem {
+    /// Its sorts, relations, axioms, actions and statements, as plain text. A primed relation is the one after an action.
+    #[must_use]
+    pub fn notation(&self) -> String {
+        let system = (self.system)(&Safeguards::all());
+        let mut known = Vocabulary::default();
+        let of_state = system.relations.iter().map(|relation| &relation.holds);
+        let guards = system.actions.iter().map(|action| &action.when);
+        let effects = system.actions.iter().flat_map(|of| &of.relations).map(|of| &of.holds);
+        let statements = system.statements.iter().map(|(_, statement)| statement);
+        for formula in of_state.chain(&system.axioms).chain(guards).chain(effects).chain(statements)
+        {
+            known.read(formula, true);
+        }
+        let mut lines = vec![format!("sorts {}", known.sorts.join(", "))];
+        lines.extend(fixed(&known, &system.relations).map(|name| format!("fixed {name}")));
+        lines.extend(system.relations.iter().map(declaration));
+        let closed = |formula| Scope::default().formula(formula, 0).broken(4);
+        lines.extend(system.axioms.iter().map(|axiom| format!("axiom\n    {}", closed(axiom))));
+        lines.extend(system.actions.iter().map(action));
+        let statement = |(name, formula): &(_, _)| {
+            format!("statement {name}\n    {}", Scope::default().formula(formula, 0).broken(4))
+        };
+        lines.push(String::new());
+        lines.extend(system.statements.iter().map(statement));
+        lines.join("\n") + "\n"
+    }
+}
+
+/// The constants, functions and relations that no action changes, with their sorts.
+fn fixed(known: &Vocabulary, state: &[Described]) -> impl Iterator<Item = String> {
+    let constants = known.variables.iter().filter_map(|(variable, _)| match variable.name {
+        Name::Constant(name) => Some(format!("{name}: {}", variable.sort)),
+        Name::Variable(_) => None,
+    });
+    let sort = |id: &usize| known.sorts[*id];
+    let functions = known
+        .functions
+        .iter()
+        .map(|(name, from, to)| format!("{name}({}): {}", sort(from), sort(to)));
+    let is_fixed = |name: &str| name != "=" && state.iter().all(|of| of.name != name);
+    let relations =
+        known.relations.iter().filter(|(name, _)| is_fixed(name)).map(|(name, sorts)| {
+            format!("{name}({})", sorts.iter().map(sort).collect::<Vec<_>>().join(", "))
+        });
+    constants.chain(functions).chain(relations).collect::<BTreeSet<_>>().into_iter()
+}
+
+fn declaration(relation: &Described) -> String {
+    let mut scope = Scope::default();
+    let arguments = scope.bind(&relation.variables);
+    let names = relation.arguments.iter().zip(&scope.0);
+    let words = names.fold(relation.words.to_owned(), |words, (argument, (_, name))| {
+        words.replace(&format!("{{{argument}}}"), name)
+    });
+    format!("state {}({arguments})  -- {words}", relation.name)
+}
+
+fn action(action: &Effect) -> String {
+    let mut scope = Scope::default();
+    let arguments = scope.bind(&action.arguments);
+    let (name, words) = action.name.split_once(": ").unwrap_or((action.name, ""));
+    let words = scope.0.iter().enumerate().fold(words.to_owned(), |words, (number, (_, name))| {
+        words.replace(&format!("{{{number}}}"), name)
+    });
+    let when = scope.formula(&action.when, 0).broken(9);
+    let mut text = format!("\naction {name}({arguments})  -- {words}\n    when {when}");
+    for relation in action.relations.iter().filter(|relation| !relation.is_unchanged()) {
+        let mut scope = scope.clone();
+        scope.bind(&relation.variables);
+        let names = scope.0[action.arguments.len()..].iter().map(|(_, name)| name.as_str());
+        let names = names.collect::<Vec<_>>().join(", ");
+        let holds = scope.formula(&relation.holds, 0).broken(8);
+        text += &format!("\n    {}′({names}) ≡ {holds}", relation.name);
+    }
+    text
+}
+
+/// The variables that are bound, with their names.
+#[derive(Clone, Default)]
+struct Scope(Vec<(Variable, String)>);
+
+/// A formula in print: text, or parts with what stands before, between and after them.
+enum Printed {
+    Text(String),
+    Parts { open: String, operator: &'static str, parts: Vec<Self>, close: &'static str },
+}
+
+impl Scope {
+    /// Names `variables` by the initials of their sorts. Returns them with their sorts.
+    fn bind(&mut self, variables: &[Variable]) -> String {
+        let mut declared = Vec::new();
+        for variable in variables {
+            let initial: String = variable.sort.to_lowercase().chars().take(1).collect();
+            let count = self.0.iter().filter(|(_, name)| name.starts_with(&initial)).count();
+            let name = if count == 0 { initial } else { format!("{initial}{}", count + 1) };
+            declared.push(format!("{name}: {}", variable.sort));
+            self.0.push((*variable, name));
+        }
+        declared.join(", ")
+    }
+
+    fn term(&self, term: &Term) -> String {
+        let bound = self.0.iter().rfind(|(variable, _)| *variable == term.variable);
+        let name = match (bound, term.variable.name) {
+            (Some((_, name)), _) => name.clone(),
+            (None, Name::Constant(name)) => name.to_owned(),
+            (None, Name::Variable(_)) => "?".to_owned(),
+        };
+        term.function.map_or_else(|| name.clone(), |(function, _)| format!("{function}({name})"))
+    }
+
+    /// `formula` as an operand of `→` (`around` is 1), `∨` (2), `∧` (3) or `¬` (4); 0 at the top.
+    fn formula(&self, formula: &Formula, around: u8) -> Printed {
+        let parts = |binds: u8, before: String, operator, parts| {
+            let (open, close) = if around > binds { ("(", ")") } else { ("", "") };
+            Printed::Parts { open: format!("{open}{before}"), operator, parts, close }
+        };
+        match formula {
+            Formula::Holds(name, terms) => Printed::Text(self.atom(name, terms, "=")),
+            Formula::Not(inner) => match &**inner {
+                Formula::Holds("=", terms) => Printed::Text(self.atom("=", terms, "≠")),
+                inner => parts(4, "¬".to_owned(), "", vec![self.formula(inner, 4)]),
+            },
+            Formula::Quantified { all, variables, body } => {
+                let mut inner = self.clone();
+                let bound = format!("{} {}. ", if *all { "∀" } else { "∃" }, inner.bind(variables));
+                parts(0, bound, "", vec![inner.formula(body, 0)])
+            }
+            Formula::Join { all: false, parts: two } if is_implication(two) => {
+                let [Formula::Not(when), then] = &two[..] else { unreachable!("it was matched") };
+                parts(0, String::new(), "→", vec![self.formula(when, 1), self.formula(then, 1)])
+            }
+            Formula::Join { all, parts: operands } => {
+                let (binds, operator) = if *all { (3, "∧") } else { (2, "∨") };
+                match flattened(*all, operands)[..] {
+                    [] => Printed::Text(if *all { "true" } else { "false" }.to_owned()),
+                    [only] => self.formula(only, around),
+                    ref all => {
+                        let printed = all.iter().map(|part| self.formula(part, binds));
+                        parts(binds, String::new(), operator, printed.collect())
+                    }
+                }
+            }
+        }
+    }
+
+    fn atom(&self, name: &str, terms: &[Term], equals: &str) -> String {
+        let terms: Vec<_> = terms.iter().map(|term| self.term(term)).collect();
+        if name == "=" {
+            terms.join(&format!(" {equals} "))
+        } else {
+            format!("{name}({})", terms.join(", "))
+        }
+    }
+}
+
+const fn is_implication(parts: &[Formula]) -> bool {
+    matches!(parts, [Formula::Not(_), _])
+}
+
+/// The operands of a conjunction or disjunction, without nesting, and so without those that change nothing.
+fn flattened(all: bool, parts: &[Formula]) -> Vec<&Formula> {
+    let mut flat = Vec::new();
+    for part in parts {
+        match part {
+            Formula::Join { all: same, parts } if *same == all => {
+                flat.extend(flattened(all, parts))
+            }
+            other => flat.push(other),
+        }
+    }
+    flat
+}
+
+impl Printed {
+    fn line(&self) -> String {
+        match self {
+            Self::Text(text) => text.clone(),
+            Self::Parts { open, operator, parts, close } => {
+                let parts: Vec<_> = parts.iter().map(Self::line).collect();
+                format!("{open}{}{close}", parts.join(&format!(" {operator} ")))
+            }
+        }
+    }
+
+    /// In one line if that is short enough, otherwise with a line for each operand.
+    fn broken(&self, indent: usize) -> String {
+        let line = self.line();
+        match self {
+            Self::Parts { open, operator, parts, close }
+                if indent + line.chars().count() > WIDTH =>
+            {
+                let inner = if operator.is_empty() { indent } else { indent + 2 };
+                let parts: Vec<_> = parts.iter().map(|part| part.broken(inner)).collect();
+                format!("{open}{}{close}", parts.join(&format!("\n{:indent$}{operator} ", "")))
+            }
+            Self::Parts { .. } | Self::Text(_) => line,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::formula::{Sort, TRUE, exists, forall, implies};
+
+    #[derive(Clone, Copy)]
+    struct Node(Term);
+
+    impl Sort for Node {
+        const NAME: &'static str = "Node";
+
+        fn new(term: Term) -> Self {
+            Self(term)
+        }
+
+        fn term(self) -> Term {
+            self.0
+        }
+    }
+
+    #[test]
+    fn parentheses_keep_the_meaning() {
+        let p = |node: Node| Formula::Holds("p", vec![node.0]);
+        let printed = |formula| Scope::default().formula(&formula, 0).line();
+        let nested = forall(|n| implies(p(n) & TRUE, exists(|m: Node| !m.is(n) & (p(m) | p(n)))));
+        assert_eq!(printed(nested), "∀ n: Node. p(n) → (∃ n2: Node. n2 ≠ n ∧ (p(n2) ∨ p(n)))");
+        let left = forall(|n| implies(implies(p(n), p(n)), !(p(n) & p(n))));
+        assert_eq!(printed(left), "∀ n: Node. (p(n) → p(n)) → ¬(p(n) ∧ p(n))");
+    }
+}

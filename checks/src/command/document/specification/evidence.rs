@@ -1,0 +1,100 @@
+//! What is known of a protocol's promises and safeguards: by theorems, and by the claims of the table, which `check`
+//! compares with its searches.
+
+use holdfast_cluster::{Environment, Tier, Verdict};
+use holdfast_family::family::Protocols;
+
+use super::sources::Sources;
+use crate::catalog::{Entry, Family};
+use crate::describe::{configuration, faults};
+use crate::report::{cell, markdown_table};
+
+/// The faults under which a theorem is cited for nodes. It holds for any number of each.
+const FAULTS: Environment =
+    Environment::CALM.with_suspicions(1).with_crashes(1).with_unclean_crashes(1);
+
+/// A table for each promise: its properties with their evidence. `nodes` is what nodes run.
+pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
+    let mut tables = Vec::new();
+    for promise in P::promises() {
+        let rows = promise.properties.iter().map(|property| {
+            let name = property.name;
+            let evidence = proved(nodes, family, name).into_iter().chain([explored(family, name)]);
+            let evidence = evidence.collect::<Vec<_>>().join(" ");
+            [format!("`{name}`"), cell(property.sentence), cell(&evidence)]
+        });
+        let table = markdown_table(&["property", "definition", "evidence"], 0..0, rows);
+        tables.push(format!("Promised {}:\n\n{table}", promise.when));
+    }
+    tables.join("\n")
+}
+
+fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<String> {
+    if let Some(theorem) = nodes.theorem(property, &FAULTS, &[]) {
+        return Some(format!("**Proved** for the settings of nodes: `{}`.", theorem.name));
+    }
+    family.entries().find_map(|entry| {
+        let (_, theorem) = entry.proved.iter().find(|(name, _)| *name == property)?;
+        Some(format!("Proved for the settings and faults of `{}`: `{}`.", entry.name, theorem.name))
+    })
+}
+
+/// The quick scenarios in which `property` holds, and the bounds of one: with few other settings, and many faults.
+fn explored(family: &Family, property: &str) -> String {
+    let holds = |entry: &&Entry| {
+        let mut claims = entry.claims.iter();
+        entry.tier == Tier::Quick
+            && entry.without.is_empty()
+            && claims.any(|(of, verdict)| of.name == property && *verdict == Verdict::Holds)
+    };
+    let holding: Vec<_> = family.entries().filter(holds).collect();
+    let kinds = |entry: &Entry| faults(&entry.environment).matches(", ").count();
+    let nearest = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)));
+    let Some(entry) = nearest else { return "Explored in no quick scenario.".to_owned() };
+    let steps: usize = entry.clients.iter().map(|client| client.script.len()).sum();
+    let others = match holding.len() - 1 {
+        0 => String::new(),
+        more => format!(", and {more} more"),
+    };
+    format!(
+        "Explored in `{}` ({}; faults: {}; steps of clients: {steps}){others}.",
+        entry.name,
+        configuration(&entry.settings),
+        faults(&entry.environment),
+    )
+}
+
+/// A table of the safeguards: where each is, and a counterexample without it.
+pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Sources) -> String {
+    let rows = P::SAFEGUARDS.iter().zip(P::ABOUT_SAFEGUARDS).zip(&family.safeguards);
+    let rows = rows.map(|((safeguard, about), name)| {
+        let asked = format!("Safeguard::{safeguard:?})");
+        let place = sources.functions.iter().find(|function| function.body.contains(&asked));
+        let place = place.map(|function| format!(" ({})", function.link())).unwrap_or_default();
+        let mut without: Vec<_> = family.entries().filter(|of| of.without.contains(name)).collect();
+        without.sort_by_key(|entry| entry.without.len());
+        let counterexample = without.iter().find_map(|entry| {
+            entry.claims.iter().rev().find_map(|(of, verdict)| {
+                let Verdict::Violated { steps } = verdict else { return None };
+                Some(format!("`{}` violates `{}` in {steps} steps", entry.name, of.name))
+            })
+        });
+        let counterexample = counterexample.unwrap_or_else(|| "no scenario".to_owned());
+        [format!("`{name}`"), cell(about.trim()) + &place, counterexample]
+    });
+    markdown_table(&["safeguard", "what it does", "without it"], 0..0, rows)
+}
+
+/// The theorems in logical notation.
+pub(super) fn theorems(family: &Family) -> String {
+    let theorems = family.theorems.iter().map(|theorem| {
+        format!(
+            "### `{}`\n\n{}\n\n```text\n{}```\n",
+            theorem.name,
+            theorem.sentence,
+            theorem.notation()
+        )
+    });
+    let text = theorems.collect::<Vec<_>>().join("\n");
+    if text.is_empty() { "This protocol has no theorem of its own.\n".to_owned() } else { text }
+}

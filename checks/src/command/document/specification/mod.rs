@@ -1,0 +1,93 @@
+//! The generated parts of the specifications: types and rules from the sources, settings, evidence and theorems from the
+//! protocols. None needs a search.
+
+mod evidence;
+mod rules;
+mod sources;
+mod types;
+
+use std::path::Path;
+
+use holdfast_family::family::Protocols;
+
+use crate::catalog::Family;
+use crate::error::Failure;
+use rules::Rules;
+use sources::Sources;
+pub(super) use sources::files_below;
+
+/// The number of nodes whose settings are specified.
+const NODES: u8 = 3;
+
+type Part = fn(&Path, &str, &[String]) -> Result<String, Failure>;
+
+/// The protocols that nodes run, by their folders below `models/`.
+const PROTOCOLS: &[(&str, Part)] = &[
+    #[cfg(feature = "single-leader")]
+    ("single-leader", part::<holdfast_single_leader::SingleLeader>),
+    #[cfg(feature = "leaderless")]
+    ("leaderless", part::<holdfast_leaderless::Leaderless>),
+    #[cfg(feature = "convergent")]
+    ("multi-leader/convergent", part::<holdfast_convergent::Convergent>),
+    #[cfg(feature = "certification")]
+    ("multi-leader/certification", part::<holdfast_certification::Certification>),
+    #[cfg(feature = "home-region")]
+    ("multi-leader/home-region", part::<holdfast_home_region::HomeRegion>),
+    #[cfg(feature = "locking")]
+    ("multi-leader/locking", part::<holdfast_locking::Locking>),
+];
+
+/// A table of `fields` of types in the sources at `path`, or of the `types` that they refer to.
+pub(super) fn declared(
+    root: &Path,
+    what: &str,
+    path: &str,
+    names: &[String],
+) -> Result<String, Failure> {
+    let sources = Sources::read(root, path)?;
+    if what == "fields" { types::fields(&sources, names) } else { types::referred(&sources, names) }
+}
+
+/// The part of the specification of `protocol` that `words` name.
+pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result<String, Failure> {
+    let Some((_, part)) = PROTOCOLS.iter().find(|(name, _)| *name == protocol) else {
+        return Err(Failure::Usage(format!("nodes run no protocol called {protocol}")));
+    };
+    part(root, protocol, words)
+}
+
+fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<String, Failure> {
+    let sources = Sources::read(root, &format!("models/{protocol}/src/machine"))?;
+    let deployment = P::deployment().expect("nodes run it");
+    let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
+    match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {
+        Some(("rules", sections)) => Ok(Rules::of(&sources)?.list(sections)),
+        Some(("defaults", [])) => {
+            let settings = deployment.settings().iter();
+            let chosen =
+                settings.filter_map(|of| Some(format!("`{} {}`", of.name, of.get(&nodes)?)));
+            Ok(chosen.collect::<Vec<_>>().join(", ") + ".\n")
+        }
+        Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(&nodes)),
+        Some(("promises", [])) => Ok(evidence::promises(&nodes, &Family::of::<P>())),
+        Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(&Family::of::<P>(), &sources)),
+        Some(("theorems", [])) => Ok(evidence::theorems(&Family::of::<P>())),
+        Some(_) | None => Err(Failure::Usage(
+            "a specification has rules, defaults, settings, promises, safeguards and theorems"
+                .to_owned(),
+        )),
+    }
+}
+
+/// Each named value that `nodes` do not have, with its setting, and each setting whose values have no names.
+fn other_settings<P: Protocols>(nodes: &P) -> Vec<String> {
+    let settings = P::table().map(|table| table.settings).unwrap_or_default();
+    let mut others = Vec::new();
+    // Safeguards have a table of their own, and the log below another protocol has its own specification.
+    for setting in settings.iter().filter(|of| of.name != "without" && !of.is_of_part) {
+        let values = setting.names.iter().filter(|value| **value != setting.text(nodes));
+        others.extend(values.map(|value| format!("{} {value}", setting.name)));
+        others.extend(setting.names.is_empty().then(|| setting.name.to_owned()));
+    }
+    others
+}

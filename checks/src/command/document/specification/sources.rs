@@ -1,0 +1,169 @@
+//! Types and functions of a folder of sources, with their comments.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use syn::spanned::Spanned;
+use syn::{Attribute, Expr, Fields, ImplItem, Item, Lit, Meta};
+
+use crate::error::Failure;
+use crate::files::{self, failed};
+
+/// What the files of a folder declare, in the order of their names.
+#[derive(Default)]
+pub(super) struct Sources {
+    pub(super) types: Vec<Type>,
+    pub(super) functions: Vec<Function>,
+}
+
+/// A struct or an enum.
+pub(super) struct Type {
+    pub(super) name: String,
+    pub(super) about: String,
+    pub(super) is_enum: bool,
+    pub(super) members: Vec<Member>,
+}
+
+/// A field with its type, or a variant with its fields. Fields of tuples have no names.
+pub(super) struct Member {
+    pub(super) name: String,
+    pub(super) content: String,
+    pub(super) about: String,
+}
+
+/// A function or method.
+pub(super) struct Function {
+    pub(super) name: String,
+    /// Its file, from the root of the project.
+    pub(super) file: PathBuf,
+    /// The lines of its comment.
+    pub(super) comment: Vec<String>,
+    pub(super) body: String,
+}
+
+impl Sources {
+    /// Reads the file or folder `path` below `root`.
+    pub(super) fn read(root: &Path, path: &str) -> Result<Self, Failure> {
+        let mut sources = Self::default();
+        for file in files_below(&root.join(path), "rs")? {
+            sources.add(file.strip_prefix(root).unwrap_or(&file), &files::read(&file)?)?;
+        }
+        Ok(sources)
+    }
+
+    pub(super) fn add(&mut self, file: &Path, text: &str) -> Result<(), Failure> {
+        let syntax = syn::parse_file(text)
+            .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
+        let function = |name: &syn::Ident, attributes: &[Attribute], body: &syn::Block| Function {
+            name: name.to_string(),
+            file: file.to_owned(),
+            comment: comment(attributes),
+            body: source(body),
+        };
+        for item in &syntax.items {
+            if let Item::Struct(of) = item {
+                self.declare(&of.ident, &of.attrs, false, fields(&of.fields));
+            } else if let Item::Enum(of) = item {
+                let variants = of.variants.iter().map(|variant| Member {
+                    name: variant.ident.to_string(),
+                    content: listed(&fields(&variant.fields)),
+                    about: summary(&variant.attrs),
+                });
+                self.declare(&of.ident, &of.attrs, true, variants.collect());
+            } else if let Item::Fn(of) = item {
+                self.functions.push(function(&of.sig.ident, &of.attrs, &of.block));
+            } else if let Item::Impl(of) = item {
+                for item in &of.items {
+                    let ImplItem::Fn(of) = item else { continue };
+                    self.functions.push(function(&of.sig.ident, &of.attrs, &of.block));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn declare(
+        &mut self,
+        name: &syn::Ident,
+        of: &[Attribute],
+        is_enum: bool,
+        members: Vec<Member>,
+    ) {
+        self.types.push(Type { name: name.to_string(), about: summary(of), is_enum, members });
+    }
+
+    pub(super) fn find(&self, name: &str) -> Result<&Type, Failure> {
+        let found = self.types.iter().find(|known| known.name == name);
+        found.ok_or_else(|| Failure::Usage(format!("no type is called {name}")))
+    }
+}
+
+impl Function {
+    /// A link to it, from a specification.
+    pub(super) fn link(&self) -> String {
+        format!("[`{}`](../../{})", self.name, self.file.display())
+    }
+}
+
+/// The file `path`, or the files below it that end with `extension`, sorted.
+pub(crate) fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>, Failure> {
+    if path.is_file() {
+        let is_wanted = path.extension().is_some_and(|end| end == extension);
+        return Ok(is_wanted.then(|| path.to_owned()).into_iter().collect());
+    }
+    let mut found = Vec::new();
+    for entry in fs::read_dir(path).map_err(failed("reading", path))? {
+        let entry = entry.map_err(failed("reading", path))?.path();
+        // Editors leave links to nowhere.
+        if entry.exists() {
+            found.extend(files_below(&entry, extension)?);
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+/// Fields in their order: `epoch: Epoch, granted: bool`.
+pub(super) fn listed(fields: &[Member]) -> String {
+    let field = |Member { name, content, .. }: &Member| {
+        if name.is_empty() { content.clone() } else { format!("{name}: {content}") }
+    };
+    fields.iter().map(field).collect::<Vec<_>>().join(", ")
+}
+
+fn fields(fields: &Fields) -> Vec<Member> {
+    let member = |field: &syn::Field| Member {
+        name: field.ident.as_ref().map(ToString::to_string).unwrap_or_default(),
+        // How a collection is kept in memory does not matter.
+        content: source(&field.ty).replace("BTree", "").replace("&'a [u8]", "Bytes"),
+        about: summary(&field.attrs),
+    };
+    fields.iter().map(member).collect()
+}
+
+fn source(of: &impl Spanned) -> String {
+    of.span().source_text().unwrap_or_default()
+}
+
+fn comment(attributes: &[Attribute]) -> Vec<String> {
+    let line = |attribute: &Attribute| {
+        let Meta::NameValue(pair) = &attribute.meta else { return None };
+        let Expr::Lit(literal) = &pair.value else { return None };
+        let Lit::Str(text) = &literal.lit else { return None };
+        let text = text.value();
+        pair.path.is_ident("doc").then(|| text.strip_prefix(' ').unwrap_or(&text).to_owned())
+    };
+    attributes.iter().filter_map(line).collect()
+}
+
+/// The first paragraph of a comment, without the links of rustdoc.
+fn summary(attributes: &[Attribute]) -> String {
+    let lines: Vec<_> =
+        comment(attributes).into_iter().take_while(|line| !line.is_empty()).collect();
+    lines
+        .join(" ")
+        .replace("[`", "`")
+        .replace("`]", "`")
+        .replace("crate::", "")
+        .replace("Self::", "")
+}
