@@ -82,7 +82,7 @@ fn the_request_is_a_write() {
 fn the_log_holds_the_first_state() {
     let (disk, log) = (FaultyDisk::default(), "log-0000000000000001");
     let identity = DiskIdentity { cluster: shop().id(), replica: 1 };
-    let open = || Store::<Remembered, _>::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
+    let open = || Store::<_, Remembered>::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
     assert_eq!(open().expect("the disk is new").durable(), None);
     disk.truncate(log, 0).and_then(|()| disk.append(log, &bytes("log"))).expect("it has no faults");
     let store = open().expect("the log is whole");

@@ -24,14 +24,15 @@ impl Theorem {
         {
             known.read(formula, true);
         }
+        let outer = Scope::of(&known.sorts);
         let mut lines = vec![format!("sorts {}", known.sorts.join(", "))];
         lines.extend(fixed(&known, &system.relations).map(|name| format!("fixed {name}")));
-        lines.extend(system.relations.iter().map(declaration));
-        let closed = |formula| Scope::default().formula(formula, 0).broken(4);
+        lines.extend(system.relations.iter().map(|relation| declaration(relation, outer.clone())));
+        let closed = |formula| outer.formula(formula, 0).broken(4);
         lines.extend(system.axioms.iter().map(|axiom| format!("axiom\n    {}", closed(axiom))));
-        lines.extend(system.actions.iter().map(action));
+        lines.extend(system.actions.iter().map(|of| action(of, outer.clone())));
         let statement = |(name, formula): &(_, _)| {
-            format!("statement {name}\n    {}", Scope::default().formula(formula, 0).broken(4))
+            format!("statement {name}\n    {}", outer.formula(formula, 0).broken(4))
         };
         lines.push(String::new());
         lines.extend(system.statements.iter().map(statement));
@@ -58,29 +59,28 @@ fn fixed(known: &Vocabulary, state: &[Described]) -> impl Iterator<Item = String
     constants.chain(functions).chain(relations).collect::<BTreeSet<_>>().into_iter()
 }
 
-fn declaration(relation: &Described) -> String {
-    let mut scope = Scope::default();
+fn declaration(relation: &Described, mut scope: Scope) -> String {
     let arguments = scope.bind(&relation.variables);
-    let names = relation.arguments.iter().zip(&scope.0);
+    let names = relation.arguments.iter().zip(&scope.bound);
     let words = names.fold(relation.words.to_owned(), |words, (argument, (_, name))| {
         words.replace(&format!("{{{argument}}}"), name)
     });
     format!("state {}({arguments})  -- {words}", relation.name)
 }
 
-fn action(action: &Effect) -> String {
-    let mut scope = Scope::default();
+fn action(action: &Effect, mut scope: Scope) -> String {
     let arguments = scope.bind(&action.arguments);
     let (name, words) = action.name.split_once(": ").unwrap_or((action.name, ""));
-    let words = scope.0.iter().enumerate().fold(words.to_owned(), |words, (number, (_, name))| {
-        words.replace(&format!("{{{number}}}"), name)
-    });
+    let words =
+        scope.bound.iter().enumerate().fold(words.to_owned(), |words, (number, (_, name))| {
+            words.replace(&format!("{{{number}}}"), name)
+        });
     let when = scope.formula(&action.when, 0).broken(9);
     let mut text = format!("\naction {name}({arguments})  -- {words}\n    when {when}");
     for relation in action.relations.iter().filter(|relation| !relation.is_unchanged()) {
         let mut scope = scope.clone();
         scope.bind(&relation.variables);
-        let names = scope.0[action.arguments.len()..].iter().map(|(_, name)| name.as_str());
+        let names = scope.bound[action.arguments.len()..].iter().map(|(_, name)| name.as_str());
         let names = names.collect::<Vec<_>>().join(", ");
         let holds = scope.formula(&relation.holds, 0).broken(8);
         text += &format!("\n    {}′({names}) ≡ {holds}", relation.name);
@@ -89,8 +89,12 @@ fn action(action: &Effect) -> String {
 }
 
 /// The variables that are bound, with their names.
-#[derive(Clone, Default)]
-struct Scope(Vec<(Variable, String)>);
+#[derive(Clone)]
+struct Scope {
+    bound: Vec<(Variable, String)>,
+    /// The letter of each sort's variables.
+    letters: Vec<(&'static str, char)>,
+}
 
 /// A formula in print: text, or parts with what stands before, between and after them.
 enum Printed {
@@ -99,21 +103,33 @@ enum Printed {
 }
 
 impl Scope {
-    /// Names `variables` by the initials of their sorts. Returns them with their sorts.
+    /// Gives each of `sorts` the first letter of its name that no earlier one has.
+    fn of(sorts: &[&'static str]) -> Self {
+        let mut letters: Vec<(_, char)> = Vec::new();
+        for sort in sorts {
+            let is_free = |letter: &char| letters.iter().all(|(_, taken)| taken != letter);
+            let free = sort.to_lowercase().chars().chain('a'..='z').find(is_free);
+            letters.extend(free.map(|letter| (*sort, letter)));
+        }
+        Self { bound: Vec::new(), letters }
+    }
+
+    /// Names `variables` by the letters of their sorts. Returns them with their sorts.
     fn bind(&mut self, variables: &[Variable]) -> String {
         let mut declared = Vec::new();
         for variable in variables {
-            let initial: String = variable.sort.to_lowercase().chars().take(1).collect();
-            let count = self.0.iter().filter(|(_, name)| name.starts_with(&initial)).count();
+            let letter = self.letters.iter().find(|(sort, _)| *sort == variable.sort);
+            let initial = letter.map_or('x', |(_, letter)| *letter).to_string();
+            let count = self.bound.iter().filter(|(_, name)| name.starts_with(&initial)).count();
             let name = if count == 0 { initial } else { format!("{initial}{}", count + 1) };
             declared.push(format!("{name}: {}", variable.sort));
-            self.0.push((*variable, name));
+            self.bound.push((*variable, name));
         }
         declared.join(", ")
     }
 
     fn term(&self, term: &Term) -> String {
-        let bound = self.0.iter().rfind(|(variable, _)| *variable == term.variable);
+        let bound = self.bound.iter().rfind(|(variable, _)| *variable == term.variable);
         let name = match (bound, term.variable.name) {
             (Some((_, name)), _) => name.clone(),
             (None, Name::Constant(name)) => name.to_owned(),
@@ -235,7 +251,7 @@ mod tests {
     #[test]
     fn parentheses_keep_the_meaning() {
         let p = |node: Node| Formula::Holds("p", vec![node.0]);
-        let printed = |formula| Scope::default().formula(&formula, 0).line();
+        let printed = |formula| Scope::of(&["Node"]).formula(&formula, 0).line();
         let nested = forall(|n| implies(p(n) & TRUE, exists(|m: Node| !m.is(n) & (p(m) | p(n)))));
         assert_eq!(printed(nested), "∀ n: Node. p(n) → (∃ n2: Node. n2 ≠ n ∧ (p(n2) ∨ p(n)))");
         let left = forall(|n| implies(implies(p(n), p(n)), !(p(n) & p(n))));

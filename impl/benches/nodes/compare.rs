@@ -108,7 +108,7 @@ impl Compare {
                 benchmarked.map_or("-".to_owned(), |all| spread(all.into_iter(), 0)),
             ]);
         }
-        let mut ratios = Table::new(["ratio of writes/s", "found", "redis-benchmark"]);
+        let mut ratios = Table::new(["ratio of writes/s", "this load", "redis-benchmark"]);
         for (ours, theirs) in RATIOS {
             let of = |system| SYSTEMS.iter().position(|known| *known == system).unwrap_or(0);
             let pairs = || turns[of(ours)].iter().zip(&turns[of(theirs)]);

@@ -23,9 +23,14 @@ fn said(words: &[&str]) -> String {
 #[test]
 fn all_commands_are_listed_and_each_has_help_under_its_name() {
     let help = said(&["--help"]);
-    let listed = help.split_once("Commands:\n").and_then(|(_, rest)| rest.split_once("\n\n"));
-    let listed = listed.expect("it lists commands").0.lines();
-    let names: Vec<_> = listed.filter_map(|line| line.split_whitespace().next()).collect();
+    let listed =
+        help.split_once("Check a change:\n").and_then(|(_, rest)| rest.split_once("Options:"));
+    let listed =
+        listed.expect("it lists commands").0.lines().filter_map(|line| line.strip_prefix("  "));
+    let names: Vec<_> = listed.filter_map(|line| line.split(' ').next()).collect();
+    let first = ["check", "explore", "demo", "ask", "judge", "completions"];
+    let places = first.map(|name| names.iter().position(|listed| *listed == name).expect(name));
+    assert!(places.is_sorted(), "{names:?}");
     for name in ["ask", "reenact", "judge", "demo", "node", "kv", "check", "prove", "new"] {
         assert!(names.contains(&name), "{name}: {names:?}");
         let usage = format!("Usage: holdfast {name}");
@@ -109,8 +114,9 @@ fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
 /// The commands in the help texts and the manual, without what follows them on their line.
 fn mentioned_commands() -> Vec<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let pages = fs::read_dir(root.join("spec-docs"))
-        .expect("the manual")
+    let pages = ["spec-docs", "spec-docs/specification"]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(root.join(folder)).expect("the manual"))
         .map(|it| it.expect("a page").path());
     let pages =
         pages.chain([root.join("README.md")]).filter_map(|page| fs::read_to_string(page).ok());

@@ -19,7 +19,13 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
     for promise in P::promises() {
         let rows = promise.properties.iter().map(|property| {
             let name = property.name;
-            let evidence = proved(nodes, family, name).into_iter().chain([explored(family, name)]);
+            let elsewhere = if promise.is_generated() {
+                "Left to the generated worlds."
+            } else {
+                "In no quick scenario."
+            };
+            let explored = explored(family, name).unwrap_or_else(|| elsewhere.to_owned());
+            let evidence = proved(nodes, family, name).into_iter().chain([explored]);
             let evidence = evidence.collect::<Vec<_>>().join(" ");
             [format!("`{name}`"), cell(property.sentence), cell(&evidence)]
         });
@@ -40,7 +46,7 @@ fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<St
 }
 
 /// The quick scenarios in which `property` holds, and the bounds of one: with few other settings, and many faults.
-fn explored(family: &Family, property: &str) -> String {
+fn explored(family: &Family, property: &str) -> Option<String> {
     let holds = |entry: &&Entry| {
         let mut claims = entry.claims.iter();
         entry.tier == Tier::Quick
@@ -49,19 +55,18 @@ fn explored(family: &Family, property: &str) -> String {
     };
     let holding: Vec<_> = family.entries().filter(holds).collect();
     let kinds = |entry: &Entry| faults(&entry.environment).matches(", ").count();
-    let nearest = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)));
-    let Some(entry) = nearest else { return "Explored in no quick scenario.".to_owned() };
+    let entry = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)))?;
     let steps: usize = entry.clients.iter().map(|client| client.script.len()).sum();
     let others = match holding.len() - 1 {
         0 => String::new(),
         more => format!(", and {more} more"),
     };
-    format!(
+    Some(format!(
         "Explored in `{}` ({}; faults: {}; steps of clients: {steps}){others}.",
         entry.name,
         configuration(&entry.settings),
         faults(&entry.environment),
-    )
+    ))
 }
 
 /// A table of the safeguards: where each is, and a counterexample without it.

@@ -77,10 +77,12 @@ impl Turn<'_> {
     /// `None` if that cannot be told. Entries that reach the base are compared there.
     ///
     /// # Rule 5.6: Compare with a compacted log
-    /// 1. If the base is of `m.epoch`, or the entries reach the base: `m.previous` counts as found, and entries before
-    ///    the base are skipped. If the entry at the base has another epoch, answer `NotAppended` without `resume`.
-    /// 2. Otherwise, if the message's last mark has the base's epoch, it counts as found, too. If it has a later one,
-    ///    answer `NotAppended` without `resume`; if an earlier one, with the base.
+    /// 1. A mark before the base matches if it is (0, 0) or has the base's epoch, and conflicts if it has a later
+    ///    epoch.
+    /// 2. Unless the base is of `m.epoch`, or the entries reach the base: if the message's last mark does not match,
+    ///    answer `NotAppended`, and stop. `resume` is empty after a conflict, and otherwise the base.
+    /// 3. If `m.previous` or the entry at the base conflicts, answer `NotAppended` without `resume`, and stop.
+    ///    Otherwise 3.4 goes on with step 3, and skips the entries before the base.
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,

@@ -39,8 +39,9 @@ impl Turn<'_> {
     /// # Rule 5.2: On message `Snapshot`
     /// 1. A leader sends it with `snapshot`, its whole log and `commit_position`, and moves `next` behind the log. The
     ///    receiver follows the sender (1.4).
-    /// 2. Let p be the message's last position. Unless the log has that mark, or it is before a base of the same epoch:
-    ///    replace `snapshot`, `exposed` and the log, bring `commit_position` between the new base and p, and persist.
+    /// 2. The message's log begins after `m.snapshot`'s `applied`; let p be its last position. Unless the own log has
+    ///    its last mark, or that matches before the base (5.6): replace `snapshot`, `exposed` and the log, bring
+    ///    `commit_position` between the new base and p, and persist.
     /// 3. Go on as 3.4 does with p.
     pub(crate) fn on_snapshot(
         &mut self,
