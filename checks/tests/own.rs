@@ -18,10 +18,14 @@ fn run(package: &Path, arguments: &[&str]) -> Ran {
 }
 
 fn command(package: &Path, flags: &[&str]) -> Command {
+    cargo("run", package, flags)
+}
+
+fn cargo(action: &str, package: &Path, flags: &[&str]) -> Command {
     let program = Path::new(env!("CARGO_BIN_EXE_check"));
     let target = program.ancestors().nth(2).expect("programs are in a folder of the target");
     let mut command = Command::new(env!("CARGO"));
-    command.args(["run", "--quiet", "--offline"]).args(flags).current_dir(package);
+    command.args([action, "--quiet", "--offline"]).args(flags).current_dir(package);
     // `faults` compiles a package several times.
     command.env_remove("CARGO_INCREMENTAL");
     // Cargo sets these for the test. The build script of ring watches them, and would run again.
@@ -190,14 +194,26 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
 #[test]
 #[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
 fn the_page_about_changing_a_protocol_can_be_followed() {
+    follow("changing.md", "changed", &[], 8);
+}
+
+#[test]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+fn the_page_about_checking_an_implementation_can_be_followed() {
+    follow("your-implementation.md", "wrapped", &["--wrap"], 4);
+}
+
+/// Follows at least so many `blocks` of a page, in a new package called `name`.
+fn follow(page: &str, name: &str, flags: &[&str], blocks: usize) {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let package = folder.path().join("changed");
-    assert_eq!(check(&["new", package.to_str().expect("a path in UTF-8")]).code, 0);
-    let page = text(&root().join("spec-docs/changing.md"));
-    let (_, steps) = page.split_once("cd changed\n").expect("it begins with a new package");
-    let blocks = format!("console\n{steps}");
+    let package = folder.path().join(name);
+    let new = [&["new", package.to_str().expect("a path in UTF-8")], flags].concat();
+    assert_eq!(check(&new).code, 0);
+    let page = text(&root().join("spec-docs").join(page));
+    let (_, steps) =
+        page.split_once(&format!("cd {name}\n")).expect("it begins with a new package");
     let mut followed = 0;
-    for block in blocks.split("```").step_by(2) {
+    for block in format!("console\n{steps}").split("```").step_by(2) {
         match block.split_once('\n').expect("a block has lines") {
             ("diff", edits) => edits.split("--- ").skip(1).for_each(|edit| apply(&package, edit)),
             ("console", typed) => typed.split("$ ").skip(1).for_each(|it| type_in(&package, it)),
@@ -205,7 +221,7 @@ fn the_page_about_changing_a_protocol_can_be_followed() {
         }
         followed += 1;
     }
-    assert!(followed >= 8, "{followed} blocks");
+    assert!(followed >= blocks, "{followed} blocks");
 }
 
 /// Applies a difference: a line with the file, then lines behind ` `, `-` or `+`.
@@ -229,6 +245,7 @@ fn type_in(package: &Path, typed: &str) {
     let (line, expected) = typed.split_once('\n').expect("it has a line");
     let told = match line.split(' ').collect::<Vec<_>>()[..] {
         ["cargo", "run", ref words @ ..] => ran(&mut command(package, words)),
+        ["cargo", "test", ref words @ ..] => ran(&mut cargo("test", package, words)),
         ["git", ref words @ ..] => {
             let mut git = Command::new("git");
             git.args(["-c", "user.name=test", "-c", "user.email=test@example.com"]);
@@ -257,6 +274,8 @@ fn packages_are_compiled_alike() {
         ("checks/examples/chain/Cargo.toml", profile),
         ("checks/examples/queue/Cargo.toml", profile),
         ("checks/examples/lock/Cargo.toml", profile),
+        ("checks/examples/raft/Cargo.toml", profile),
+        ("checks/examples/crdts/Cargo.toml", profile),
     ] {
         let text = fs::read_to_string(root().join(manifest)).expect("a manifest");
         assert!(text.contains(profile), "{manifest} differs from checks/templates/profile.toml");
@@ -378,4 +397,33 @@ fn a_package_says_how_to_compile_what_reenacts() {
     let ran = run(&example("chain"), &["reenact", "reads-anywhere"]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(ran.err.contains("cargo run --features nodes -- reenact"), "{}", ran.err);
+}
+
+/// An example around a library that this project does not use, and so has to fetch.
+fn wrapper(name: &str) -> std::path::PathBuf {
+    let package = example(name);
+    let fetched = ran(Command::new(env!("CARGO")).arg("fetch").current_dir(&package));
+    assert_eq!(fetched.code, 0, "{}", fetched.err);
+    package
+}
+
+#[test]
+#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
+fn the_crate_raft_has_its_violations_and_a_weak_digest_is_rejected() {
+    let raft = wrapper("raft");
+    assert_as_claimed(&raft, "", 7);
+    let weak = run(&raft, &["run", "incomplete-digest", "--tier", "all"]);
+    assert_eq!(weak.code, 4, "{}{}", weak.out, weak.err);
+    assert!(weak.out.contains("the digest is incomplete"), "{}", weak.out);
+    let alone = ran(&mut command(&raft, &["--example", "stale-read"]));
+    assert!(alone.out.contains(r#"may answer "second" at index 1"#), "{}{}", alone.out, alone.err);
+}
+
+#[test]
+#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
+fn the_map_of_the_crate_crdts_diverges() {
+    let crdts = wrapper("crdts");
+    assert_as_claimed(&crdts, "", 2);
+    let alone = ran(&mut command(&crdts, &["--example", "divergence"]));
+    assert!(alone.out.contains("a reads [2, 3], b reads [2]"), "{}{}", alone.out, alone.err);
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use holdfast_cluster::{Cluster, Narrate, Property, Verdict};
 
+use crate::audited::erased;
 use crate::explore::Explorable;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::Statement;
@@ -27,7 +28,7 @@ impl Case {
         let statements = cluster.properties.iter().map(Statement::of);
         let statements = statements.chain([Statement::foundation::<P>()]).collect();
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
-        Self { name, statements, cluster: Arc::new(cluster) }
+        Self { name, statements, cluster: erased(cluster) }
     }
 
     /// The same, for random walks.

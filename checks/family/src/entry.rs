@@ -5,6 +5,7 @@ use std::sync::Arc;
 use holdfast_cluster::{Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict};
 use holdfast_contract::settings::Table;
 
+use crate::audited::erased;
 use crate::case::Case;
 use crate::error::Failure;
 use crate::explore::{Explorable, Exploration};
@@ -90,8 +91,8 @@ impl Entry {
             proved: of_scenario(scenario),
             claims: claims.chain([(Statement::foundation::<P>(), Verdict::Holds)]).collect(),
             subjects: cluster.properties.iter().map(Property::subject).collect(),
-            problem: cluster.problem(),
-            cluster: Arc::new(cluster),
+            problem: cluster.problem().or_else(|| scenario.protocol.problem(&scenario.environment)),
+            cluster: erased(cluster),
             safeguarded: safeguarded(scenario),
         }
     }

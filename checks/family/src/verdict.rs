@@ -6,6 +6,7 @@ use holdfast_cluster::{Judge, Property, Verdict};
 use holdfast_contract::protocol::Protocol;
 
 use crate::explore::{Cause, End, Exploration, Trace};
+use crate::units::thousands;
 
 /// The kind of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -132,6 +133,24 @@ impl fmt::Display for Finding {
     }
 }
 
+/// A finding of `exploration` as text, with the condition on which a black box has it.
+#[must_use]
+pub fn qualified(finding: Finding, exploration: &Exploration) -> String {
+    match (finding, merges_tested(exploration)) {
+        (Finding::Decided(Verdict::Holds | Verdict::Unreachable), Some(merges)) => {
+            format!("{finding}, if the digest is complete: {} merges tested", thousands(merges))
+        }
+        (Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided, _) => {
+            finding.to_string()
+        }
+    }
+}
+
+fn merges_tested(exploration: &Exploration) -> Option<usize> {
+    let mut counts = exploration.coverage.iter();
+    counts.find_map(|(kind, count)| (*kind == holdfast_cluster::Kind::AUDIT).then_some(*count))
+}
+
 /// A verdict as text.
 #[must_use]
 pub fn words(verdict: Verdict) -> String {
@@ -239,6 +258,12 @@ impl Judgement {
     /// The results that reports include, in the order of the table.
     pub fn told(&self) -> impl Iterator<Item = &Judged> {
         self.judged.iter().filter(|judged| judged.is_worth_a_word())
+    }
+
+    /// The number of merges that the audit has tested, if the search relied on the digest of a black box.
+    #[must_use]
+    pub fn merges_tested(&self) -> Option<usize> {
+        merges_tested(&self.exploration)
     }
 
     /// The status of the search.

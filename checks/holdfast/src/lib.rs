@@ -19,9 +19,12 @@
 //!
 //! That program explores every scenario, compares the results with the claimed verdicts, and explains each
 //! counterexample. With the feature `nodes`, it also runs the protocol: `demo` starts a cluster.
+//!
+//! Code that exists already is checked as a [`program`]: `check new --wrap DIR`.
 
 #[cfg(feature = "nodes")]
 pub mod nodes;
+pub mod program;
 
 #[cfg(not(feature = "nodes"))]
 pub use holdfast_check::main;

@@ -19,7 +19,7 @@ use crate::report::{
     width,
 };
 use crate::units::thousands;
-use crate::verdict::{Judged, Judgement, Status, words};
+use crate::verdict::{Judged, Judgement, Status, qualified, words};
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]
@@ -171,7 +171,10 @@ fn ending(
             return Ok(Status::Truncated);
         }
         End::Exhausted if judged.trace.is_none() => {
-            writeln!(out, "{} in all {states} states within these bounds", judged.finding)?;
+            let found = judged.finding.to_string();
+            let whole = qualified(judged.finding, exploration);
+            let condition = whole.strip_prefix(&found).unwrap_or_default();
+            writeln!(out, "{found} in all {states} states within these bounds{condition}")?;
         }
         End::Exhausted | End::Satisfied | End::Truncated(_) => {}
     }

@@ -17,8 +17,27 @@ const SOURCES: [(&str, &str); 3] = [
     ("scenarios.rs", include_str!("../../templates/primary-backup/scenarios.rs")),
 ];
 
+/// The same for `--wrap`.
+const WRAPPER: [(&str, &str); 3] = [
+    ("main.rs", include_str!("../../templates/wrapper/main.rs")),
+    ("adapter.rs", include_str!("../../templates/wrapper/adapter.rs")),
+    ("library.rs", include_str!("../../templates/wrapper/library.rs")),
+];
+
 /// How the search and the protocol are compiled.
 const PROFILE: &str = include_str!("../../templates/profile.toml");
+
+/// What a new package holds, and the commands to try.
+const ABOUT_PROTOCOL: (&str, &str) = (
+    "a primary-backup protocol with two scenarios",
+    "  cargo run                            # explores both scenarios
+  cargo run -- explain does-not-wait   # the counterexample, step by step
+  cargo run --features nodes -- demo   # a cluster that answers redis-cli",
+);
+const ABOUT_WRAPPER: (&str, &str) = (
+    "an adapter around a small library, which yours replaces",
+    "  cargo test   # raises clients and faults until it finds the library's defect",
+);
 
 const NO_CHECKOUT: &str = "the sources that built this program are gone: say where the package finds Holdfast, with \
     --to FOLDER or --to URL";
@@ -32,6 +51,9 @@ pub struct New {
     /// that built this program].
     #[arg(long, value_name = "FOLDER|URL")]
     to: Option<String>,
+    /// Writes an adapter around code that exists already, instead of a protocol.
+    #[arg(long)]
+    wrap: bool,
 }
 
 impl New {
@@ -53,9 +75,9 @@ impl New {
         };
         let write = |file: &str, text: &str| files::write(&self.dir.join(file), text);
         fs::create_dir_all(self.dir.join("src")).map_err(failed("making", &self.dir))?;
-        write("Cargo.toml", &manifest(&name, &source))?;
+        write("Cargo.toml", &manifest(&name, &source, self.wrap))?;
         write(".gitignore", "/target\n")?;
-        for (file, text) in SOURCES {
+        for (file, text) in if self.wrap { WRAPPER } else { SOURCES } {
             write(&format!("src/{file}"), text)?;
         }
         // This project's own versions, so that nothing is downloaded again.
@@ -63,12 +85,10 @@ impl New {
         if let Some(lock) = lock {
             write("Cargo.lock", &lock)?;
         }
-        writeln!(out, "{}: a primary-backup protocol with two scenarios", self.dir.display())?;
+        let (what, commands) = if self.wrap { ABOUT_WRAPPER } else { ABOUT_PROTOCOL };
+        writeln!(out, "{}: {what}", self.dir.display())?;
         writeln!(out, "It uses holdfast from {source}.\n")?;
-        writeln!(out, "  cd {}", self.dir.display())?;
-        writeln!(out, "  cargo run                            # explores both scenarios")?;
-        writeln!(out, "  cargo run -- explain does-not-wait   # the counterexample, step by step")?;
-        writeln!(out, "  cargo run --features nodes -- demo   # a cluster that answers redis-cli")?;
+        writeln!(out, "  cd {}\n{commands}", self.dir.display())?;
         Ok(Status::Fine)
     }
 }
@@ -113,7 +133,16 @@ fn name(dir: &Path) -> Result<String, Failure> {
     Err(Failure::Usage(said))
 }
 
-fn manifest(name: &str, source: &str) -> String {
+const FEATURES: &str = "\
+[features]
+# Nodes: `cargo run --features nodes -- demo`.
+nodes = [\"holdfast/nodes\"]
+
+";
+
+fn manifest(name: &str, source: &str, wraps: bool) -> String {
+    // Nodes do not run black boxes.
+    let features = if wraps { "" } else { FEATURES };
     format!(
         "\
 [package]
@@ -121,11 +150,7 @@ name = \"{name}\"
 version = \"0.1.0\"
 edition = \"2024\"
 
-[features]
-# Nodes: `cargo run --features nodes -- demo`.
-nodes = [\"holdfast/nodes\"]
-
-[dependencies]
+{features}[dependencies]
 holdfast = {{ {source} }}
 serde = {{ version = \"1\", features = [\"derive\"] }}
 

@@ -52,7 +52,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
             json!({ "messages": cost.messages, "round_trips": round_trips, "syncs": cost.syncs });
         (if cost.is_update { "write" } else { "read" }, amounts)
     });
-    json!({
+    let mut scenario = json!({
         "family": entry.family,
         "section": entry.section,
         "scenario": entry.name,
@@ -73,7 +73,11 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
         "growing": exploration.growing,
         "panicked": panicked,
         "properties": judgement.told().map(property).collect::<Vec<_>>(),
-    })
+    });
+    if let Some(merges) = judgement.merges_tested() {
+        scenario["merges_tested"] = merges.into();
+    }
+    scenario
 }
 
 fn property(judged: &Judged) -> Value {

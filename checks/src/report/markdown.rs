@@ -7,7 +7,7 @@ use super::{Outcome, by_section};
 use crate::describe::{configuration, faults};
 use crate::explore::End;
 use crate::units::thousands;
-use crate::verdict::{Finding, Judgement};
+use crate::verdict::{Finding, Judgement, qualified};
 
 pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
     for (index, (heading, chunk)) in by_section(outcomes).enumerate() {
@@ -52,7 +52,7 @@ pub fn verdict(finding: Finding, judgement: &Judgement) -> String {
     match (finding, &judgement.exploration.end) {
         (Finding::Undecided, End::Truncated(cause)) => format!("truncated: {cause}"),
         (Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided, _) => {
-            finding.to_string()
+            qualified(finding, &judgement.exploration)
         }
     }
 }

@@ -237,6 +237,11 @@ fn verdict(
     } else {
         format!("{} of {total} as claimed{after}", thousands(count(outcomes, Status::Fine)))
     };
+    let merges = outcomes.iter().filter_map(|outcome| outcome.judgement.merges_tested()).max();
+    if let Some(merges) = merges.filter(|_| status(outcomes) == Status::Fine) {
+        said.pop();
+        said += &format!(", if the digest is complete: up to {} merges tested.", thousands(merges));
+    }
     if differs > 0 {
         said.push_str(&format!(", {} not", thousands(differs)));
     }

@@ -8,7 +8,7 @@ use holdfast_cluster::Verdict;
 use super::{Outcome, by_section, columns, count, rule, status, terminal_width, trace};
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
-use crate::verdict::{Finding, Judged, Judgement, Status, words};
+use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
 
 /// The meaning of a text, which decides its colour. Colours are removed if the output is no terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,7 @@ fn stacked(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::R
             writeln!(out, "  {ended}")?;
         }
         for judged in judgement.told() {
-            let (name, found) = (judged.statement.name, found(judged));
+            let (name, found) = (judged.statement.name, found(judged, exploration));
             let expected = match judged.claimed {
                 Some(claimed) if !judged.is_fine() => format!("; expected: {}", words(claimed)),
                 Some(_) | None => String::new(),
@@ -105,7 +105,11 @@ fn section(outcomes: &[Outcome<'_>]) -> String {
         ]);
         for judged in judgement.told() {
             let expected = judged.claimed.map(words).unwrap_or_default();
-            rows.push(vec![format!("  {}", judged.statement.name), expected, found(judged)]);
+            rows.push(vec![
+                format!("  {}", judged.statement.name),
+                expected,
+                found(judged, exploration),
+            ]);
         }
     }
     columns(&rows, |row, column| row > 0 && column >= 3)
@@ -139,13 +143,13 @@ fn ending(judgement: &Judgement) -> String {
     }
 }
 
-fn found(judged: &Judged) -> String {
+fn found(judged: &Judged, exploration: &Exploration) -> String {
     let tone = match judged.finding {
         Finding::Undecided => Tone::Open,
         Finding::Decided(_) | Finding::ReachedIn(_) if judged.is_fine() => Tone::Good,
         Finding::Decided(_) | Finding::ReachedIn(_) => Tone::Bad,
     };
-    styled(tone, &judged.finding.to_string())
+    styled(tone, &qualified(judged.finding, exploration))
 }
 
 fn unexpected(outcome: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {

@@ -48,6 +48,9 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// The test of a merge by [`Narrate::audit`]. Another variant would break packages that match this type.
+    pub const AUDIT: Self = Self::Message("(audit)");
+
     /// Every kind of step of a protocol, in the order in which they are listed. The end of faults is none of them: it is
     /// no event, but the start of what liveness is about.
     #[must_use]
@@ -97,6 +100,7 @@ impl Kind {
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            &Self::AUDIT => f.write_str("audit tests a merge"),
             Self::Ask => f.write_str("client asks"),
             Self::Request => f.write_str("request arrives"),
             Self::Reply => f.write_str("reply arrives"),

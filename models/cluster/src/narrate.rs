@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use std::sync::{Mutex, PoisonError};
 
 use super::printed::Printed;
-use super::{Description, Judge, Property, Subject, View};
+use super::{Description, Environment, Judge, Property, Subject, View};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
@@ -23,6 +23,25 @@ pub trait Narrate: Protocol {
     const TIMER_KINDS: &'static [&'static str] = &[];
     /// What the protocol's invariants are about, if not about the replicas themselves.
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[];
+
+    /// Whether its states stand for those of a program that cannot be compared. Then [`Self::problem`] is asked before each
+    /// search, and [`Self::audit`] after it.
+    const IS_BLACK_BOX: bool = false;
+
+    /// Why a search of a black box in `environment` cannot end, as a sentence without its full stop.
+    fn problem(&self, environment: &Environment) -> Option<String> {
+        let _ = environment;
+        None
+    }
+
+    /// Tests that the histories which a black box has merged into one state behave alike. Returns the number of tested
+    /// merges, or `None` if it merges none.
+    ///
+    /// # Errors
+    /// If they do not, or the program is not deterministic. Then no result of a search is valid.
+    fn audit(&self) -> Result<Option<usize>, String> {
+        Ok(None)
+    }
 
     /// The kind of a message: the name of its variant by default.
     fn message_kind(message: &Self::Message) -> &'static str {

@@ -11,6 +11,7 @@ use holdfast_contract::settings;
 
 use super::{Choice, Configuration};
 use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
+use crate::audited::erased;
 use crate::error::Failure;
 use crate::explore::Explorable;
 use crate::family::{Protocols, Setting};
@@ -125,7 +126,7 @@ impl<P: Protocols> Asked for Of<P> {
         clients: &'static [Client],
     ) -> Arc<dyn Explorable> {
         let environment = Environment { symmetry: Symmetry::NONE, ..environment };
-        Arc::new(self.question.cluster(environment, clients))
+        erased(self.question.cluster(environment, clients))
     }
 
     fn enough_replicas(&self) -> Option<u8> {

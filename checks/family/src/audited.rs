@@ -1,0 +1,157 @@
+//! Searches of black boxes: each is followed by the audit, and has no result if that fails.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use holdfast_cluster::{Act, Choice, Cluster, Cost, Film, Frame, Kind, Narrate};
+use holdfast_contract::consistency::History;
+use holdfast_search::error::Failure;
+use holdfast_search::team::{Share, Team};
+
+use crate::explore::{
+    End, Explorable, Exploration, Shrunk, Sought, Ticket, Trace, Walked, Walking,
+};
+
+/// The cluster with its protocol's type erased.
+pub(crate) fn erased<P: Narrate>(cluster: Cluster<P>) -> Arc<dyn Explorable> {
+    if const { P::IS_BLACK_BOX } { Arc::new(Audited(cluster)) } else { Arc::new(cluster) }
+}
+
+struct Audited<P: Narrate>(Cluster<P>);
+
+impl<P: Narrate> Audited<P> {
+    fn search(&self, ticket: &Ticket, search: impl FnOnce() -> Exploration) -> Exploration {
+        match self.0.protocol.problem(&self.0.environment) {
+            Some(problem) => self.failed(problem),
+            None => self.audited(search(), ticket),
+        }
+    }
+
+    fn audited(&self, mut found: Exploration, ticket: &Ticket) -> Exploration {
+        match self.0.protocol.audit() {
+            Ok(merges) => found.coverage.extend(merges.map(|merges| (Kind::AUDIT, merges))),
+            // Its traces go, too: they may join steps of different histories.
+            Err(defect) => found = Exploration { states: found.states, ..self.failed(defect) },
+        }
+        Exploration { time: ticket.elapsed(), ..found }
+    }
+
+    fn failed(&self, message: String) -> Exploration {
+        let nothing = Exploration::partial(vec![None; self.0.properties.len()]);
+        Exploration { end: End::Panicked { message, trace: None }, ..nothing }
+    }
+
+    /// Walks claim nothing unless they find a trace. After a failed audit that trace ends with the defect instead.
+    fn walked(&self, mut walked: Walked) -> Walked {
+        if (walked.panicked.is_some() || !walked.violated.is_empty())
+            && let Err(defect) = self.0.protocol.audit()
+        {
+            let violated = walked.violated.drain(..).next().map(|(_, seed, trace)| (seed, trace));
+            walked.panicked = walked.panicked.or(violated);
+            let last = walked.panicked.as_mut().and_then(|(_, it)| it.story.moments.last_mut());
+            last.into_iter().for_each(|last| last.changes = vec![defect.clone()]);
+        }
+        walked
+    }
+}
+
+impl<P: Narrate> Explorable for Audited<P> {
+    fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
+        self.search(ticket, || self.0.explore(sought, threads, ticket))
+    }
+
+    fn explore_together(
+        &self,
+        _: &Team<'_>,
+        _: &Arc<Ticket>,
+    ) -> Result<(Exploration, Share), Failure> {
+        Err(Failure::Usage(
+            "a black box is audited in one process only: leave out --hosts".to_owned(),
+        ))
+    }
+
+    fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
+        self.search(ticket, || self.0.explore_whole(sought, threads, ticket))
+    }
+
+    fn explore_by_stateright(
+        &self,
+        sought: &Sought,
+        threads: usize,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration {
+        self.search(ticket, || self.0.explore_by_stateright(sought, threads, ticket))
+    }
+
+    fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration {
+        self.search(ticket, || self.0.explore_depth_first_by_stateright(ticket))
+    }
+
+    fn explore_after(
+        &self,
+        path: &[usize],
+        sought: &Sought,
+        ticket: &Arc<Ticket>,
+    ) -> Option<Exploration> {
+        Some(self.audited(self.0.explore_after(path, sought, ticket)?, ticket))
+    }
+
+    fn walk(
+        &self,
+        seeds: Range<u64>,
+        longest: usize,
+        sought: &[usize],
+        ticket: &Arc<Ticket>,
+    ) -> Walked {
+        self.walked(self.0.walk(seeds, longest, sought, ticket))
+    }
+
+    fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        let mut walking = self.0.walking(most_remembered);
+        Box::new(move |seeds, longest, sought, ticket| {
+            self.walked(walking(seeds, longest, sought, ticket))
+        })
+    }
+
+    fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
+        let Shrunk { environment, clients, .. } = self.0.shrunk(path)?;
+        let cluster = erased(Cluster { environment, clients, ..self.0.clone() });
+        Some(Shrunk { environment, clients, cluster })
+    }
+
+    fn columns(&self) -> usize {
+        self.0.columns()
+    }
+
+    fn retrace(&self, path: &[usize], property: usize) -> Option<Trace> {
+        self.0.retrace(path, property)
+    }
+
+    fn acts(&self, path: &[usize]) -> Option<Vec<Act>> {
+        self.0.acts(path)
+    }
+
+    fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
+        Explorable::judge_history(&self.0, history)
+    }
+
+    fn film(&self, path: &[usize]) -> Option<Film> {
+        self.0.film(path)
+    }
+
+    fn frame(&self, path: &[usize]) -> Option<Frame> {
+        self.0.frame(path)
+    }
+
+    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
+        self.0.choices(path)
+    }
+
+    fn costs(&self) -> Vec<Cost> {
+        self.0.costs()
+    }
+
+    fn serve(&self, _: u16) -> String {
+        "Stateright's Explorer does not audit a black box: use `explore`".to_owned()
+    }
+}

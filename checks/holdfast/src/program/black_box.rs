@@ -1,0 +1,302 @@
+//! The adapter that makes a program a protocol.
+
+use std::fmt::{self, Debug};
+use std::hash::{Hash, Hasher};
+use std::ops::Deref;
+use std::panic::resume_unwind;
+use std::sync::Arc;
+
+use holdfast_cluster::{
+    Ask, Environment, FaultBudget, Narrate, NetworkKind, Property, Section, interned,
+};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_family::own::Own;
+use serde::{Deserialize, Serialize};
+
+use super::audit::audit;
+use super::interface::{Event, Message, Output, Program, Timer};
+use super::table::{Local, Stepped, Table};
+
+/// A program with what is expected of it.
+pub trait Checked: Program {
+    /// Its name in reports.
+    const NAME: &'static str;
+    /// The configuration that a sweep explores.
+    const USUAL: BlackBox<Self>;
+    /// The guarantees and invariants that a sweep tries to violate.
+    const PROMISES: &'static [Property<BlackBox<Self>>];
+    /// The requests from which a sweep makes clients, at most ten. Each write gets a value of its own.
+    const REQUESTS: &'static [Ask] = &[Ask::Write("x", "0"), Ask::Read("x")];
+
+    /// Its scenarios: worlds with bounds of your choice, and their verdicts.
+    #[must_use]
+    fn sections() -> &'static [Section<BlackBox<Self>>] {
+        &[]
+    }
+}
+
+/// A program as a protocol: its configuration, and the bounds that apply to each replica.
+#[derive(Serialize, Deserialize)]
+#[serde(bound = "")]
+pub struct BlackBox<P: Program> {
+    #[serde(flatten)]
+    config: P::Config,
+    timeouts_each: Option<u8>,
+    duplicates_each: u8,
+}
+
+impl<P: Program> BlackBox<P> {
+    /// The program with this configuration.
+    #[must_use]
+    pub const fn new(config: P::Config) -> Self {
+        Self { config, timeouts_each: None, duplicates_each: 0 }
+    }
+
+    /// The same, where each replica takes at most so many of the environment's `suspicions` after each start.
+    #[must_use]
+    pub const fn with_timeouts_each(mut self, timeouts: u8) -> Self {
+        self.timeouts_each = Some(timeouts);
+        self
+    }
+
+    /// The same, where each replica receives up to so many messages twice after each start. It is meant for
+    /// [`Environment::at_most_once`]: datagrams arrive any number of times.
+    #[must_use]
+    pub const fn with_duplicates_each(mut self, duplicates: u8) -> Self {
+        self.duplicates_each = duplicates;
+        self
+    }
+
+    /// The program's configuration.
+    #[must_use]
+    pub const fn config(&self) -> &P::Config {
+        &self.config
+    }
+
+    fn parts(&self) -> (&P::Config, Option<u8>, u8) {
+        (&self.config, self.timeouts_each, self.duplicates_each)
+    }
+
+    fn has_digest(&self) -> bool {
+        let first = Table::<P>::of(&self.config).start((ReplicaId(0), None, Timestamp::default()));
+        // A start that panics is told by the search.
+        first.map_or(true, |(local, _)| local.seen.digest.is_some())
+    }
+
+    fn release(&self, replica: &mut Replica<P>, out: &Output, effects: &mut Effects<Self>) {
+        effects.persist.clone_from(&out.persist);
+        effects.reply.clone_from(&out.reply);
+        for (to, message) in &out.send {
+            let packet = |is_duplicate| (*to, Packet { message: message.clone(), is_duplicate });
+            effects.send.push(packet(false));
+            effects.send.extend((self.duplicates_each > 0).then(|| packet(true)));
+        }
+        for (timer, is_armed) in &out.timers {
+            replica.armed.retain(|other| other != timer);
+            replica.armed.extend(is_armed.then_some(*timer));
+        }
+        if replica.timeouts_left == Some(0) {
+            replica.armed.retain(|timer| timer.purpose == Purpose::Progress);
+        }
+        replica.armed.sort_unstable();
+        let timers = out.timers.iter().map(|(timer, _)| *timer);
+        effects.arm.extend(timers.filter(|timer| replica.armed.contains(timer)));
+    }
+}
+
+/// A message in flight.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Packet {
+    message: Message,
+    /// Whether it is the second copy, whose arrival takes one of the receiver's duplicates.
+    is_duplicate: bool,
+}
+
+/// A running replica of a program. It dereferences to the program's [facts](Program::Facts).
+pub struct Replica<P: Program> {
+    local: &'static Local<P>,
+    /// The cluster cannot cancel a timer. It fires there, and is ignored unless it is listed here.
+    armed: Vec<Timer>,
+    timeouts_left: Option<u8>,
+    duplicates_left: u8,
+}
+
+impl<P: Program> Replica<P> {
+    fn parts(&self) -> (*const Local<P>, &[Timer], Option<u8>, u8) {
+        (self.local, &self.armed, self.timeouts_left, self.duplicates_left)
+    }
+
+    /// The program's event for `input`, if the bounds let it happen.
+    fn admit(&mut self, input: Input<BlackBox<P>>) -> Option<Event> {
+        Some(match input {
+            Input::Request { from, request } => Event::Request(from, request),
+            Input::Message { from, message: Packet { message, is_duplicate } } => {
+                // Old messages cost nothing, so that they can be dropped.
+                if is_duplicate && !self.is_past(&message) {
+                    self.duplicates_left = self.duplicates_left.checked_sub(1)?;
+                }
+                Event::Message(from, message)
+            }
+            Input::Timeout(timer) => {
+                self.armed.remove(self.armed.iter().position(|armed| *armed == timer)?);
+                if timer.purpose == Purpose::Suspicion {
+                    self.timeouts_left = self.timeouts_left.map(|left| left - 1);
+                }
+                Event::Timeout(timer)
+            }
+        })
+    }
+
+    /// Whether `message` is of an earlier epoch. Without a digest none is: even an ignored one makes a new history.
+    fn is_past(&self, message: &Message) -> bool {
+        let seen = &self.local.seen;
+        seen.digest.is_some() && message.epoch.is_some_and(|epoch| epoch < seen.epoch)
+    }
+}
+
+/// Passes the program's panic on to the search, which makes it a finding.
+fn unwound<P: Program>(stepped: Stepped<P>) -> (&'static Local<P>, Arc<Output>) {
+    stepped.unwrap_or_else(|panic| resume_unwind(Box::new(panic)))
+}
+
+impl<P: Program> Protocol for BlackBox<P> {
+    type Replica = Replica<P>;
+    type Durable = Arc<[u8]>;
+    type Message = Packet;
+    type Timer = Timer;
+
+    fn replicas(&self) -> u8 {
+        P::replicas(&self.config)
+    }
+
+    fn purpose(&self, timer: Timer) -> Purpose {
+        timer.purpose
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        disk: Option<&Arc<[u8]>>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> Replica<P> {
+        let (local, out) = unwound(Table::<P>::of(&self.config).start((me, disk.cloned(), now)));
+        let (timeouts_left, duplicates_left) = (self.timeouts_each, self.duplicates_each);
+        let mut replica = Replica { local, armed: Vec::new(), timeouts_left, duplicates_left };
+        self.release(&mut replica, &out, effects);
+        replica
+    }
+
+    fn is_obsolete(&self, packet: &Packet, _: ReplicaId, receiver: &Replica<P>) -> bool {
+        receiver.is_past(&packet.message) || packet.is_duplicate && receiver.duplicates_left == 0
+    }
+
+    fn step(
+        &self,
+        _: ReplicaId,
+        replica: &mut Replica<P>,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        let Some(event) = replica.admit(input) else { return };
+        let (local, out) = unwound(replica.local.step((now, event)));
+        replica.local = local;
+        self.release(replica, &out, effects);
+    }
+}
+
+impl<P: Program> Narrate for BlackBox<P> {
+    const IS_BLACK_BOX: bool = true;
+
+    fn audit(&self) -> Result<Option<usize>, String> {
+        audit(Table::<P>::of(&self.config)).map(|merges| self.has_digest().then_some(merges))
+    }
+
+    fn problem(&self, environment: &Environment) -> Option<String> {
+        let FaultBudget { repeats, retries, suspicions, .. } = environment.faults;
+        let is_endless = environment.network == NetworkKind::Datagram
+            || [repeats, retries, suspicions].contains(&FaultBudget::UNLIMITED);
+        (is_endless && !self.has_digest()).then(|| {
+            "the program has no digest, so each history is a state, and histories have no end where messages or \
+             timeouts repeat without limit. Implement Program::digest, or use at_most_once() and limited budgets"
+                .to_owned()
+        })
+    }
+
+    fn message_kind(packet: &Packet) -> &'static str {
+        let word = packet.message.text().split(|c: char| !c.is_alphabetic()).next();
+        interned(word.filter(|word| !word.is_empty()).unwrap_or("message"))
+    }
+
+    fn timer_kind(timer: Timer) -> &'static str {
+        timer.name
+    }
+
+    fn message(Packet { message, is_duplicate }: &Packet) -> String {
+        format!("{}{}", message.text(), if *is_duplicate { " (duplicate)" } else { "" })
+    }
+}
+
+impl<P: Checked> Own for BlackBox<P> {
+    const NAME: &'static str = P::NAME;
+
+    fn sections() -> &'static [Section<Self>] {
+        P::sections()
+    }
+}
+
+impl<P: Program> Deref for Replica<P> {
+    type Target = P::Facts;
+
+    fn deref(&self) -> &P::Facts {
+        &self.local.seen.facts
+    }
+}
+
+impl<P: Program> Debug for Replica<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.local.seen.facts.fmt(f)
+    }
+}
+
+impl<P: Program> Debug for BlackBox<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("BlackBox").field(&self.parts()).finish()
+    }
+}
+
+// Derives would demand these traits of the program.
+
+impl<P: Program> Clone for BlackBox<P> {
+    fn clone(&self) -> Self {
+        Self { config: self.config.clone(), ..*self }
+    }
+}
+
+impl<P: Program> Clone for Replica<P> {
+    fn clone(&self) -> Self {
+        Self { armed: self.armed.clone(), ..*self }
+    }
+}
+
+macro_rules! compared_by_parts {
+    ($($name:ident)*) => { $(
+        impl<P: Program> PartialEq for $name<P> {
+            fn eq(&self, other: &Self) -> bool {
+                self.parts() == other.parts()
+            }
+        }
+
+        impl<P: Program> Eq for $name<P> {}
+
+        impl<P: Program> Hash for $name<P> {
+            fn hash<H: Hasher>(&self, state: &mut H) {
+                self.parts().hash(state);
+            }
+        }
+    )* };
+}
+
+compared_by_parts!(BlackBox Replica);

@@ -1,0 +1,108 @@
+//! The ways to check a program: as tests, and on the command line.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use holdfast_check::limits::Limits;
+use holdfast_check::report::{Format, Outcome, status, write};
+use holdfast_cluster::Tier;
+use holdfast_family::catalog::{Entry, Family, Section};
+use holdfast_family::schedule::{self, Allowance, Job};
+use holdfast_family::verdict::Status;
+
+use super::black_box::{BlackBox, Checked};
+use super::sweep::sweep;
+use super::world::{PREFIX, World};
+
+/// Explores the quick scenarios, and prints their verdicts.
+///
+/// # Panics
+/// Unless all are as claimed: with the shortest traces, and the commands that open them.
+#[track_caller]
+pub fn assert_scenarios<P: Checked>() {
+    let family = Family::of::<BlackBox<P>>();
+    let entries: Vec<_> = family.entries().filter(|entry| entry.tier == Tier::Quick).collect();
+    assert!(!entries.is_empty(), "{} has no quick scenario", P::NAME);
+    for entry in &entries {
+        assert!(
+            entry.problem.is_none(),
+            "scenario {}: {}",
+            entry.name,
+            entry.problem.as_deref().unwrap_or_default()
+        );
+    }
+    // As in `main`, a search that claims only traces ends when it has them.
+    let outcomes = explore_own(entries);
+    let mut table = Vec::new();
+    write(&outcomes, Format::Table, &mut table).expect("a vector takes everything");
+    let mut told = anstream::adapter::strip_str(&String::from_utf8_lossy(&table)).to_string();
+    for outcome in &outcomes {
+        for judged in
+            outcome.judgement.judged.iter().filter(|it| it.is_wrong() && it.trace.is_some())
+        {
+            told += &format!(
+                "  cargo run -- explore {} {}\n",
+                outcome.entry.name, judged.statement.name
+            );
+        }
+    }
+    assert!(status(&outcomes) == Status::Fine, "{told}");
+    println!("{told}");
+}
+
+fn explore_own(entries: Vec<&Entry>) -> Vec<Outcome<'_>> {
+    let limits = Limits::default();
+    let time = Allowance::Own(limits.time(Tier::Quick));
+    let jobs: Vec<_> = entries
+        .iter()
+        .map(|entry| {
+            let claims =
+                entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect();
+            Job { name: entry.name, cluster: &*entry.cluster, claims, time, ends_early: true }
+        })
+        .collect();
+    let judgements = schedule::run(&jobs, limits.resources([Tier::Quick].into_iter(), false));
+    entries
+        .into_iter()
+        .zip(judgements)
+        .map(|(entry, judgement)| Outcome { entry, judgement })
+        .collect()
+}
+
+/// Tries to violate the promises for `time`, on two threads: searches raise the requests and faults step by step, and walks
+/// go through larger worlds. Prints what was exhausted.
+///
+/// # Panics
+/// With the shortest trace to a violation and the command that opens it, or if the audit fails. Finding the shortest
+/// trace may take up to `time` again.
+#[track_caller]
+pub fn assert_sweep<P: Checked>(time: Duration) {
+    match sweep::<P>(time) {
+        Ok(told) => println!("{told}"),
+        Err(told) => panic!("{}", anstream::adapter::strip_str(&told)),
+    }
+}
+
+/// The `main` function of a program's package, with all commands. They take the worlds of a sweep like scenarios.
+#[must_use]
+pub fn main<P: Checked>() -> ExitCode {
+    if let Some(problem) = named_worlds::<P>().find_map(Result::err) {
+        eprintln!("error: {problem}");
+        return ExitCode::from(2);
+    }
+    holdfast_check::main_of(|| {
+        let mut family = Family::of::<BlackBox<P>>();
+        let entries: Vec<_> =
+            named_worlds::<P>().flatten().map(|world| world.entry::<P>()).collect();
+        family
+            .sections
+            .extend((!entries.is_empty()).then_some(Section { title: "Sweep", entries }));
+        vec![family]
+    })
+}
+
+/// The worlds that the command line names.
+fn named_worlds<P: Checked>() -> impl Iterator<Item = Result<World, String>> {
+    let words = std::env::args_os().skip(1).filter_map(|word| word.into_string().ok());
+    words.filter(|word| word.starts_with(PREFIX)).map(|name| World::named::<P>(&name))
+}
