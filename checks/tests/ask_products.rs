@@ -176,3 +176,39 @@ fn included_files_count_at_their_place_and_unread_ones_decide_nothing() {
         assert_eq!(found, code, "{rest}: {told}");
     }
 }
+
+#[test]
+fn the_weakest_topic_is_named_and_overrides_its_broker() {
+    let topics = "Topic: safe\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2,flush.messages=1\n\
+                  Topic: weak\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: \n";
+    let (code, told) = with_files("kafka", &[("topics.txt", topics.as_bytes())], &[]);
+    assert!(code == 1 && told.contains("about topic weak, the weakest of 2"), "{told}");
+}
+
+#[test]
+fn a_release_that_is_not_covered_decides_no_yes() {
+    let file: &[(&str, &[u8])] = &[("etcd.yml", b"name: a\n")];
+    for (name, code) in [("etcd-3.5", 0), ("etcd-2.3", 3), ("etcd-4.0", 3)] {
+        let (found, told) = with_files(name, file, &[]);
+        assert_eq!((found, told.contains("(covered: ")), (code, code == 3), "{name}: {told}");
+    }
+}
+
+#[test]
+fn reads_are_not_called_fresh_where_writes_are_lost() {
+    let settings = ["--number-of-replicas", "0", "--translog-durability", "async"];
+    for more in [&[][..], &["--property", "read-your-writes"]] {
+        let asked =
+            check(&[&["ask", "elasticsearch", "--no-advice"], &settings[..], more].concat());
+        assert!(asked.code != 0 && asked.out.contains("Later reads miss"), "{}", asked.out);
+        assert!(!asked.out.contains("shows clients"), "{}", asked.out);
+    }
+}
+
+#[test]
+fn a_read_that_is_undone_is_not_said_to_miss_an_acknowledged_write() {
+    let asked = check(&["ask", "postgresql", "synchronous_standby_names = 'a'", "--no-advice"]);
+    let told = asked.out.replace('\n', " ");
+    assert!(told.contains("a failover undoes a write that was read"), "{told}");
+    assert!(told.contains("An operator takes the primary for failed"), "{told}");
+}

@@ -107,3 +107,37 @@ fn without_a_server_one_line_says_what_to_install() {
         assert!(ran.err.contains(package), "{}", ran.err);
     }
 }
+
+/// Runs the command that `check ask` prints below its recipe, with so many rounds.
+fn printed_cures_survive(rounds: &str) {
+    let standbys = ["postgresql", "--standbys", "2", "synchronous_standby_names = 'ANY 1 (a, b)'"];
+    for question in [&["postgresql"][..], &standbys, &["mariadb"], &["mysql"], &["redis"]] {
+        let asked = check(&[&["ask"], question].concat()).out;
+        let (_, cure) = asked.split_once("The recipe:\n").unwrap_or_else(|| panic!("{asked}"));
+        let (recipe, rest) = cure.split_once("To try it on servers:\n").expect("a command");
+        let line = rest.lines().next().and_then(|line| line.trim().strip_prefix("check "));
+        let line = line.expect("a command").replace("--rounds 50", &format!("--rounds {rounds}"));
+        let mut shell = std::process::Command::new("sh");
+        let ran =
+            ran(shell.args(["-c", &format!("exec \"$0\" {line}"), env!("CARGO_BIN_EXE_check")]));
+        if ran.err.contains(" is installed here: ") {
+            println!("NOT TRIED: {}", ran.err);
+            continue;
+        }
+        assert!(ran.out.contains(recipe), "the lab runs another recipe than\n{recipe}{}", ran.out);
+        assert_eq!(ran.code, 0, "{line}: {}{}", ran.out, ran.err);
+    }
+}
+
+/// Three rounds have each kind of fault.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn printed_cures_survive_each_fault() {
+    printed_cures_survive("3");
+}
+
+#[test]
+#[ignore = "takes a quarter of an hour"]
+fn printed_cures_survive_fifty_rounds() {
+    printed_cures_survive("50");
+}

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use holdfast_contract::consistency::Guarantee;
-use holdfast_products::{Change, Chosen, Product};
+use holdfast_products::{Change, Chosen, Product, Recipe};
 
 use crate::Decision;
 use holdfast_family::ask::Workload;
@@ -51,13 +51,17 @@ const ACKNOWLEDGED: &str = "an-update-is-acknowledged";
 const SHORT: Duration = Duration::from_millis(300);
 
 /// A change with which the promise is kept.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Cure {
     /// The changes, as their configuration writes them.
     pub written: Vec<String>,
     /// What they cost, as far as that is known.
     pub costs: Vec<String>,
+    /// For a product with a recipe: every step that the changed settings take.
+    pub recipe: Option<Recipe>,
+    /// For a product: all settings after the change that differ from the defaults.
+    pub settings: Vec<String>,
 }
 
 /// The search for a cure.
@@ -92,7 +96,7 @@ impl<'a> Search<'a> {
             && self.keeps(&safe)
         {
             let written = vec!["keep all safeguards, by leaving out --without".to_owned()];
-            return Some(Cure { written, costs: Vec::new() });
+            return Some(Cure { written, ..Cure::default() });
         }
         let neighbours: Vec<_> = configuration.neighbours();
         let settings: &[&str] =
@@ -107,7 +111,7 @@ impl<'a> Search<'a> {
             let (new, change, _) =
                 changes.into_iter().find(|(.., other)| self.is_decided_so(other))?;
             let written = vec![format!("--{} {}", change.flag, change.value)];
-            Some(Cure { written, costs: new.above(price).into_iter().collect() })
+            Some(Cure { written, costs: new.above(price).into_iter().collect(), ..Cure::default() })
         })
     }
 
@@ -119,11 +123,17 @@ impl<'a> Search<'a> {
         configured: impl Fn(&Chosen<'_>) -> Result<Configuration, Failure>,
     ) -> Option<Cure> {
         let changes = product.changes(chosen);
-        let keeps = |some: &[&Change]| {
-            let changed = some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change));
-            configured(&changed).is_ok_and(|configuration| self.keeps(&configuration))
+        let after = |some: &[&Change]| {
+            some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change))
         };
         let mut some: Vec<_> = changes.iter().collect();
+        // A cure leaves no doubt that a change can remove.
+        let doubts = after(&some).doubts().len();
+        let keeps = |some: &[&Change]| {
+            let changed = after(some);
+            changed.doubts().len() <= doubts
+                && configured(&changed).is_ok_and(|configuration| self.keeps(&configuration))
+        };
         if let Some(change) = changes.iter().find(|change| keeps(&[*change])) {
             some = vec![change];
         } else if some.len() < 2 || !keeps(&some) {
@@ -138,6 +148,7 @@ impl<'a> Search<'a> {
                 }
             }
         }
+        let changed = after(&some);
         let written = some.iter().map(|change| change.written.clone()).collect();
         let mut costs: Vec<String> = Vec::new();
         for change in some {
@@ -145,7 +156,7 @@ impl<'a> Search<'a> {
                 costs.push(change.cost.clone());
             }
         }
-        Some(Cure { written, costs })
+        Some(Cure { written, costs, recipe: changed.recipe(), settings: changed.written() })
     }
 
     /// Whether `configuration` keeps the promise, as far as it can be decided in time.

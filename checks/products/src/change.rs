@@ -2,6 +2,14 @@
 
 use super::{Chosen, Product};
 
+/// Settings that older releases do not have, with the first release that does.
+const SINCE: &[(&str, &str)] = &[
+    ("waitaof", "7.2"),
+    ("group-replication-consistency", "8.0.14"),
+    ("eligible-leader-replicas", "4.0"),
+    ("sync-interval", "2.10"),
+];
+
 /// A change of settings that strengthens a configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
@@ -19,7 +27,11 @@ impl Product {
     pub fn changes(&self, chosen: &Chosen<'_>) -> Vec<Change> {
         let is_new =
             |change: &Change| change.settings.iter().any(|(name, value)| chosen.get(name) != value);
-        (self.stronger)(chosen).into_iter().filter(is_new).collect()
+        let exists = |change: &Change| {
+            let is_changed = |name: &str| change.settings.iter().any(|(own, _)| *own == name);
+            !SINCE.iter().any(|(name, since)| is_changed(name) && chosen.is_before(since))
+        };
+        (self.stronger)(chosen).into_iter().filter(is_new).filter(exists).collect()
     }
 }
 

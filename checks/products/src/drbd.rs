@@ -32,6 +32,13 @@ pub(crate) const DRBD: Product = Product {
             &["dont-care", "resource-only", "resource-and-stonith"],
             "What a primary does when it loses its peer: only with fencing, that peer cannot be promoted",
         ),
+        setting(
+            "quorum",
+            "quorum {};",
+            "off",
+            &["off", "majority", "all"],
+            "Whether a primary stops without most of three nodes",
+        ),
     ],
     safest: &[("fencing", "resource-and-stonith")],
     not_covered: "Both disks sync what they acknowledge.",
@@ -47,7 +54,17 @@ pub(crate) const DRBD: Product = Product {
         ]
     },
     translate: |chosen| {
-        let is_fenced = chosen.get("fencing") != "dont-care";
+        if chosen.get("quorum") != "off" && chosen.get("protocol") == "C" {
+            let quorum = [
+                ("replicas", "3"),
+                ("ack", "majority"),
+                ("election", "majority"),
+                ("read", "leader"),
+            ];
+            return Ok(Translation::to("single-leader").with(chosen, "quorum", &quorum));
+        }
+        // With resource-only, the primary goes on writing while the handler tries to fence its peer.
+        let is_fenced = chosen.get("fencing") == "resource-and-stonith";
         let ack = match (chosen.get("protocol"), is_fenced) {
             ("A", _) => "async",
             (_, true) => "in-sync=1",
@@ -62,8 +79,7 @@ pub(crate) const DRBD: Product = Product {
             &[("election", "anyone"), ("ack-timeout", "degrade")]
         };
         // A primary that is switched off before its peer takes over answers no read, like one that has to be confirmed.
-        let is_switched_off = chosen.get("fencing") == "resource-and-stonith";
-        let read = if is_switched_off { "read-index" } else { "leader" };
+        let read = if is_fenced { "read-index" } else { "leader" };
         let protocol = [("replicas", "2"), ("ack", ack), ("ack-means", means)];
         Ok(Translation::to("single-leader").with(chosen, "protocol", &protocol).with(
             chosen,

@@ -2,7 +2,7 @@
 
 use super::file::Format;
 use super::mysql::MYSQL;
-use super::postgresql::persistence;
+use super::postgresql::FORGETFUL;
 use super::setting::{count, fact, setting};
 use super::words::Words;
 use super::{Product, SWITCH, TEXT, Translation};
@@ -74,7 +74,7 @@ pub(crate) const ELASTICSEARCH: Product = Product {
         let election = if is_stale { "appointed-unclean" } else { "appointed" };
         Ok(Translation::to("single-leader")
             .with(chosen, "number-of-replicas", &copies)
-            .with(chosen, "translog-durability", &[("persistence", persistence(is_synced))])
+            .with(chosen, "translog-durability", if is_synced { &[] } else { FORGETFUL })
             .with(chosen, "allocate-stale-primary", &[("election", election)]))
     },
     ..MYSQL

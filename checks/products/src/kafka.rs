@@ -29,7 +29,8 @@ pub(crate) const KAFKA: Product = Product {
     // As in the manual of Kafka 4.1.
     settings: &[
         setting("acks", "acks={}", "all", &["0", "1", "all"], "Which replicas a producer waits for")
-            .before("3.0", "1")
+            .also(&["request-required-acks"])
+.before("3.0", "1")
             .read_as(acks),
         setting(
             IN_SYNC,
@@ -39,8 +40,7 @@ pub(crate) const KAFKA: Product = Product {
             "With how many in-sync replicas writes go on",
         )
         .read_as(count),
-        // The command that creates a topic sets it. Brokers use default.replication.factor for topics that they create.
-        fact("replication-factor", "3", TEXT, "How many replicas a partition has")
+        setting("replication-factor", "default.replication.factor={}", "3", TEXT, "How many replicas a partition has: Kafka's own default is 1")
         .also(&["default-replication-factor"])
         .read_as(count),
         setting(
@@ -73,18 +73,22 @@ pub(crate) const KAFKA: Product = Product {
         .before("4.1", "0"),
         fact("reads", "leader", &["leader", "closest-replica"], "Where consumers fetch"),
     ],
-    safest: &[(IN_SYNC, "2"), (FLUSH, "1")],
+    safest: &[(IN_SYNC, "2")],
     not_covered: "Transactions and idempotent producers are left out.",
     named: |_| Vec::new(),
     stronger: |chosen| {
-        vec![
+        let is_alone = chosen.count("replication-factor").is_ok_and(|count| count < 2);
+        let replicate = is_alone.then(|| chosen.change("replication-factor", "3", "three brokers store each message"));
+        // Kafka's authors advise replication instead of flushing: it is the cure only where no replica is eligible.
+        let flush = chosen.is_before("4.0").then(|| chosen.change(FLUSH, "1", "each message waits for the disks"));
+        let usual = [
             chosen.change(UNCLEAN, "false", "a partition waits for a replica that was in sync"),
             chosen.change(ELIGIBLE, "1", "a broker that lost power catches up before it leads"),
             chosen.habit("reads", "leader", "fetch from the leader", "followers take no load off it"),
             chosen.change("acks", "all", "each message waits for all replicas in sync"),
             chosen.change(IN_SYNC, "2", "messages are refused while only one replica is in sync"),
-            chosen.change(FLUSH, "1", "each message waits for the disks"),
-        ]
+        ];
+        usual.into_iter().chain(replicate).chain(flush).collect()
     },
     translate: |chosen| {
         let in_sync = chosen.count(IN_SYNC)?;
@@ -114,8 +118,9 @@ pub(crate) const KAFKA: Product = Product {
             .with(chosen, ELIGIBLE, forgiving)
             .with(chosen, "reads", &[("read", read)])
             .noting(
-                !flushes && stays_out,
-                "Brokers that lose power all at once lose what none of them had flushed.",
+                !flushes && !stays_out && in_sync > 1,
+                "Kafka fences a broker that restarts: it leads again only if the in-sync set had shrunk to it. The \
+                 model leaves out that step.",
             ))
     },
 };

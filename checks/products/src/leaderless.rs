@@ -75,10 +75,16 @@ pub(crate) const CASSANDRA: Product = Product {
             "Whether the clocks of coordinators never differ",
         )
         .also(&["synchronized-clocks"]),
+        setting(
+            "commitlog-sync",
+            "commitlog_sync: {}",
+            "periodic",
+            &["periodic", "batch", "group"],
+            "Whether replicas sync their commit log before they answer: not if periodic",
+        ),
     ],
-    safest: &[(TRANSACTIONS, "all")],
-    not_covered: "Replicas sync their commit log before they answer (commitlog_sync: batch). Columns and batches are \
-                  left out.",
+    safest: &[(TRANSACTIONS, "all"), ("commitlog-sync", "batch")],
+    not_covered: "Columns and batches are left out.",
     named: |_| Vec::new(),
     stronger: |chosen| {
         vec![
@@ -87,6 +93,7 @@ pub(crate) const CASSANDRA: Product = Product {
                 "BLOCKING",
                 "a read that finds stale replicas takes longer",
             ),
+            chosen.change("commitlog-sync", "batch", "each write waits for the disks"),
             chosen.change(WRITE, "QUORUM", "writes fail while two replicas are down"),
             chosen.change(READ, "QUORUM", "reads fail while two replicas are down"),
             chosen.habit(
@@ -114,7 +121,8 @@ pub(crate) const CASSANDRA: Product = Product {
                 &[
                     ("w", homes(chosen.get(WRITE))),
                     ("versions", "wall-clock"),
-                    ("ties", "value"),
+                    // Equal timestamps are rare beside clocks that differ.
+                    ("ties", if skew.is_empty() { "author" } else { "value" }),
                     ("fallback", if hints { "counts-for-writes" } else { "nobody" }),
                 ],
             )
@@ -142,13 +150,13 @@ pub(crate) const RIAK: Product = Product {
     settings: &[setting(
         "allow-mult",
         "buckets.default.allow_mult = {}",
-        "true",
+        "false",
         SWITCH,
-        "Whether concurrent values are kept as siblings",
+        "Whether concurrent values are kept as siblings: not in the default bucket type",
     )
     .also(&["buckets-default-allow-mult"])],
-    safest: &[],
-    not_covered: "Both r and w are quorums of three replicas, without stand-ins.",
+    safest: &[("allow-mult", "true")],
+    not_covered: "Both r and w are sloppy quorums of three replicas, with one node that can stand in.",
     stronger: |chosen| vec![chosen.change("allow-mult", "true", "clients resolve siblings")],
     translate: |chosen| {
         let siblings = chosen.is_on("allow-mult");
@@ -157,7 +165,8 @@ pub(crate) const RIAK: Product = Product {
         } else {
             &[("versions", "wall-clock"), ("ties", "author"), ("write-back", "asynchronous")]
         };
-        Ok(Translation::to("leaderless").with(chosen, "allow-mult", versions))
+        let sloppy = [("replicas", "4"), ("fallback", "counts-for-reads")];
+        Ok(Translation::to("leaderless").with(chosen, "allow-mult", &[versions, &sloppy].concat()))
     },
     ..CASSANDRA
 };

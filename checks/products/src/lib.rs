@@ -4,6 +4,7 @@
 //! [`answers`] has configurations with an answer known from manuals and incident reports.
 
 pub mod answers;
+mod basis;
 mod change;
 mod drbd;
 mod elasticsearch;
@@ -15,6 +16,7 @@ mod mongodb;
 mod mysql;
 mod observed;
 mod postgresql;
+mod recipe;
 mod redis;
 mod setting;
 mod translation;
@@ -22,6 +24,7 @@ mod words;
 
 pub use change::Change;
 pub use observed::{Observation, Outcome};
+pub use recipe::{Part, Recipe};
 pub use setting::{SWITCH, Setting, TEXT, is_same};
 pub use translation::{Chosen, Translation, is_switch};
 pub use words::{Promise, Words};

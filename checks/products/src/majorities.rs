@@ -143,14 +143,23 @@ pub(crate) const JETSTREAM: Product = Product {
     words: Words { name: "NATS JetStream", follower: "server", update: "message", ..ETCD.words },
     file: ("nats-server.conf", Format::Words),
     // As in the reference of NATS 2.14.
-    settings: &[setting(
-        "sync-interval",
-        "sync_interval: {}",
-        "2m",
-        TEXT,
-        "How often the disk is synced, or always",
-    )
-    .read_as(interval)],
+    settings: &[
+        setting(
+            "allow-direct",
+            "allow_direct: {}",
+            "false",
+            SWITCH,
+            "Whether followers answer direct gets",
+        ),
+        setting(
+            "sync-interval",
+            "sync_interval: {}",
+            "2m",
+            TEXT,
+            "How often the disk is synced, or always",
+        )
+        .read_as(interval),
+    ],
     safest: &[("sync-interval", "always")],
     not_covered: "Consumers and their acknowledgements are left out. So is a defect that NATS 2.9.10 shows: a killed \
                   leader comes back with a message that no other server has, and the acknowledged one in its place is \
@@ -161,7 +170,8 @@ pub(crate) const JETSTREAM: Product = Product {
     translate: |chosen| {
         let is_synced = chosen.get("sync-interval") == "always";
         // A leader answers a reader without asking the others.
-        Ok(majorities(chosen, "sync-interval", "leader").with(
+        let read = if chosen.is_on("allow-direct") { "follower" } else { "leader" };
+        Ok(majorities(chosen, "allow-direct", read).with(
             chosen,
             "sync-interval",
             &[("persistence", persistence(is_synced))],
@@ -173,36 +183,50 @@ pub(crate) const JETSTREAM: Product = Product {
 pub(crate) const RABBITMQ: Product = Product {
     name: "rabbitmq",
     aliases: &["rabbit", "quorum-queues"],
-    title: "RabbitMQ, quorum queues of three members",
+    title: "RabbitMQ",
     words: Words { name: "RabbitMQ", update: "message", ..ETCD.words },
     file: ("rabbitmq.conf", Format::Assignments),
     settings: &[
         fact(
             "publisher-confirms",
-            "true",
+            "false",
             SWITCH,
             "Whether publishers wait for confirms: without them, nothing is acknowledged",
         ),
         // Servers make classic queues, unless clients or default_queue_type ask for another type.
-        fact(
+        setting(
             "queue-type",
-            "quorum",
-            &["quorum"],
-            "The type of the queue: classic queues and streams are left out",
+            "default_queue_type = {}",
+            "classic",
+            &["classic", "quorum"],
+            "The type of the queue: a classic one has a single replica",
         )
         .also(&["default-queue-type", "x-queue-type"]),
     ],
-    safest: &[],
-    not_covered: "Consumers, their acknowledgements and classic queues are left out.",
+    safest: &[("publisher-confirms", "true"), ("queue-type", "quorum")],
+    not_covered: "Consumers, their acknowledgements, streams and mirrored queues are left out.",
     stronger: |chosen| {
-        vec![chosen.habit(
-            "publisher-confirms",
-            "true",
-            "turn on publisher confirms (confirm.select), and wait for them",
-            "publishing waits for a majority",
-        )]
+        vec![
+            chosen.change("queue-type", "quorum", "existing queues have to be declared anew"),
+            chosen.habit(
+                "publisher-confirms",
+                "true",
+                "turn on publisher confirms (confirm.select), and wait for them",
+                "publishing waits for a majority",
+            ),
+        ]
     },
     translate: |chosen| {
+        if chosen.get("queue-type") == "classic" {
+            let alone = [
+                ("replicas", "1"),
+                ("election", "never"),
+                ("ack", "async"),
+                ("read", "leader"),
+                ("persistence", "lazy"),
+            ];
+            return Ok(Translation::to("single-leader").with(chosen, "queue-type", &alone));
+        }
         let ack = if chosen.is_on("publisher-confirms") { "majority" } else { "async" };
         let means =
             [("replicas", "3"), ("election", "majority"), ("read", "read-index"), ("ack", ack)];

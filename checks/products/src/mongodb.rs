@@ -39,8 +39,9 @@ pub(crate) const MONGODB: Product = Product {
             "Which writes a read may see",
         )
         .also(&["default-read-concern", "read-concern-level"]),
-        fact(
+        setting(
             "read-preference",
+            "readPreference: {}",
             "primary",
             &["primary", "primaryPreferred", "secondary", "secondaryPreferred", "nearest"],
             "Which members answer reads",
@@ -53,14 +54,35 @@ pub(crate) const MONGODB: Product = Product {
             SWITCH,
             "Whether a majority has journaled what is acknowledged",
         )
-        .also(&["j", "journal", "journal-enabled"]),
+        .also(&["journal-enabled"]),
+        setting(
+            "j",
+            "j: {}",
+            "false",
+            SWITCH,
+            "Whether a write with a numeric w waits for journals",
+        )
+        .also(&["journal"]),
+        fact(
+            "arbiter",
+            "false",
+            SWITCH,
+            "Whether one of three members is an arbiter, which makes w: 1 the default",
+        )
+        .also(&["arbiter-only", "arbiter-enabled"]),
     ],
     safest: &[("read-concern", "linearizable")],
-    not_covered: "Every member holds data and votes: there are no arbiters.",
+    not_covered: "The replica set has three voting members, and no shards.",
     named: |_| Vec::new(),
     stronger: |chosen| {
         let cost = "each write waits for the journals of a majority";
         vec![
+            chosen.habit(
+                "arbiter",
+                "false",
+                "replace the arbiter by a member with data",
+                "a third copy",
+            ),
             chosen.change(JOURNALED, "true", cost),
             chosen.habit(
                 "read-preference",
@@ -73,21 +95,25 @@ pub(crate) const MONGODB: Product = Product {
         ]
     },
     translate: |chosen| {
-        let ack = match chosen.get("w") {
+        let w = if chosen.is_on("arbiter") && !chosen.is_said("w") { "1" } else { chosen.get("w") };
+        let ack = match w {
             "majority" => "majority".to_owned(),
-            "1" => "async".to_owned(),
+            "0" | "1" => "async".to_owned(),
             count => {
                 let count: u8 = count.parse().map_err(|_| format!("--w {count}: no number"))?;
                 format!("k={}", count.saturating_sub(1))
             }
         };
-        let journaled = chosen.is_on(JOURNALED);
+        let journaled = chosen.is_on("j") || w == "majority" && chosen.is_on(JOURNALED);
+        // Three members keep a write in memory through one power failure.
+        let failures: &[_] = if w == "3" && !journaled { &[("unclean-crashes", "2")] } else { &[] };
         let concern = chosen.get("read-concern");
         let primary = chosen.get("read-preference") == "primary";
         let read = match (primary, concern) {
-            (false, _) if chosen.is_on("causal-consistency") => "token",
-            (false, _) => "follower",
             (true, "linearizable") => "read-index",
+            // A session reads its own writes only if both concerns are majority.
+            (_, "majority") if w == "majority" && chosen.is_on("causal-consistency") => "token",
+            (false, _) => "follower",
             (true, _) => "leader",
         };
         let shows_early = matches!(concern, "local" | "available");
@@ -100,6 +126,11 @@ pub(crate) const MONGODB: Product = Product {
                     ("ack-means", if journaled { "flushed" } else { "received" }),
                     ("persistence", persistence(journaled)),
                 ],
+            )
+            .with(chosen, "j", failures)
+            .noting(
+                w == "0",
+                "With w: 0, no write is acknowledged. Here a sent write counts as with w: 1.",
             )
             .with(chosen, "read-preference", &[("read", read)])
             .with(
@@ -115,6 +146,6 @@ fn members(_: &Setting, value: &str) -> Result<String, String> {
     if value.eq_ignore_ascii_case("majority") {
         return Ok("majority".to_owned());
     }
-    let count = value.parse::<u8>().ok().filter(|count| (1..=3).contains(count));
-    count.map(|count| count.to_string()).ok_or_else(|| "majority, or 1, 2 or 3 members".to_owned())
+    let count = value.parse::<u8>().ok().filter(|count| *count <= 3);
+    count.map(|count| count.to_string()).ok_or_else(|| "majority, or 0 to 3 members".to_owned())
 }

@@ -13,6 +13,10 @@ const COUNT: &str = "rpl-semi-sync-source-wait-for-replica-count";
 const WAIT_POINT: &str = "rpl-semi-sync-source-wait-point";
 const RELAY_LOG: &str = "sync-relay-log";
 const BINARY_LOG: &str = "sync-binlog";
+const ALONE: &str = "rpl-semi-sync-source-wait-no-replica";
+const RECOVERY: &str = "relay-log-recovery";
+const GTID: &str = "master-use-gtid";
+const SPLIT: &str = "pc-ignore-sb";
 const COMMITS: &str = "innodb-flush-log-at-trx-commit";
 
 /// Waiting for longer than this is waiting for ever: an operator notices first.
@@ -31,6 +35,23 @@ const SYNC_RELAY_LOG: Setting = setting(
     "After how many events a replica syncs its relay log: only 1 syncs before it acknowledges",
 )
 .read_as(number);
+
+const WAITS_ALONE: Setting = setting(
+    ALONE,
+    "rpl_semi_sync_source_wait_no_replica = {}",
+    "ON",
+    &["OFF", "ON"],
+    "Whether a commit waits while no replica is connected",
+)
+.also(&["rpl-semi-sync-master-wait-no-slave"]);
+
+const RELAY_LOG_RECOVERY: Setting = setting(
+    RECOVERY,
+    "relay_log_recovery = {}",
+    "OFF",
+    &["OFF", "ON"],
+    "Whether a replica drops its relay log when it restarts",
+);
 
 /// Whether commits are synced.
 pub(crate) const FLUSH_COMMITS: Setting = setting(
@@ -99,6 +120,8 @@ pub(crate) const MYSQL: Product = Product {
         .also(&["rpl-semi-sync-master-wait-for-slave-count"])
         .read_as(count),
         SYNC_RELAY_LOG,
+        WAITS_ALONE,
+        RELAY_LOG_RECOVERY,
         sync_binlog("1").before("5.7.7", "0"),
         FLUSH_COMMITS,
         REPLICAS,
@@ -133,6 +156,14 @@ pub(crate) const MARIADB: Product = Product {
         )
         .also(&["rpl-semi-sync-master-wait-point"]),
         SYNC_RELAY_LOG,
+        Setting { line: "rpl_semi_sync_master_wait_no_slave = {}", ..WAITS_ALONE },
+        RELAY_LOG_RECOVERY,
+        fact(
+            GTID,
+            "slave_pos",
+            &["slave_pos", "current_pos", "no"],
+            "MASTER_USE_GTID: with a GTID, a replica drops its relay log when it restarts",
+        ),
         sync_binlog("0"),
         FLUSH_COMMITS,
         REPLICAS,
@@ -146,6 +177,7 @@ pub(crate) const MARIADB: Product = Product {
         (WAIT_POINT, "AFTER_SYNC"),
         (RELAY_LOG, "1"),
         (BINARY_LOG, "1"),
+        (GTID, "no"),
     ],
     ..MYSQL
 };
@@ -153,13 +185,15 @@ pub(crate) const MARIADB: Product = Product {
 fn translate(chosen: &Chosen<'_>) -> Result<Translation, String> {
     let semi = chosen.is_on(ENABLED);
     let timeout = match chosen.get(TIMEOUT) {
+        _ if !chosen.is_on(ALONE) => "degrade",
         // A source that restarts shows commits that were still waiting.
         timeout if timeout.parse().is_ok_and(|timeout: u64| timeout < A_DAY) => "degrade",
         _ => "expose",
     };
     let shows_early = semi && chosen.get(WAIT_POINT) == "AFTER_COMMIT";
     let is_synced = chosen.get(BINARY_LOG) == "1" && chosen.get(COMMITS) == "1";
-    let is_logged = chosen.get(RELAY_LOG) == "1";
+    let is_dropped = chosen.is_on(RECOVERY) || chosen.has(GTID) && chosen.get(GTID) != "no";
+    let is_logged = chosen.get(RELAY_LOG) == "1" && !is_dropped;
     let rejoins_as_it_is = chosen.get("old-source-rejoins") == "as-it-is";
     // MariaDB waits for one replica.
     let count = if chosen.has(COUNT) { chosen.count(COUNT)?.max(1) } else { 1 };
@@ -182,6 +216,10 @@ fn translate(chosen: &Chosen<'_>) -> Result<Translation, String> {
             chosen,
             "old-source-rejoins",
             &[("truncation", if rejoins_as_it_is { "never" } else { "epoch" })],
+        )
+        .noting(
+            semi && is_dropped,
+            "A replica drops its relay log when it restarts, also without a power failure.",
         ))
 }
 
@@ -198,7 +236,14 @@ fn stronger(chosen: &Chosen<'_>) -> Vec<Change> {
         chosen.change(COMMITS, "1", "each commit waits for the disk"),
         chosen.change(BINARY_LOG, "1", "each commit waits for the disk"),
         chosen.change(RELAY_LOG, "1", "each commit waits for the disk of a replica"),
+        chosen.change(RECOVERY, "OFF", "a damaged relay log needs an operator"),
+        chosen.change(ALONE, "ON", "writes wait while no replica is up"),
     ];
+    if chosen.has(GTID) {
+        let cost =
+            "replicas follow by file and position, and may repeat a transaction after a crash";
+        changes.push(chosen.habit(GTID, "no", "MASTER_USE_GTID=no", cost));
+    }
     if chosen.count("replicas").is_ok_and(|replicas| replicas > 1) {
         changes.push(chosen.habit(
             "failover",
@@ -283,6 +328,7 @@ pub(crate) const GALERA: Product = Product {
         )
         .also(&["wsrep-causal-reads"])
         .read_as(bits),
+        setting(SPLIT, "pc.ignore_sb={}", "false", crate::SWITCH, "In wsrep_provider_options: whether both sides of a split accept writes"),
         FLUSH_COMMITS,
     ],
     safest: &[("wsrep-sync-wait", "1")],
@@ -290,11 +336,16 @@ pub(crate) const GALERA: Product = Product {
                   partitions, which are defects and no setting.",
     stronger: |chosen| {
         vec![
+            chosen.change(SPLIT, "false", "a node without a majority refuses writes"),
             chosen.change(COMMITS, "1", "each commit waits for the disk"),
             chosen.change("wsrep-sync-wait", "1", "each read waits until its node has caught up"),
         ]
     },
     translate: |chosen| {
+        if chosen.is_on(SPLIT) {
+            let register = [("register", "keep-winner")];
+            return Ok(Translation::to("multi-leader").with(chosen, SPLIT, &register));
+        }
         let waits = chosen.get("wsrep-sync-wait").parse().is_ok_and(|bits: u8| bits & 1 == 1);
         let is_synced = chosen.get(COMMITS) == "1";
         let snapshot = if waits { "barrier" } else { "local" };

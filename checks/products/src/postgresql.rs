@@ -2,7 +2,7 @@
 
 use super::change::Change;
 use super::file::Format;
-use super::setting::{Setting, count, fact, setting};
+use super::setting::{Setting, count, fact, setting, word};
 use super::words::Words;
 use super::{Chosen, Product, SWITCH, TEXT, Translation};
 
@@ -20,7 +20,27 @@ pub(crate) const FAILOVER: Setting = fact(
 
 /// Where clients read.
 pub(crate) const READS: Setting =
-    fact("reads", "primary", &["primary", "standby"], "Where clients read");
+    fact("reads", "primary", &["primary", "standby"], "Where clients read").read_as(
+        |setting, value| {
+            let value = match value.to_lowercase().as_str() {
+                "replica" | "secondary" | "slave" | "follower" => "standby",
+                "source" | "master" | "leader" => "primary",
+                _ => value,
+            };
+            word(setting, value)
+        },
+    );
+
+const COMMIT: Setting = setting(
+    "synchronous-commit",
+    "synchronous_commit = {}",
+    "on",
+    &["on", "off", "local", "remote_write", "remote_apply"],
+    "What a commit waits for",
+);
+
+const FSYNC: Setting =
+    setting("fsync", "fsync = {}", "on", &["off", "on"], "Whether servers sync their disks");
 
 pub(crate) const POSTGRESQL: Product = Product {
     name: "postgresql",
@@ -35,13 +55,7 @@ pub(crate) const POSTGRESQL: Product = Product {
     },
     file: ("postgresql.conf", Format::Assignments),
     settings: &[
-        setting(
-            "synchronous-commit",
-            "synchronous_commit = {}",
-            "on",
-            &["on", "off", "local", "remote_write", "remote_apply"],
-            "What a commit waits for",
-        ),
+        COMMIT,
         setting(
             NAMES,
             "synchronous_standby_names = '{}'",
@@ -50,7 +64,7 @@ pub(crate) const POSTGRESQL: Product = Product {
             "Which standbys a commit waits for, such as 'ANY 1 (a, b)'",
         )
         .read_as(standby_names),
-        setting("fsync", "fsync = {}", "on", &["off", "on"], "Whether servers sync their disks"),
+        FSYNC,
         fact("standbys", "1", TEXT, "How many standbys there are, at least those that are named")
             .read_as(count),
         FAILOVER,
@@ -59,7 +73,7 @@ pub(crate) const POSTGRESQL: Product = Product {
             "cancelled-waits",
             "false",
             SWITCH,
-            "Whether a commit that waits is cancelled. It is shown then, as after a restart of the primary",
+            "Whether a commit that waits is cancelled: its client is told of success, with a warning",
         ),
     ],
     safest: &[(NAMES, "FIRST 1 (a)")],
@@ -82,14 +96,15 @@ pub(crate) const POSTGRESQL: Product = Product {
             _ => "flushed",
         };
         let is_synced = level != "off" && chosen.is_on("fsync");
+        // A primary that restarts shows commits that were still waiting.
+        let timeout = match (waits, chosen.is_on("cancelled-waits")) {
+            (false, _) => "block",
+            (true, false) => "expose",
+            (true, true) => "degrade",
+        };
         Ok(Translation::to(SINGLE)
             .with(chosen, "standbys", &[("replicas", &replicas.to_string())])
-            // A primary that restarts shows commits that were still waiting, as if their wait had been cancelled.
-            .with(
-                chosen,
-                NAMES,
-                &[("ack", &rule), ("ack-timeout", if waits { "expose" } else { "block" })],
-            )
+.with(chosen, NAMES, &[("ack", &rule), ("ack-timeout", timeout)])
             .with(
                 chosen,
                 "synchronous-commit",
@@ -114,6 +129,12 @@ fn stronger(chosen: &Chosen<'_>) -> Vec<Change> {
         chosen.change("fsync", "on", "commits wait for the disk"),
         chosen.change("synchronous-commit", "on", "commits wait for the disks of the standbys"),
         chosen.habit("reads", "primary", "read from the primary", "standbys take no load off it"),
+        chosen.habit(
+            "cancelled-waits",
+            "false",
+            "never cancel a commit, or treat its warning as an error",
+            "clients wait longer",
+        ),
     ];
     if standbys > 1 && quorum == 0 {
         let value = format!("ANY 1 ({list})");
@@ -124,7 +145,7 @@ fn stronger(chosen: &Chosen<'_>) -> Vec<Change> {
         changes.push(chosen.habit(
             "failover",
             "most-advanced-of-all",
-            "ask all standbys for pg_last_wal_receive_lsn(), and promote the one with the highest",
+            "detach all standbys, and promote the one that has replayed most",
             "no failover while one of them does not answer",
         ));
     }
@@ -192,6 +213,10 @@ pub(crate) const fn persistence(is_synced: bool) -> &'static str {
     if is_synced { "before-ack" } else { "lazy" }
 }
 
+/// Replicas that acknowledge before they sync, and count as in sync after a power failure.
+pub(crate) const FORGETFUL: &[(&str, &str)] =
+    &[("persistence", "lazy"), ("without", "unclean-leaves-in-sync")];
+
 pub(crate) const PATRONI: Product = Product {
     name: "patroni",
     aliases: &[],
@@ -213,6 +238,8 @@ pub(crate) const PATRONI: Product = Product {
             SWITCH,
             "Whether writes stop without a standby",
         ),
+        Setting { line: "synchronous_commit: {}", ..COMMIT },
+        Setting { line: "fsync: {}", ..FSYNC },
         fact(
             "manual-failover",
             "false",
@@ -231,6 +258,10 @@ pub(crate) const PATRONI: Product = Product {
             "use `patronictl switchover`, or fail over to the synchronous standby only",
             "no failover by hand while that standby is down",
         )];
+        changes.push(chosen.change("fsync", "on", "commits wait for the disk"));
+        if chosen.get("synchronous-commit") != "remote_apply" {
+            changes.push(chosen.change("synchronous-commit", "on", "commits wait for the disks"));
+        }
         if chosen.get("synchronous-mode") == "false" {
             let cost = "each write waits for a standby, if one is up";
             changes.push(chosen.change("synchronous-mode", "true", cost));
@@ -241,7 +272,12 @@ pub(crate) const PATRONI: Product = Product {
     },
     translate: |chosen| {
         let is_synchronous = chosen.get("synchronous-mode") != "false";
-        let ack = match (is_synchronous, chosen.is_on("synchronous-mode-strict")) {
+        let level = chosen.get("synchronous-commit");
+        let waits = is_synchronous && !matches!(level, "off" | "local");
+        // A standby that restarts stays the synchronous one, whatever it has lost.
+        let is_synced = !matches!(level, "off" | "remote_write") && chosen.is_on("fsync");
+        let disks: &[_] = if is_synced { &[] } else { FORGETFUL };
+        let ack = match (waits, chosen.is_on("synchronous-mode-strict")) {
             (false, _) => "async",
             (true, false) => "in-sync=1",
             (true, true) => "in-sync=2",
@@ -259,6 +295,7 @@ pub(crate) const PATRONI: Product = Product {
                 &[("replicas", "3"), ("eviction", eviction), ("read", "leader")],
             )
             .with(chosen, "synchronous-mode-strict", &[("ack", ack)])
+            .with(chosen, "synchronous-commit", disks)
             .with(chosen, "manual-failover", &[("election", election)]))
     },
 };

@@ -6,6 +6,8 @@ use super::setting::{count, fact, setting};
 use super::words::Words;
 use super::{Product, TEXT, Translation};
 
+const REWRITE: &str = "no-appendfsync-on-rewrite";
+
 pub(crate) const REDIS: Product = Product {
     name: "redis",
     aliases: &["valkey", "sentinel", "keydb", "redis-cluster"],
@@ -34,6 +36,27 @@ pub(crate) const REDIS: Product = Product {
             "When the log reaches the disk",
         ),
         fact("wait", "0", TEXT, "For how many replicas each write waits with WAIT").read_as(count),
+        fact(
+            "waitaof",
+            "0",
+            TEXT,
+            "For the disks of how many replicas each write waits with WAITAOF, since 7.2",
+        )
+        .read_as(count),
+        setting(
+            REWRITE,
+            "no-appendfsync-on-rewrite {}",
+            "no",
+            &["no", "yes"],
+            "Whether servers stop syncing while they save or rewrite",
+        ),
+        setting(
+            "cluster-enabled",
+            "cluster-enabled {}",
+            "no",
+            &["no", "yes"],
+            "Whether this is Redis Cluster, of which no promise is decided to hold",
+        ),
         setting(
             "min-replicas-to-write",
             "min-replicas-to-write {}",
@@ -47,7 +70,7 @@ pub(crate) const REDIS: Product = Product {
             .read_as(count),
         READS,
     ],
-    safest: &[("appendonly", "yes"), ("appendfsync", "always"), ("wait", "2")],
+    safest: &[("appendonly", "yes"), ("appendfsync", "always"), ("waitaof", "2")],
     not_covered: "WAIT returns a number, also after its timeout. Here a client takes no answer for an error.",
     named: |_| Vec::new(),
     stronger: |chosen| {
@@ -61,27 +84,36 @@ pub(crate) const REDIS: Product = Product {
             ),
             chosen.change("appendonly", "yes", "a log beside the snapshots"),
             chosen.change("appendfsync", "always", "each write waits for the disk"),
+            chosen.change(REWRITE, "no", "writes are slower during a rewrite"),
             chosen.habit(
-                "wait",
+                "waitaof",
                 &replicas,
-                &format!("WAIT {replicas} 0 after each write"),
+                &format!("WAITAOF 1 {replicas} 0 after each write (since Redis 7.2)"),
                 "writes wait while a replica is down",
             ),
         ]
     },
     translate: |chosen| {
         let replicas = chosen.count("replicas")?.saturating_add(1);
-        let ack = match chosen.count("wait")? {
+        let (wait, on_disk) = (chosen.count("wait")?, chosen.count("waitaof")?);
+        let ack = match if on_disk > 0 { on_disk } else { wait } {
             0 => "async".to_owned(),
             count => format!("k={count}"),
         };
         let persistence = match (chosen.is_on("appendonly"), chosen.get("appendfsync")) {
             (false, _) => "nothing",
-            (true, "always") => "before-ack",
+            (true, "always") if !chosen.is_on(REWRITE) => "before-ack",
             (true, _) => "lazy",
         };
-        let means = if persistence == "before-ack" { "flushed" } else { "received" };
-        let election = if replicas == 1 { "never" } else { "best-reachable" };
+        // After a full sync, a replica answers WAIT before it has a log on its disk.
+        let is_early = persistence == "before-ack" && wait > 0 && on_disk == 0;
+        let means = if persistence == "before-ack" && !is_early { "flushed" } else { "received" };
+        let election = match replicas {
+            1 => "never",
+            // All replicas may have lost the same write, so comparing them does not help.
+            _ if is_early => "anyone",
+            _ => "best-reachable",
+        };
         let count = replicas.to_string();
         let translation = Translation::to("single-leader")
             .with(chosen, "replicas", &[("replicas", &count), ("election", election)])
@@ -89,7 +121,11 @@ pub(crate) const REDIS: Product = Product {
             .with(chosen, "wait", &[("ack", &ack), ("visibility", "appended")])
             .with(chosen, "appendonly", &[("persistence", persistence)])
             .with(chosen, "appendfsync", &[("ack-means", means)])
-            .with(chosen, "reads", reads(chosen.get("reads")));
+            .with(chosen, "reads", reads(chosen.get("reads")))
+            .noting(
+                is_early,
+                "Just after a full sync, replicas answer WAIT before they have a log on disk.",
+            );
         Ok(match chosen.count("min-replicas-to-write")? {
             0 => translation,
             _ => translation.with(chosen, "min-replicas-to-write", &[("lag-limit", "1")]),

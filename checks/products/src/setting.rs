@@ -89,8 +89,9 @@ impl Setting {
     }
 }
 
-/// The numbers of a release, such as 4 and 2 of `4.2`.
-fn numbers(release: &str) -> Vec<u32> {
+/// The numbers of a release, such as 4 and 2 of `4.2` or of `mongodb-4.2`.
+pub(crate) fn numbers(release: &str) -> Vec<u32> {
+    let release = release.trim_start_matches(|letter: char| !letter.is_ascii_digit());
     release.split('.').map_while(|number| number.parse().ok()).collect()
 }
 
@@ -105,7 +106,7 @@ pub fn is_same(one: &str, other: &str) -> bool {
 }
 
 /// What a switch is set to, if `value` is one of the words for it.
-fn switched(value: &str) -> Option<bool> {
+pub(crate) fn switched(value: &str) -> Option<bool> {
     match value.to_lowercase().as_str() {
         "on" | "true" | "yes" | "1" | "t" | "y" | "enabled" | "enable" => Some(true),
         "off" | "false" | "no" | "0" | "f" | "n" | "disabled" | "disable" => Some(false),

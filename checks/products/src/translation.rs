@@ -10,12 +10,25 @@ use super::{Product, SWITCH};
 pub struct Chosen<'a> {
     pub(crate) product: &'a Product,
     said: BTreeMap<String, String>,
+    /// Empty if it is not known.
+    pub(crate) release: String,
 }
 
 impl<'a> Chosen<'a> {
     /// The default settings of `product`, replaced by those in `said`. Of several values, the last one counts.
     pub fn new(product: &'a Product, said: impl IntoIterator<Item = (String, String)>) -> Self {
-        Self { product, said: said.into_iter().collect() }
+        Self { product, said: said.into_iter().collect(), release: String::new() }
+    }
+
+    /// The same settings in `release`, whose defaults count for those that were not given.
+    #[must_use]
+    pub fn in_release(mut self, release: &str) -> Self {
+        for setting in self.product.settings {
+            if let Some(usual) = setting.usual_in(release) {
+                self.said.entry(setting.name.to_owned()).or_insert_with(|| usual.to_owned());
+            }
+        }
+        Self { release: release.to_owned(), ..self }
     }
 
     /// The same settings, replaced by those in `said`.

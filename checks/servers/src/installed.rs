@@ -1,12 +1,17 @@
 //! The defaults and valid values of an installed server, beside those in the table of products.
 
-use holdfast_products::{Chosen, find};
+use holdfast_products::file::{Statement, statements};
+use holdfast_products::{Setting, find};
 
-use super::{engine, start};
+use super::{engine, plain, start};
 use holdfast_family::error::Failure;
 
 /// NATS does not tell how often it syncs, and older releases cannot be told. Patroni tells only what was set.
 const SILENT: [&str; 2] = ["nats", "patroni"];
+
+/// Settings of clients, and those that a running server does not tell or change.
+const UNTOLD: [&str; 6] =
+    ["cluster-enabled", "relay-log-recovery", "pc-ignore-sb", "queue-type", "j", "read-preference"];
 
 /// The version of the installed server called `name`, and each difference between it and the table. `None` if none is
 /// installed, or if it cannot be asked for its settings.
@@ -19,11 +24,19 @@ pub fn differences(name: &str) -> Result<Option<(String, Vec<String>)>, Failure>
     if SILENT.contains(&engine.name) || (engine.look)().is_err() {
         return Ok(None);
     }
-    let server = start(engine, &Chosen::new(product, []), &[String::new()])?;
+    let server = start(engine, &plain(product), &[String::new()])?;
     let mut differences = Vec::new();
-    for setting in product.settings.iter().filter(|setting| !setting.line.is_empty()) {
+    let is_told = |setting: &&Setting| !setting.line.is_empty() && !UNTOLD.contains(&setting.name);
+    for setting in product.settings.iter().filter(is_told) {
         let end = setting.line.find([' ', '=', ':']).unwrap_or(setting.line.len());
         let name = &setting.line[..end];
+        // MySQL has these variables only with its plugins.
+        if engine.name == "mysql"
+            && name.starts_with("rpl_semi_sync")
+            && server.value(name).is_none()
+        {
+            continue;
+        }
         let usual = server.value(name).and_then(|value| (setting.read)(setting, &value).ok());
         if usual.as_deref() != Some(setting.usual) {
             differences.push(format!("{name} is {usual:?} by default, not {}", setting.usual));
@@ -32,6 +45,11 @@ pub fn differences(name: &str) -> Result<Option<(String, Vec<String>)>, Failure>
             if !server.accepts(&line) {
                 differences.push(format!("{line}: is refused"));
             }
+        }
+    }
+    for statement in statements(product, &server.listing()).map_err(Failure::Usage)? {
+        if let Statement::NotUnderstood(_, name) = statement {
+            differences.push(format!("{name} is not classified"));
         }
     }
     Ok(Some((server.version(), differences)))

@@ -35,7 +35,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use holdfast_contract::vocabulary::{Key, Operation, Value};
-use holdfast_products::{Chosen, Outcome, Product, is_same};
+use holdfast_products::{Chosen, Outcome, Product, Recipe, is_same};
 
 pub use counterexample::Search;
 use counterexample::{Counterexample, MULTI_LEADER};
@@ -98,6 +98,16 @@ trait Servers {
     }
     /// Makes a server a follower of `leader`.
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure>;
+    /// Lets a follower log writes without applying them, until it restarts.
+    fn delay(&mut self, _id: usize) {}
+    /// The settings and steps of the lab that are in no recipe.
+    fn additions(&self) -> String {
+        String::new()
+    }
+    /// All settings of the first server, as its client prints them.
+    fn listing(&self) -> String {
+        String::new()
+    }
     /// The default value of a setting, if the server tells it.
     fn value(&self, _name: &str) -> Option<String> {
         None
@@ -185,7 +195,11 @@ fn survive(
     let mut servers = start(engine, chosen, &names)?;
     introduce(&*servers, chosen, &names, out)?;
     let confirmed = translation.pairs().any(|pair| pair == ("read", "read-index"));
-    rounds::survive(&mut *servers, &names, confirmed, rounds, out)
+    let recipe = chosen.recipe();
+    if let Some(recipe) = &recipe {
+        writeln!(out, "The recipe:\n{recipe}The lab adds: {}.\n", servers.additions())?;
+    }
+    rounds::survive(&mut *servers, &names, (confirmed, recipe.is_some()), rounds, out)
 }
 
 /// Performs a counterexample on servers. Returns what clients saw of it.
@@ -255,6 +269,17 @@ fn start(
     let followers = names.iter().skip(1).filter_map(|name| name.split_once(' '));
     let followers: Vec<_> = followers.map(|(_, name)| name.to_owned()).collect();
     (engine.start)(chosen, &followers)
+}
+
+/// The usual settings of `product`, or the nearest that its servers can be started with.
+fn plain(product: &'static Product) -> Chosen<'static> {
+    let said = if product.name == "rabbitmq" { product.safest } else { &[] };
+    Chosen::new(product, said.iter().map(|(name, value)| ((*name).into(), (*value).into())))
+}
+
+/// The recipe of a product that has one.
+fn recipe(chosen: &Chosen<'_>) -> Recipe {
+    chosen.recipe().unwrap_or_default()
 }
 
 /// How the servers called `name` are started, or else those of `product`.

@@ -53,6 +53,7 @@ impl MongoDb {
         let network = network.map_err(Failure::while_doing("starting relays"))?;
         let write = chosen.get("w");
         let write = if write == "majority" { "'majority'" } else { write }.to_owned();
+        let write = if chosen.is_on("j") { format!("{write}, j: true") } else { write };
         let concerns = (write, chosen.get("read-concern").to_owned());
         let shells = RefCell::default();
         let mut all = Self { machine, server, client, shells, ports, network, concerns };

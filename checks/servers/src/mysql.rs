@@ -7,12 +7,12 @@ use std::process::{Command, Output};
 use std::time::Duration;
 
 use holdfast_contract::vocabulary::Operation;
-use holdfast_products::Chosen;
+use holdfast_products::{Chosen, Part, Recipe};
 
-use super::Servers;
 use super::machine::{Machine, free_port, until};
 use super::relay::Relay;
 use super::variant::{EMPTY, Variant, statement};
+use super::{Servers, recipe};
 use holdfast_family::error::Failure;
 
 /// A source with its replicas.
@@ -26,8 +26,9 @@ pub(super) struct MySql {
     numbers: Vec<usize>,
     /// The connection of each replica to its source.
     relays: BTreeMap<usize, Relay>,
-    /// The settings of a source.
-    settings: Vec<String>,
+    recipe: Recipe,
+    /// Whether the most advanced replica is promoted.
+    compares: bool,
     /// How long a source waits for a replica, if it goes on alone then.
     patience: Option<Duration>,
 }
@@ -50,7 +51,8 @@ impl MySql {
             ports: Vec::new(),
             numbers: vec![0; 1 + replicas],
             relays: BTreeMap::new(),
-            settings: chosen.lines(),
+            recipe: recipe(chosen),
+            compares: chosen.get("failover").starts_with("most-advanced"),
             patience: patience.ok().filter(|time| *time < Duration::from_mins(1)),
         };
         variant.prepare(&all.machine, &all.server)?;
@@ -89,35 +91,38 @@ impl MySql {
     }
 
     /// Writes the configuration of a server.
-    fn configure(&self, id: usize, more: &[String]) -> Result<(), Failure> {
+    fn configure(&self, id: usize, more: &[&str]) -> Result<(), Failure> {
         let folder = self.machine.folder.display();
         let (port, server) = (self.ports[id], self.numbers[id]);
         let text = format!(
             "[mysqld]\ndatadir = {folder}/{id}\nport = {port}\nbind-address = 127.0.0.1\n\
-             socket = {folder}/{id}.sock\npid-file = {folder}/{id}.pid\nserver-id = {server}\nlog-bin = binlog\n\
+             socket = {folder}/{id}.sock\npid-file = {folder}/{id}.pid\nserver-id = {server}\n\
              init-file = {folder}/account.sql\nskip-name-resolve\ninnodb-buffer-pool-size = 16M\n\
              max-connections = 20\n{}\n{}\n",
-            self.variant.replication,
-            more.join("\n")
+            self.variant.small,
+            self.recipe
+                .lines(Part::Server)
+                .chain(more.iter().copied())
+                .collect::<Vec<_>>()
+                .join("\n")
         );
         let file = self.machine.folder.join(format!("{id}.cnf"));
         fs::write(&file, text).map_err(Failure::while_doing(format!("writing {}", file.display())))
     }
 
-    /// Gives a source its settings.
+    /// Gives a source the settings that are its alone.
     fn lead(&self, id: usize) -> Result<(), Failure> {
-        self.configure(id, &self.settings)?;
-        for line in &self.settings {
-            self.query(id, &format!("SET GLOBAL {line}"))?;
-        }
-        Ok(())
+        let lines: Vec<_> = self.recipe.lines(Part::Leader).collect();
+        self.configure(id, &lines)?;
+        lines.iter().try_for_each(|line| self.query(id, &format!("SET GLOBAL {line}")).map(drop))
     }
 
     /// Makes a server that runs a replica of `leader`, and waits until it follows.
     fn follow(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         let relay = Relay::to(self.ports[leader]);
         let relay = relay.map_err(Failure::while_doing("starting a relay"))?;
-        self.query(id, &format!("{}{}", self.variant.follow, relay.port))?;
+        let options: String = self.recipe.lines(Part::Follower).collect();
+        self.query(id, &format!("{}{}, {options}", self.variant.follow, relay.port))?;
         self.query(id, "START REPLICA")?;
         self.relays.insert(id, relay);
         if until(|| self.has_received(id, leader) && self.has_applied(id)) {
@@ -223,21 +228,53 @@ impl Servers for MySql {
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
-        self.query(id, "STOP REPLICA IO_THREAD")?;
-        self.query(id, "START REPLICA SQL_THREAD")?;
-        until(|| self.has_applied(id));
-        let sql = "STOP REPLICA; RESET REPLICA ALL;";
-        self.query(id, sql)?;
+        let sql: String = self.recipe.lines(Part::Promote).collect();
+        self.query(id, &sql)?;
         self.relays.remove(&id);
-        Ok(sql.to_owned())
+        self.lead(id)?;
+        Ok(sql)
+    }
+
+    fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
+        let mut positions = Vec::new();
+        for &id in self.relays.keys() {
+            self.recipe.lines(Part::Detach).try_for_each(|sql| self.query(id, sql).map(drop))?;
+            // Ends the delay that the lab has made.
+            self.query(id, "START REPLICA SQL_THREAD")?;
+            let state = || {
+                self.status(id, "Slave_SQL_Running_State")
+                    .or_else(|| self.status(id, "Replica_SQL_Running_State"))
+            };
+            until(|| state().is_some_and(|state| state.contains("has read all relay log")));
+            let position =
+                self.status(id, "Exec_Source_Log_Pos").and_then(|at| at.parse::<u64>().ok());
+            positions.push((self.status(id, "Relay_Source_Log_File"), position, id == wanted, id));
+        }
+        let best = positions.into_iter().max().filter(|_| self.compares);
+        Ok(best.map_or(wanted, |(.., id)| id))
+    }
+
+    fn delay(&mut self, id: usize) {
+        // ignored: a replica that does not answer applies nothing either.
+        let _ = self.query(id, "STOP REPLICA SQL_THREAD");
+    }
+
+    fn additions(&self) -> String {
+        let small = self.variant.small.replace('\n', ", ");
+        format!(
+            "paths, server ids, small buffers, {small}; relays between the servers. A copy replays the whole binary log"
+        )
+    }
+
+    fn listing(&self) -> String {
+        self.query(0, "SHOW VARIABLES").unwrap_or_default()
     }
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         self.machine.kill(id);
         self.copy(id)?;
         self.run(id)?;
-        self.follow(id, leader)?;
-        self.lead(leader)
+        self.follow(id, leader)
     }
 
     fn value(&self, name: &str) -> Option<String> {

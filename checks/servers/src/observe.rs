@@ -8,7 +8,7 @@ use holdfast_products::{Chosen, Observation, Outcome, Product, Promise, find, is
 
 use super::counterexample::MULTI_LEADER;
 use super::engines::{ENGINES, Engine};
-use super::{Search, counterexample, names, perform, start, survive};
+use super::{Search, counterexample, names, perform, plain, start, survive};
 use holdfast_family::error::Failure;
 use holdfast_family::verdict::Status;
 
@@ -69,12 +69,13 @@ fn observe(
     seen: &mut BTreeSet<String>,
     rows: &mut Vec<Observation>,
 ) -> Result<String, Failure> {
-    let server = start(engine, &Chosen::new(product, []), &[String::new()])?.version();
+    let server = start(engine, &plain(product), &[String::new()])?.version();
     if !seen.insert(server.clone()) {
         return Ok(server);
     }
     let safest = (!product.safest.is_empty()).then_some(product.safest);
-    for said in std::iter::once(&[][..]).chain(safest) {
+    let usual = plain(product).written().is_empty().then_some(&[][..]);
+    for said in usual.into_iter().chain(safest) {
         let said = said.iter().map(|(name, value)| ((*name).into(), (*value).into()));
         let chosen = Chosen::new(product, said);
         for outcome in outcomes(engine, product, &chosen, rounds, search)? {

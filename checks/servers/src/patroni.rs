@@ -66,6 +66,12 @@ impl Patroni {
         }
         machine.start(servers, &mut server)?;
         machine.await_port(servers, store, "etcd")?;
+        if chosen.get("synchronous-commit") != "on" || !chosen.is_on("fsync") {
+            return Err(Failure::Usage(
+                "synchronous_commit and fsync are tried without Patroni only: reenact postgresql"
+                    .to_owned(),
+            ));
+        }
         let settings = chosen.lines();
         let mut all = Self { machine, patroni, tools, ports, store, network, settings };
         // The first one leads. The others start as its copies.

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_contract::vocabulary::Operation;
-use holdfast_products::Chosen;
+use holdfast_products::{Chosen, Part, Recipe};
 
 use super::machine::{Machine, free_port, installed, until};
 use super::relay::Relay;
-use super::{Servers, key, text};
+use super::{Servers, key, recipe, text};
 use holdfast_family::error::Failure;
 
 const MISSING: &str = "no PostgreSQL server is installed here: apt-get install postgresql, or the package of your system";
@@ -45,8 +45,8 @@ pub(super) struct PostgreSql {
     relays: BTreeMap<usize, Relay>,
     /// The name of each server as a standby.
     names: Vec<String>,
-    /// The settings of a primary.
-    settings: String,
+    primary: usize,
+    recipe: Recipe,
 }
 
 impl PostgreSql {
@@ -59,14 +59,17 @@ impl PostgreSql {
             ports: Vec::new(),
             relays: BTreeMap::new(),
             names: standbys.first().into_iter().chain(standbys).cloned().collect(),
-            settings: chosen.lines().join("\n"),
+            primary: 0,
+            recipe: recipe(chosen),
         };
         for _ in 0..=standbys.len() {
             all.ports.push(free_port()?);
         }
         let mut initdb = all.machine.command(&all.programs.join("initdb"));
         all.machine.run(initdb.args(["-D", "0", "-U", "postgres", "-A", "trust", "--no-sync"]))?;
-        all.configure(0, SMALL)?;
+        // Standbys are copies, with the same file.
+        let settings: Vec<_> = all.recipe.lines(Part::Server).collect();
+        all.configure(0, &format!("{SMALL}{}", settings.join("\n")))?;
         all.run(0)?;
         all.query(0, "CREATE TABLE store (x int, y int, z int)")?;
         all.query(0, "INSERT INTO store VALUES (NULL, NULL, NULL)")?;
@@ -79,24 +82,7 @@ impl PostgreSql {
                 all.query(id, "SELECT pg_wal_replay_pause()")?;
             }
         }
-        all.lead(0)?;
         Ok(all)
-    }
-
-    /// Gives a primary its settings.
-    fn lead(&self, id: usize) -> Result<(), Failure> {
-        // A reload has no answer: the last line shows when it is done.
-        let number = 2 + id;
-        self.configure(id, &format!("{}\ndeadlock_timeout = {number}s", self.settings))?;
-        self.query(id, "SELECT pg_reload_conf()")?;
-        let is_loaded = format!("{number}s");
-        if until(|| self.query(id, "SHOW deadlock_timeout").is_ok_and(|set| set == is_loaded)) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!(
-            "PostgreSQL refuses these settings: {}",
-            self.machine.last_words(id)
-        )))
     }
 
     /// Makes the server `id` a copy of `leader`, starts it as its standby, and waits until it follows.
@@ -112,8 +98,10 @@ impl PostgreSql {
         let mut copy = self.machine.command(&self.programs.join("pg_basebackup"));
         copy.args(["-h", "127.0.0.1", "-U", "postgres", "-R", "-c", "fast", "--no-sync"]);
         self.machine.run(copy.args(["-p", &self.ports[leader].to_string(), "-D", &folder]))?;
+        let options: String = self.recipe.lines(Part::Follower).collect();
+        let options = options.replace("NAME", &format!("''{name}''"));
         let primary = format!(
-            "primary_conninfo = 'host=127.0.0.1 port={} user=postgres application_name=''{name}'''\n",
+            "primary_conninfo = 'host=127.0.0.1 port={} user=postgres {options}'\n",
             relay.port
         );
         let auto = data.join("postgresql.auto.conf");
@@ -236,16 +224,52 @@ impl Servers for PostgreSql {
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
-        let sql = "SELECT pg_promote();";
-        self.query(id, sql)?;
+        let sql: String = self.recipe.lines(Part::Promote).collect();
+        self.query(id, &sql)?;
         self.relays.remove(&id);
-        Ok(sql.to_owned())
+        // The old primary takes the name of the promoted standby.
+        let old = std::mem::replace(&mut self.primary, id);
+        self.names.swap(old, id);
+        Ok(sql)
+    }
+
+    fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
+        let Some(position) = self.recipe.lines(Part::Compare).next() else { return Ok(wanted) };
+        let mut positions = Vec::new();
+        for &id in self.relays.keys() {
+            self.recipe.lines(Part::Detach).try_for_each(|sql| self.query(id, sql).map(drop))?;
+        }
+        for &id in self.relays.keys() {
+            let is_true = |sql| self.query(id, sql).is_ok_and(|answer| answer == "t");
+            if !until(|| self.recipe.lines(Part::Drain).all(is_true)) {
+                return Err(Failure::Usage(format!(
+                    "standby {} does not replay its log",
+                    self.names[id]
+                )));
+            }
+            positions.push((self.query(id, position)?.parse::<u64>().ok(), id == wanted, id));
+        }
+        Ok(positions.into_iter().max().map_or(wanted, |(.., id)| id))
+    }
+
+    fn delay(&mut self, id: usize) {
+        if !self.recipe.lines(Part::Server).any(|line| line.ends_with("remote_apply")) {
+            // ignored: a standby that does not answer applies nothing either.
+            let _ = self.query(id, "SELECT pg_wal_replay_pause()");
+        }
+    }
+
+    fn additions(&self) -> String {
+        format!("{}; relays between the servers", SMALL.trim_end().replace('\n', ", "))
+    }
+
+    fn listing(&self) -> String {
+        self.query(0, "SHOW ALL").unwrap_or_default()
     }
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         self.machine.kill(id);
-        self.follow(id, leader)?;
-        self.lead(leader)
+        self.follow(id, leader)
     }
 
     fn value(&self, name: &str) -> Option<String> {

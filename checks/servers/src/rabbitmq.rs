@@ -52,6 +52,11 @@ impl RabbitMq {
             let said = "the HTTP API of RabbitMQ always waits for confirms: without them, clients cannot know what is lost";
             return Err(Failure::Usage(said.to_owned()));
         }
+        if chosen.get("queue-type") != "quorum" {
+            return Err(Failure::Usage(
+                "only quorum queues are tried: default_queue_type = quorum".to_owned(),
+            ));
+        }
         let server = program()?;
         let machine = Machine::new("rabbitmq")?;
         let free = || Ok([free_port()?, free_port()?, free_port()?]);

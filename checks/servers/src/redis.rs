@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 
 use holdfast_contract::vocabulary::Operation;
-use holdfast_products::Chosen;
+use holdfast_products::{Chosen, Part, Recipe};
 
 use super::machine::{Machine, free_port, installed, until};
 use super::relay::Relay;
-use super::{Servers, key, text};
+use super::{Servers, key, recipe, text};
 use holdfast_family::error::Failure;
 
 /// The names of the programs of one of the two products.
@@ -54,8 +54,7 @@ pub(super) struct Redis {
     relays: BTreeMap<usize, Relay>,
     /// The settings of each server.
     settings: Vec<String>,
-    /// For how many replicas a client waits after a write.
-    wait: String,
+    recipe: Recipe,
 }
 
 impl Redis {
@@ -66,18 +65,26 @@ impl Redis {
         replicas: usize,
     ) -> Result<Self, Failure> {
         let (server, client) = variant.programs()?;
-        let settings = chosen.lines();
-        let settings = settings.iter().flat_map(|line| {
+        let recipe = recipe(chosen);
+        let settings = recipe.lines(Part::Server).flat_map(|line| {
             let (name, value) = line.split_once(' ').unwrap_or((line, ""));
             [format!("--{name}"), value.to_owned()]
         });
         let settings = settings.collect();
-        let (relays, ports, wait) = (BTreeMap::new(), Vec::new(), chosen.get("wait").to_owned());
+        let (relays, ports) = (BTreeMap::new(), Vec::new());
         let machine = Machine::new("redis")?;
-        let mut all = Self { machine, server, client, ports, relays, settings, wait };
+        let mut all = Self { machine, server, client, ports, relays, settings, recipe };
         for id in 0..=replicas {
             all.ports.push(free_port()?);
             all.run(id)?;
+        }
+        if chosen.get("waitaof") != "0" && all.query(0, &["COMMAND", "INFO", "WAITAOF"]).is_empty()
+        {
+            let said = format!(
+                "no server with WAITAOF is installed here: {} is older than 7.2",
+                all.version()
+            );
+            return Err(Failure::Usage(said));
         }
         for id in 1..=replicas {
             all.follow(id, 0)?;
@@ -151,10 +158,9 @@ impl Servers for Redis {
             Operation::Write { key: wanted, value } => {
                 let set = format!("SET {} {}", key(wanted), text(value));
                 // WAIT is about the writes of its own connection.
-                Some(match &*self.wait {
-                    "0" => set,
-                    count => format!("{set}\nWAIT {count} 0"),
-                })
+                Some(
+                    self.recipe.lines(Part::Client).fold(set, |set, wait| format!("{set}\n{wait}")),
+                )
             }
             _ => None,
         }
@@ -201,9 +207,18 @@ impl Servers for Redis {
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
-        self.query(id, &["REPLICAOF", "NO", "ONE"]);
+        let command: String = self.recipe.lines(Part::Promote).collect();
+        self.query(id, &command.split(' ').collect::<Vec<_>>());
         self.relays.remove(&id);
-        Ok("REPLICAOF NO ONE".to_owned())
+        Ok(command)
+    }
+
+    fn additions(&self) -> String {
+        "repl-diskless-sync-delay 0; relays between the servers. It runs no Sentinel, and sends REPLICAOF itself".to_owned()
+    }
+
+    fn listing(&self) -> String {
+        self.query(0, &["--no-raw", "CONFIG", "GET", "*"])
     }
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {

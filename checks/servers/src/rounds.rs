@@ -21,17 +21,27 @@ fn register() -> Key {
 
 /// In each round, a client writes, the leader is killed and a follower is promoted. In every third round, the last
 /// write does not reach the followers. Where reads are `confirmed` by a majority, the old leader of every second round
-/// lives on alone, and is asked after a write at the new one.
+/// lives on alone, and is asked after a write at the new one. Where servers `restart`, followers apply late and restart
+/// before the promotion in one round of four, and all servers are killed at once in another. The last leader has to
+/// accept a write.
 pub(super) fn survive(
     servers: &mut dyn Servers,
     names: &[String],
-    confirmed: bool,
+    (confirmed, restart): (bool, bool),
     rounds: usize,
     out: &mut dyn Write,
 ) -> Result<Outcome, Failure> {
     let mut run = Run::new(Stage::new(servers, names), names.len());
     for round in 1..=rounds {
+        let restarts = restart && !round.is_multiple_of(2);
+        let followers: Vec<_> = (0..names.len()).filter(|id| *id != run.leader).collect();
+        if restarts {
+            followers.iter().for_each(|id| run.stage.servers.delay(*id));
+        }
         run.write_some(round)?;
+        if restarts {
+            run.restart(&followers, round % 4 == 1)?;
+        }
         let lives_on = confirmed && round.is_multiple_of(2);
         let next = run.fail_over(lives_on)?;
         if let Some(found) = run.missed(next, round)? {
@@ -44,10 +54,11 @@ pub(super) fn survive(
             run.stage.servers.rejoin(id, next)?;
         }
         run.leader = next;
-        if round.is_multiple_of(10) && round < rounds {
-            writeln!(out, "  {round} failovers, and nothing is lost")?;
-            out.flush()?;
-        }
+        writeln!(out, "  round {round} of {rounds}: nothing is lost")?;
+        out.flush()?;
+    }
+    if !run.write(run.leader, true)? {
+        return Err(Failure::Usage("the last leader accepts no write".to_owned()));
     }
     run.judge(rounds, out)
 }
@@ -96,6 +107,19 @@ impl<'a> Run<'a> {
             self.acknowledged = self.written;
         }
         Ok(is_acknowledged)
+    }
+
+    /// The leader is killed. Its followers restart: one after the other, or after all were killed `at_once`.
+    fn restart(&mut self, followers: &[usize], at_once: bool) -> Result<(), Failure> {
+        let servers = &mut *self.stage.servers;
+        servers.kill(self.leader);
+        if at_once {
+            followers.iter().for_each(|id| servers.kill(*id));
+        }
+        followers.iter().try_for_each(|id| {
+            servers.kill(*id);
+            servers.start_again(*id)
+        })
     }
 
     /// Another server replaces the leader. Returns which.

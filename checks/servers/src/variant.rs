@@ -17,8 +17,8 @@ pub(super) struct Variant {
     server: &'static str,
     client: &'static str,
     missing: &'static str,
-    /// Settings that every server needs for replication.
-    pub(super) replication: &'static str,
+    /// Settings that keep a server small.
+    pub(super) small: &'static str,
     /// The statement that makes a server a replica, before the port of its leader.
     pub(super) follow: &'static str,
 }
@@ -28,10 +28,8 @@ pub(super) const MYSQL: Variant = Variant {
     server: "mysqld",
     client: "mysql",
     missing: "no MySQL server is installed here: install mysql-server, from your system or from conda-forge",
-    replication: "gtid-mode = ON\nenforce-gtid-consistency = ON\nplugin-load-add = semisync_source.so\n\
-                  plugin-load-add = semisync_replica.so\nrpl_semi_sync_replica_enabled = ON\nmysqlx = OFF\n\
-                  innodb-redo-log-capacity = 8M",
-    follow: "CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_USER='root', SOURCE_AUTO_POSITION=1, \
+    small: "mysqlx = OFF\ninnodb-redo-log-capacity = 8M",
+    follow: "CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_USER='root', \
              SOURCE_CONNECT_RETRY=1, GET_SOURCE_PUBLIC_KEY=1, SOURCE_PORT=",
 };
 
@@ -40,9 +38,9 @@ pub(super) const MARIADB: Variant = Variant {
     server: "mariadbd",
     client: "mariadb",
     missing: "no MariaDB server is installed here: apt-get install mariadb-server, or the package of your system",
-    replication: "log-slave-updates = ON\nrpl_semi_sync_slave_enabled = ON\ninnodb-log-file-size = 8M\n\
+    small: "innodb-log-file-size = 8M\n\
                   innodb-data-file-path = ibdata1:12M:autoextend",
-    follow: "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_USER='root', MASTER_USE_GTID=slave_pos, \
+    follow: "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_USER='root', \
              MASTER_CONNECT_RETRY=1, MASTER_PORT=",
 };
 

@@ -1,6 +1,6 @@
 //! Files with a setting a line.
 
-use super::{Format, Pair};
+use super::{Format, Item};
 
 /// The headings in `my.cnf` below which a server looks, with or without a version.
 const OF_A_SERVER: &[&str] =
@@ -32,8 +32,8 @@ pub fn pasted(line: &str) -> Option<(&str, String)> {
 }
 
 /// The names and values in `text`.
-pub(super) fn pairs(text: &str, format: Format) -> Vec<Pair> {
-    let mut pairs = Vec::new();
+pub(super) fn items(text: &str, format: Format) -> Vec<Item> {
+    let mut items = Vec::new();
     let mut is_read = true;
     for (index, line) in text.lines().enumerate() {
         let line = line.trim();
@@ -43,14 +43,24 @@ pub(super) fn pairs(text: &str, format: Format) -> Vec<Pair> {
             continue;
         }
         for part in parts(line, format) {
-            let is_sql = part.get(..6).is_some_and(|verb| verb.eq_ignore_ascii_case("alter "));
-            let pair = is_sql.then(|| pasted(part)).flatten().or_else(|| pair(part));
-            if let Some((name, value)) = pair.filter(|_| is_read) {
-                pairs.push(Pair { line: index + 1, name: name.to_owned(), value });
+            let verb = part.split(' ').next().unwrap_or_default().to_lowercase();
+            let is_sql = ["alter", "set", "config"].contains(&verb.as_str());
+            if part.starts_with("--") && part[2..].starts_with(' ')
+                || part.to_lowercase().starts_with("select pg_reload_conf()")
+            {
+                continue;
             }
+            let pair = is_sql.then(|| pasted(part)).flatten().or_else(|| pair(part));
+            items.extend(pair.filter(|(name, _)| is_read || name.starts_with('!')).map(
+                |(name, value)| match name {
+                    "resource" => Item::Scope(format!("resource {value}")),
+                    "common" => Item::Scope(String::new()),
+                    _ => Item::pair(index + 1, name, &value),
+                },
+            ));
         }
     }
-    pairs
+    items
 }
 
 fn is_of_a_server(heading: &str) -> bool {
@@ -68,6 +78,11 @@ fn is_of_a_server(heading: &str) -> bool {
 /// The statements of a line.
 fn parts(line: &str, format: Format) -> Vec<&str> {
     if format == Format::Words && !line.starts_with('#') {
+        // Braces in quotes and comments, as in Redis's proc-title-template, are text.
+        let line = line.split(" #").next().unwrap_or(line);
+        if line.contains("\"{") {
+            return vec![line];
+        }
         line.split(['{', '}', ';', ',']).map(str::trim).collect()
     } else {
         vec![line]
@@ -93,7 +108,7 @@ fn pair(statement: &str) -> Option<(&str, String)> {
 /// A value without its quotes and the comment after it.
 fn value(text: &str) -> String {
     let Some(quote) = text.chars().next().filter(|letter| matches!(letter, '\'' | '"')) else {
-        let end = text.find(" #").or_else(|| text.find("\t#")).unwrap_or(text.len());
+        let end = text.find('#').unwrap_or(text.len());
         return text[..end].trim_end().to_owned();
     };
     let mut value = String::new();

@@ -1,17 +1,14 @@
 //! Configuration files as people save them: which settings of a product they hold.
 
+mod commands;
+mod forms;
 mod harmless;
 mod lines;
+mod listings;
+mod manifests;
 #[cfg(test)]
 mod tests;
-#[cfg(feature = "yaml")]
 mod tree;
-#[cfg(not(feature = "yaml"))]
-mod tree {
-    pub(super) fn pairs(_: &str) -> Result<Vec<super::Pair>, String> {
-        Err("this program is built without the feature \"yaml\"".to_owned())
-    }
-}
 
 pub use lines::pasted;
 
@@ -36,6 +33,30 @@ struct Pair {
     line: usize,
     name: String,
     value: String,
+}
+
+/// What every form is reduced to.
+#[derive(Clone, Debug)]
+enum Item {
+    Pair(Pair),
+    Scope(String),
+    Release(String),
+    /// Something that may hold settings, with its line.
+    Unread(usize, String),
+}
+
+impl Item {
+    fn pair(line: usize, name: &str, value: &str) -> Self {
+        Self::Pair(Pair { line, name: name.to_owned(), value: value.to_owned() })
+    }
+
+    /// The same item of a text that begins after so many `lines`.
+    fn below(mut self, lines: usize) -> Self {
+        if let Self::Pair(Pair { line, .. }) | Self::Unread(line, _) = &mut self {
+            *line += lines;
+        }
+        self
+    }
 }
 
 /// A setting that was found in a file.
@@ -77,6 +98,10 @@ pub enum Statement {
         /// Whether it may be missing.
         is_optional: bool,
     },
+    /// The statements after this one are about one server, topic or resource. If it is empty, about all.
+    Scope(String),
+    /// The release that an image or a listing names.
+    Release(String),
 }
 
 /// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if `text` is none.
@@ -101,6 +126,7 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
             Statement::Modelled(found) => content.found.push(found),
             Statement::Harmless | Statement::NotUnderstood(..) => content.others += 1,
             Statement::Include { path, .. } => content.includes.push(path),
+            Statement::Scope(_) | Statement::Release(_) => {}
         }
     }
     Ok(content)
@@ -112,32 +138,96 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
 /// As [`read`].
 pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     let text = text.trim_start_matches('\u{feff}');
-    let pairs = match product.file.1 {
-        Format::Yaml => tree::pairs(text)?,
-        format @ (Format::Assignments | Format::Sections | Format::Words) => {
-            lines::pairs(text, format)
-        }
-    };
-    pairs.into_iter().map(|pair| statement(product, pair)).collect()
+    classified(product, forms::items(product, text)?)
 }
 
-fn statement(product: &Product, Pair { line, name, value }: Pair) -> Result<Statement, String> {
+/// The statements in a pasted connection string, environment variable or list of options. `None` if `line` is none.
+///
+/// # Errors
+/// If a value is invalid.
+pub fn compound(product: &Product, line: &str) -> Option<Result<Vec<Statement>, String>> {
+    let items = match commands::variable(line).filter(|(name, _)| product.setting(name).is_none()) {
+        Some((name, value)) => commands::environment(product, 1, name, &value),
+        None if commands::is_own_address(product, line) => vec![Item::pair(1, "", line)],
+        None => {
+            let (name, value) = pasted(line)?;
+            let pair = Pair { line: 1, name: name.to_owned(), value };
+            if name == "forceSync" {
+                vec![Item::Pair(pair)]
+            } else {
+                commands::inside(product, &pair)?
+            }
+        }
+    };
+    Some(classified(product, items))
+}
+
+fn classified(product: &Product, items: Vec<Item>) -> Result<Vec<Statement>, String> {
+    let mut statements = Vec::new();
+    for item in items {
+        match item {
+            Item::Pair(pair) => match commands::inside(product, &pair) {
+                Some(inner) if inner.is_empty() => statements.push(Statement::Harmless),
+                Some(inner) => statements.extend(classified(product, inner)?),
+                None => statements.extend(statement(product, pair)?),
+            },
+            Item::Scope(name) => statements.push(Statement::Scope(name)),
+            Item::Release(release) => statements.push(Statement::Release(release)),
+            Item::Unread(line, what) => statements.push(Statement::NotUnderstood(line, what)),
+        }
+    }
+    Ok(statements)
+}
+
+/// What a pair says. A few names stand for two settings.
+fn statement(
+    product: &Product,
+    Pair { line, name, value }: Pair,
+) -> Result<Vec<Statement>, String> {
     let name = name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(&name);
     if ["include", "include_dir", "include_if_exists", "includedir"]
         .contains(&name.trim_start_matches('!'))
     {
-        return Ok(Statement::Include { path: value, is_optional: name == "include_if_exists" });
+        return Ok(vec![Statement::Include {
+            path: value,
+            is_optional: name == "include_if_exists",
+        }]);
     }
-    // In a tree, the last name counts, or the last ones.
+    if product.is_harmless(name, &value) {
+        return Ok(vec![Statement::Harmless]);
+    }
+    let is_template = value.contains("${") || value.contains("{{") || value.contains("$(");
+    let Some(known) = modelled(product, name).filter(|_| !is_template) else {
+        return Ok(vec![Statement::NotUnderstood(line, name.to_owned())]);
+    };
+    // ZooKeeper stops syncing for this one word.
+    let value = if name == "forceSync" && value != "no" { "yes" } else { &value };
+    let found = |setting: &'static Setting| {
+        let value = (setting.read)(setting, value)
+            .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
+        Ok(Statement::Modelled(Found { line, setting, value }))
+    };
+    product.called(known).map(found).collect()
+}
+
+/// The end of `name` that names a setting. In a tree, the last name counts, or the last ones.
+fn modelled<'a>(product: &Product, name: &'a str) -> Option<&'a str> {
     let ends = name.match_indices('.').map(|(at, _)| &name[at + 1..]);
-    let setting = std::iter::once(name).chain(ends).find_map(|name| product.setting(name));
-    Ok(match setting.filter(|setting| !setting.line.is_empty()) {
-        Some(setting) => {
-            let value = (setting.read)(setting, &value)
-                .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
-            Statement::Modelled(Found { line, setting, value })
-        }
-        None if product.is_harmless(name, &value) => Statement::Harmless,
-        None => Statement::NotUnderstood(line, name.to_owned()),
-    })
+    let counts = |end: &&str| {
+        let above = &name[..name.len() - end.len()];
+        let Some(setting) = product.setting(end) else { return false };
+        let is_at_its_level = match (product.name, setting.name) {
+            ("patroni", "synchronous-commit" | "fsync") => {
+                above.ends_with("postgresql.parameters.")
+            }
+            ("patroni", _) => ["", "bootstrap.dcs."].contains(&above),
+            // Other topics have factors of their own, such as config.storage.replication.factor.
+            ("kafka", "replication-factor") => above.is_empty(),
+            _ => true,
+        };
+        is_at_its_level
+            && !above.starts_with('$')
+            && (!setting.line.is_empty() || setting.name == "arbiter")
+    };
+    std::iter::once(name).chain(ends).find(counts)
 }

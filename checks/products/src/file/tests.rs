@@ -118,3 +118,69 @@ fn older_releases_have_their_own_defaults() {
     assert_eq!(usual("kafka_4.0", "eligible-leader-replicas"), Some("0"));
     assert!(find("42").is_none());
 }
+
+#[test]
+fn every_form_gives_the_same_settings() {
+    let postgresql = [
+        "fsync = off#fast\nsynchronous_commit = 'local'",
+        "ALTER SYSTEM SET fsync TO off;\nALTER SYSTEM SET synchronous_commit = 'local';\nSELECT pg_reload_conf();",
+        " name | setting\n---+---\n fsync | off | Syncs.\n synchronous_commit | local | Waits.\n(2 rows)",
+        "services:\n  db:\n    image: postgres:17\n    command: postgres -c fsync=off -c synchronous_commit=local",
+        "x: &a\n  command: [sh, -c, 'exec postgres --fsync=off -c synchronous_commit=local']\nservices:\n  db:\n    <<: *a",
+        "kind: Pod\nspec:\n  containers:\n  - image: postgres\n    args: [-c, fsync=off, -c, synchronous_commit=local]",
+        "kind: ConfigMap\ndata:\n  postgresql.conf: |\n    fsync = off\n    synchronous_commit = local\n",
+        "postgres://a/b?options=-c%20fsync%3Doff%20-c%20synchronous_commit%3Dlocal",
+        "PGOPTIONS='-c fsync=off -c synchronous_commit=local'",
+    ];
+    let redis = [
+        "1) \"appendonly\"\n2) \"yes\"\n3) \"appendfsync\"\n4) \"no\"",
+        "1# \"appendonly\" => \"yes\"\n2# \"appendfsync\" => \"no\"",
+        "appendonly\nyes\nappendfsync\nno\n",
+        "services:\n  a:\n    image: redis\n    command: redis-server --appendonly yes --appendfsync no",
+    ];
+    let kafka = [
+        "export KAFKA_CFG_MIN_INSYNC_REPLICAS=2",
+        "services:\n  a:\n    environment:\n    - KAFKA_MIN_INSYNC_REPLICAS=2",
+        "Dynamic configs for topic a are:\n  min.insync.replicas=2 sensitive=false synonyms={}",
+        "kind: KafkaTopic\nspec:\n  config:\n    min.insync.replicas: 2",
+    ];
+    let mariadb = [
+        "Variable_name\tValue\nsync_binlog\t1",
+        "+--+\n| sync_binlog | 1 |\n+--+",
+        "SET GLOBAL sync_binlog = 1;",
+    ];
+    for (name, forms, settings) in [
+        ("postgresql", &postgresql[..], &["fsync = off", "synchronous_commit = local"][..]),
+        ("redis", &redis, &["appendonly yes", "appendfsync no"]),
+        ("kafka", &kafka, &["min.insync.replicas=2"]),
+        ("mariadb", &mariadb, &["sync_binlog = 1"]),
+    ] {
+        for text in forms {
+            assert_eq!(found(name, text), settings, "{text}");
+            assert_eq!(read(find(name).expect(name), text).expect(text).others, 0, "{text}");
+        }
+    }
+}
+
+#[test]
+fn what_may_hide_settings_is_not_understood_or_refused() {
+    let postgresql = find("postgresql").expect("it is known");
+    for rest in [
+        "env_file: a.env",
+        "volumes: ['a.conf:/a.conf']",
+        "command: ./start.sh",
+        "command: -c fsync=${SYNC}",
+    ] {
+        let text = format!("services:\n  db:\n    image: postgres\n    {rest}");
+        let all = super::statements(postgresql, &text).expect(rest);
+        assert!(
+            all.iter().any(|it| matches!(it, super::Statement::NotUnderstood(4, _))),
+            "{all:?}"
+        );
+    }
+    for (text, form) in
+        [("resource \"a\" \"b\" {\n}", "Terraform"), ("kind: Cluster", "operator's Cluster")]
+    {
+        assert!(read(postgresql, text).expect_err(text).contains(form), "{text}");
+    }
+}

@@ -1,57 +1,131 @@
 //! Files in YAML, of which JSON is a part.
 
-use saphyr_parser::{Event, Parser};
-
 use super::Pair;
 
-/// A mapping or a sequence that is being read, with the length of the path to it.
-enum Open {
-    /// The name of the next value, once it was read.
-    Mapping(Option<String>),
-    Sequence,
+/// A scalar with the names on the way to it. Entries of a sequence are called `#0`, `#1`.
+#[derive(Clone, Debug)]
+pub(super) struct Leaf {
+    pub(super) document: usize,
+    pub(super) line: usize,
+    pub(super) path: Vec<String>,
+    pub(super) value: String,
+}
+
+impl Leaf {
+    /// The names from `depth` on, joined by dots.
+    pub(super) fn name(&self, depth: usize) -> String {
+        let names = self.path[depth..].iter().filter(|name| !name.starts_with('#'));
+        names.map(String::as_str).collect::<Vec<_>>().join(".")
+    }
+
+    pub(super) fn pair(&self, depth: usize) -> Pair {
+        Pair { line: self.line, name: self.name(depth), value: self.value.clone() }
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.path.iter().any(|own| own == name)
+    }
 }
 
 /// The scalars in `text`. The names on the way to each are joined by dots.
+pub(super) fn pairs(text: &str) -> Result<Vec<Pair>, String> {
+    Ok(leaves(text)?.iter().map(|leaf| leaf.pair(0)).collect())
+}
+
+#[cfg(not(feature = "yaml"))]
+pub(super) fn leaves(_: &str) -> Result<Vec<Leaf>, String> {
+    Err("this program is built without the feature \"yaml\"".to_owned())
+}
+
+/// The scalars in `text`, with aliases replaced.
 ///
 /// # Errors
 /// If this is no YAML, with the line.
-pub(super) fn pairs(text: &str) -> Result<Vec<Pair>, String> {
-    let mut pairs = Vec::new();
-    let mut open: Vec<Open> = Vec::new();
+#[cfg(feature = "yaml")]
+pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
+    use saphyr_parser::{Event, Parser};
+
+    /// Aliases of aliases multiply, and each level copies its leaves.
+    const MOST: (usize, usize) = (100_000, 64);
+
+    /// A mapping or a sequence that is being read.
+    #[derive(Default)]
+    struct Open {
+        anchor: usize,
+        /// The number of entries, in a sequence.
+        count: Option<usize>,
+        /// The name of the next value, in a mapping.
+        name: Option<String>,
+        leaves: Vec<Leaf>,
+    }
+
+    let (mut all, mut open, mut document) = (Vec::new(), Vec::<Open>::new(), 0);
+    let (mut anchors, mut copied) = (std::collections::BTreeMap::<usize, Vec<Leaf>>::new(), 0);
     for event in Parser::new_from_str(text) {
         let (event, at) = event.map_err(|error| {
             format!("line {}: this is no YAML: {}", error.marker().line(), error.info())
         })?;
-        match event {
-            Event::MappingStart(..) => open.push(Open::Mapping(None)),
-            Event::SequenceStart(..) => open.push(Open::Sequence),
+        let line = at.start.line();
+        if copied > MOST.0 || open.len() > MOST.1 {
+            return Err(format!("line {line}: this YAML has too many aliases or levels"));
+        }
+        let leaf = |value: String| vec![Leaf { document, line, path: Vec::new(), value }];
+        let (anchor, mut read) = match event {
+            Event::MappingStart(anchor, ..) | Event::SequenceStart(anchor, ..) => {
+                let count = matches!(event, Event::SequenceStart(..)).then_some(0);
+                open.push(Open { anchor, count, ..Open::default() });
+                continue;
+            }
             Event::MappingEnd | Event::SequenceEnd => {
-                open.pop();
-                is_read(&mut open);
+                let Open { anchor, leaves, name, .. } = open.pop().unwrap_or_default();
+                // `emptyDir: {}` says something.
+                let is_named = open.last().is_some_and(|it| it.name.as_deref() == Some("emptyDir"));
+                (
+                    anchor,
+                    if leaves.is_empty() && is_named {
+                        leaf(name.unwrap_or_default())
+                    } else {
+                        leaves
+                    },
+                )
             }
-            Event::Scalar(value, ..) => {
-                if let Some(Open::Mapping(name @ None)) = open.last_mut() {
-                    *name = Some(value.into_owned());
-                    continue;
+            Event::Scalar(value, _, anchor, _) => (anchor, leaf(value.into_owned())),
+            Event::Alias(anchor) => {
+                let leaves = anchors.get(&anchor).cloned().unwrap_or_default();
+                copied += leaves.len();
+                (0, leaves)
+            }
+            Event::DocumentEnd => {
+                document += 1;
+                continue;
+            }
+            _ => continue,
+        };
+        if anchor > 0 {
+            anchors.insert(anchor, read.clone());
+        }
+        let Some(parent) = open.last_mut() else {
+            all.append(&mut read);
+            continue;
+        };
+        let index =
+            parent.count.as_mut().map(|count| format!("#{}", std::mem::replace(count, *count + 1)));
+        match index.or_else(|| parent.name.take()) {
+            None => parent.name = Some(read.pop().map(|leaf| leaf.value).unwrap_or_default()),
+            // Merged values come first, so that the mapping's own count.
+            Some(name) if name == "<<" => {
+                for leaf in &mut read {
+                    leaf.path.drain(
+                        ..usize::from(leaf.path.first().is_some_and(|it| it.starts_with('#'))),
+                    );
                 }
-                let names = open.iter().filter_map(|open| match open {
-                    Open::Mapping(name) => name.as_deref(),
-                    Open::Sequence => None,
-                });
-                let name = names.collect::<Vec<_>>().join(".");
-                pairs.push(Pair { line: at.start.line(), name, value: value.into_owned() });
-                is_read(&mut open);
+                parent.leaves.splice(..0, read);
             }
-            Event::Alias(_) => is_read(&mut open),
-            _ => {}
+            Some(name) => {
+                read.iter_mut().for_each(|leaf| leaf.path.insert(0, name.clone()));
+                parent.leaves.append(&mut read);
+            }
         }
     }
-    Ok(pairs)
-}
-
-/// The next scalar in the innermost mapping is a name.
-fn is_read(open: &mut [Open]) {
-    if let Some(Open::Mapping(name)) = open.last_mut() {
-        *name = None;
-    }
+    Ok(all)
 }

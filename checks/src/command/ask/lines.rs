@@ -48,9 +48,10 @@ pub(super) fn lines<'a>(product: &Product, words: impl Iterator<Item = &'a Strin
         match lines.last_mut() {
             Some(line)
                 if begins_a_name(product, line)
-                    || pasted(line).is_none_or(|(_, value)| {
-                        value.is_empty() && !line.ends_with(['\'', '"'])
-                    }) =>
+                    || !line.contains("://")
+                        && pasted(line).is_none_or(|(_, value)| {
+                            value.is_empty() && !line.ends_with(['\'', '"'])
+                        }) =>
             {
                 *line = format!("{line} {word}");
             }

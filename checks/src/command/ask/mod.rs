@@ -1,5 +1,6 @@
 //! `check ask`: which guarantees does a given configuration have?
 
+mod basis;
 pub(super) mod cluster;
 mod idle;
 pub mod judge;
@@ -13,13 +14,14 @@ mod settings_files;
 mod ways;
 mod words;
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_products::{Chosen, Promise};
+use holdfast_products::{Chosen, Product, Promise};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
@@ -31,6 +33,7 @@ use crate::explore::interrupt;
 use crate::meaning::search;
 use crate::suggest::unknown;
 use crate::verdict::Status;
+use basis::Basis;
 use holdfast_ask::advice::{Cure, Search};
 use holdfast_ask::{Decision, properties, safeguards};
 use options::{JUDGED, Options, with_limits};
@@ -141,30 +144,57 @@ impl Ask {
                 out,
             );
         };
-        let product::Asked { chosen, read, not_understood, is_accepted } =
-            product::chosen(product, &self.flags)?;
+        self.about_product(&families, product, out)
+    }
+
+    /// Answers about the weakest server, topic or resource in the given settings.
+    fn about_product(
+        &self,
+        families: &[Family],
+        product: &'static Product,
+        out: &mut dyn Write,
+    ) -> Result<Status, Failure> {
+        let asked = product::chosen(product, &self.flags)?;
         let configured = |chosen: &Chosen<'_>| -> Result<_, Failure> {
             let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
-            let flags = product::flags(&families, &translation, product::more(&self.flags))?;
-            let family = catalog::family(&families, translation.family)?;
+            let flags = product::flags(families, &translation, product::more(&self.flags))?;
+            let family = catalog::family(families, translation.family)?;
             let configuration =
                 (family.read)(&flags).map_err(|misfit| product::in_its_words(chosen, misfit))?;
             Ok((family, configuration, translation))
         };
-        let (family, configuration, translation) = configured(&chosen)?;
+        let until = Instant::now() + self.limits.time.unwrap_or(USUAL_TIME);
+        let (scope, chosen) = basis::weakest(&asked.scopes, |chosen| {
+            let (family, configuration, _) = configured(chosen)?;
+            let names = self.asked(family, &configuration, true)?;
+            let mut decision = Decision::about(family, &configuration, &names)?;
+            decision
+                .run(until.saturating_duration_since(Instant::now()), &self.limits.of_a_question());
+            Ok(names
+                .iter()
+                .map(|name| (!decision.is_violated(name), decision.holds(name)))
+                .collect())
+        })?;
+        let (family, configuration, translation) = configured(chosen)?;
         if self.options.is_told() && self.options.all {
             product::tell(product, &translation, out)?;
         }
+        let basis = Basis::of(&asked, scope, chosen, &translation);
         let notes = translation.notes.iter().map(|note| (*note).to_owned());
         let not_covered = format!("Not covered: {}", product.not_covered);
-        let seen = chosen.observations().map(|seen| format!("{seen}."));
+        let read = asked.read.iter().cloned();
         let notes: Vec<_> =
-            read.into_iter().chain(notes).chain(seen).chain([not_covered]).collect();
-        let words = Words::of_product(product, &chosen);
+            read.chain(basis.sentences()).chain(notes).chain([not_covered]).collect();
+        let words = Words::of_product(product, chosen);
         let cure = |search: Search<'_>| {
-            search.of_product(product, &chosen, |chosen| Ok(configured(chosen)?.1))
+            search.of_product(product, chosen, |chosen| Ok(configured(chosen)?.1))
         };
-        let unknown = Unknown { settings: &not_understood, is_accepted };
+        let doubts: BTreeSet<_> =
+            asked.scopes.iter().flat_map(|(_, chosen)| chosen.doubts()).collect();
+        let settings: Vec<_> =
+            doubts.into_iter().chain(asked.not_understood.iter().cloned()).collect();
+        let unknown =
+            Unknown { settings: &settings, is_accepted: asked.is_accepted, basis: Some(&basis) };
         self.answer(family, &configuration, (&words, &notes, unknown), &cure, out)
     }
 
@@ -179,7 +209,13 @@ impl Ask {
     ) -> Result<Status, Failure> {
         let asked = self.asked(family, configuration, words.product.is_some())?;
         let is_about_everything = self.options.is_about_everything();
-        let judged = if is_about_everything { properties(family) } else { asked.clone() };
+        let mut judged = if is_about_everything { properties(family) } else { asked.clone() };
+        // No promise about a product's reads is kept if writes are lost.
+        let kept = Promise::Kept.property(family.name);
+        let is_about_reads = asked.iter().any(|name| Guarantee::called(name).is_some());
+        if words.product.is_some() && is_about_reads && !judged.contains(&kept) {
+            judged.push(kept);
+        }
         let mut decision = if self.options.only_small {
             Decision::of(configuration.small_worlds()?.explored, &judged)
         } else if is_about_everything {

@@ -8,7 +8,7 @@ use clap::{Args, Command};
 use holdfast_products::{Chosen, PRODUCTS, Product, Promise};
 
 use super::Limits;
-use super::words::Words;
+use super::words::{Words, cause};
 use crate::ask::Answer;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
@@ -39,8 +39,19 @@ $ check ask postgresql --config postgresql.conf
 ```
 
 Each setting is modelled, known not to matter, or not understood. Beside one that is not understood, a *yes* is *not decided* (exit code 3), \
-unless you add `--accept-unknown`. Includes are read if they are below the folder of the file, and so is a postgresql.auto.conf beside it. Commands and \
-environments in Compose files and manifests are not understood: paste their settings.
+unless you add `--accept-unknown`. The same goes for a release that is not covered.
+
+| Form | |
+|---|---|
+| configuration files, ALTER SYSTEM, SET GLOBAL | read, with includes below the folder of the file, and a postgresql.auto.conf beside it |
+| Compose files, manifests, files of environment variables | variables, flags, images and ConfigMaps are read; mounted files are not understood |
+| connection strings | read, pasted or in a file |
+| SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs, kafka-topics | read |
+| several servers, topics or resources | the answer is about the weakest, and names it |
+| Terraform, resources of operators other than KafkaTopic | refused |
+
+The three promises in the table are **read**: they are decided for a model that follows the manual. Only the last column was **seen** on servers. \
+Where it is empty, no server was tried.
 
 This page is generated: `check ask databases > spec-docs/your-database.md`.
 ";
@@ -71,7 +82,9 @@ PostgreSQL 15.18 with its usual settings
 ✗ Lost: x = 1 was acknowledged, and standby a does not have it.
 ```
 
-Where the table says *yes*, `--rounds 100` tries that many failovers, and looks for what was acknowledged.
+Where the table says *yes*, `--rounds 100` tries that many failovers, and looks for what was acknowledged. For PostgreSQL, MySQL, MariaDB \
+and Redis, it runs the recipe that `check ask` prints, and names what it adds. There, followers also restart before a promotion, and all servers are \
+killed at once. No machine loses power, and no Sentinel runs.
 ";
 
 pub(super) fn command() -> Command {
@@ -113,7 +126,7 @@ pub(super) fn execute(
     let titles = Promise::ALL.map(Promise::title).join(" | ");
     writeln!(
         out,
-        "| Database | Settings | {titles} | On real servers |\n|---|---|---|---|---|---|"
+        "| Database | Settings | {titles} | Seen on servers |\n|---|---|---|---|---|---|"
     )?;
     let (mut ways, mut is_open) = (Vec::new(), false);
     for product in PRODUCTS {
@@ -199,7 +212,12 @@ fn promises(
             (Some(answer), _) => broken(answer, chosen, product, ways),
             // The next read misses what was lost.
             (None, Some(kept)) if kept.starts_with("[no]") => kept.clone(),
-            (None, _) if names.iter().all(|name| decision.holds(name)) => "yes".to_owned(),
+            (None, _)
+                if names.iter().all(|name| decision.holds(name)) && chosen.doubts().is_empty() =>
+            {
+                let proviso = chosen.proviso().filter(|_| cells.is_empty());
+                proviso.map_or_else(|| "yes".to_owned(), |proviso| format!("yes, {proviso}"))
+            }
             (None, _) => OPEN.to_owned(),
         };
         cells.push(cell);
@@ -216,7 +234,7 @@ fn broken(
 ) -> String {
     let Some(trace) = &answer.judged.trace else { return "no".to_owned() };
     let statement = &answer.judged.statement;
-    let why = trace.violation.as_ref().and_then(|violation| violation.why.clone());
+    let why = trace.violation.as_ref().and_then(cause).map(str::to_owned);
     let what = if statement.name == UNDONE { "what was read" } else { "acknowledged writes" };
     let why = why.unwrap_or_else(|| statement.name.replace('-', " ")).replace("them", what);
     let known = ways.iter().position(|way| way.why == why);

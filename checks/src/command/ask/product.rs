@@ -6,13 +6,13 @@ use std::path::PathBuf;
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use holdfast_products::file::pasted;
+use holdfast_products::file::{Statement, compound, pasted};
 use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
 
 use super::lines::{is_alike, lines, settings};
-use super::settings_files::Said;
+use super::settings_files::{Given, Said};
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
 use crate::report::{Tone, styled};
@@ -113,7 +113,16 @@ pub(crate) fn spelt_out(words: Vec<OsString>) -> Vec<OsString> {
     spelt.push(if has_flags { product.name.into() } else { name.clone() });
     let release = release(name.to_str().unwrap_or_default());
     if has_flags && !release.is_empty() {
+        // Relatives such as OpenSearch count their releases differently.
+        let release = if name.to_string_lossy().starts_with(product.name) {
+            release.into()
+        } else {
+            name.to_string_lossy()
+        };
         spelt.push(format!("--{RELEASE}={release}").into());
+    }
+    if name.to_string_lossy().starts_with("redis-cluster") {
+        spelt.push("cluster-enabled yes".into());
     }
     while let Some(word) = words.next().filter(|word| word != "--") {
         let said = word.to_str().and_then(|word| word.strip_prefix("--"));
@@ -122,6 +131,9 @@ pub(crate) fn spelt_out(words: Vec<OsString>) -> Vec<OsString> {
             Some((name, None)) => (name, None),
             None => ("", None),
         };
+        // A name of two settings needs its value here.
+        let value = value
+            .or_else(|| product.called(name).nth(1).and_then(|_| words.next()?.into_string().ok()));
         let word = match (product.setting(name), value) {
             (None, _) => word,
             (Some(setting), Some(value)) if has_flags => {
@@ -147,8 +159,10 @@ pub(crate) fn spelt_out(words: Vec<OsString>) -> Vec<OsString> {
 /// The settings of a product that a user chose, and what was read of them where.
 #[derive(Debug)]
 pub(super) struct Asked {
-    /// The settings, with the defaults of the product.
-    pub(super) chosen: Chosen<'static>,
+    /// The settings of each server, topic or resource, with the defaults of the product. There is one at least.
+    pub(super) scopes: Vec<(String, Chosen<'static>)>,
+    /// The modelled settings that were given.
+    pub(super) modelled: Vec<Given>,
     /// For each file, what was read from it.
     pub(super) read: Vec<String>,
     /// The settings and files that are not understood, each with its place.
@@ -162,33 +176,11 @@ pub(super) struct Asked {
 /// # Errors
 /// If a file cannot be read, or a value is invalid.
 pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<Asked, Failure> {
-    let (mut said, mut read) = (Vec::new(), Vec::new());
-    if let Some(release) = matches.get_one::<String>(RELEASE) {
-        let older = product.settings.iter();
-        let older: Vec<_> =
-            older.filter_map(|setting| Some((setting, setting.usual_in(release)?))).collect();
-        if !older.is_empty() {
-            let written = older.iter().map(|(setting, usual)| setting.written(usual));
-            let written: Vec<_> = written.collect();
-            read.push(format!("Defaults of release {release}: {}.", written.join(", ")));
-        }
-        said.extend(older.iter().map(|(setting, usual)| (setting.name.into(), (*usual).into())));
-    }
-    let mut given = Said::default();
-    given.read_all(product, &matches.get_many(CONFIG).into_iter().flatten().collect::<Vec<_>>())?;
-    said.append(&mut given.settings);
-    read.append(&mut given.read);
+    let mut said = Said::default();
+    said.read_all(product, &matches.get_many(CONFIG).into_iter().flatten().collect::<Vec<_>>())?;
+    let mut typed = Vec::new();
     for line in lines(product, matches.get_many::<String>(LINES).into_iter().flatten()) {
-        let found = settings(product, &line)?;
-        match pasted(&line) {
-            _ if !found.is_empty() => said.extend(found),
-            Some((name, value)) if product.is_harmless(name, &value) => {
-                read.push(format!("{line}: known not to matter."));
-            }
-            // Without its value, which may be a password.
-            Some((name, _)) => given.not_understood.push(name.to_owned()),
-            None => given.not_understood.push(line),
-        }
+        typed.extend(in_a_line(product, line, &mut said)?);
     }
     for setting in product.settings {
         if matches.value_source(setting.name) == Some(ValueSource::CommandLine)
@@ -197,11 +189,82 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
             let value = (setting.read)(setting, value).map_err(|valid| {
                 Failure::Usage(format!("--{} {value}: valid is {valid}", setting.name))
             })?;
-            said.push((setting.name.to_owned(), value));
+            typed.push((setting.name.to_owned(), value));
         }
     }
-    let (not_understood, is_accepted) = (given.not_understood, matches.get_flag(ACCEPT));
-    Ok(Asked { chosen: Chosen::new(product, said), read, not_understood, is_accepted })
+    let scopes = scopes(product, &said, &typed, matches.get_one(RELEASE));
+    let Said { settings: mut modelled, read, not_understood, .. } = said;
+    let given = |(name, value)| Given {
+        name,
+        value,
+        scope: String::new(),
+        place: "command line".to_owned(),
+    };
+    modelled.extend(typed.into_iter().map(given));
+    Ok(Asked { scopes, modelled, read, not_understood, is_accepted: matches.get_flag(ACCEPT) })
+}
+
+/// The modelled settings in a pasted line. The others are noted in `said`, without values: one may be a password.
+fn in_a_line(
+    product: &Product,
+    line: String,
+    said: &mut Said,
+) -> Result<Vec<(String, String)>, Failure> {
+    if let Some(statements) = compound(product, &line) {
+        let mut found = Vec::new();
+        for statement in
+            statements.map_err(|wrong| Failure::Usage(wrong.replace("line 1: ", "")))?
+        {
+            match statement {
+                Statement::Modelled(it) => found.push((it.setting.name.to_owned(), it.value)),
+                Statement::NotUnderstood(_, name) => said.not_understood.push(name),
+                Statement::Harmless => {}
+                other => said.not_understood.push(format!("{other:?}")),
+            }
+        }
+        return Ok(found);
+    }
+    if let Some((name, _)) = pasted(&line).filter(|(name, value)| product.is_harmless(name, value))
+    {
+        said.read.push(format!("{name}: known not to matter."));
+        return Ok(Vec::new());
+    }
+    let found = settings(product, &line)?;
+    if found.is_empty() {
+        let name = pasted(&line).map(|(name, _)| name.to_owned());
+        said.not_understood.push(name.unwrap_or(line));
+    }
+    Ok(found)
+}
+
+/// The settings of each topic or resource on each server. Narrower scopes override wider ones, and `typed` settings all.
+fn scopes(
+    product: &'static Product,
+    said: &Said,
+    typed: &[(String, String)],
+    release: Option<&String>,
+) -> Vec<(String, Chosen<'static>)> {
+    let is_of_data = |scope: &&str| scope.starts_with("topic ") || scope.starts_with("resource ");
+    let (mut data, mut servers): (Vec<_>, Vec<_>) =
+        said.scopes.iter().map(String::as_str).partition(is_of_data);
+    for scopes in [&mut data, &mut servers] {
+        scopes.extend(scopes.is_empty().then_some(""));
+    }
+    let both = servers.iter().flat_map(|server| data.iter().map(move |data| (*server, *data)));
+    both.map(|(server, data)| {
+        let mut levels = vec!["", server, data];
+        levels.retain(|scope| !scope.is_empty());
+        let name = levels.join(", ");
+        levels.insert(0, "");
+        let own = levels
+            .iter()
+            .flat_map(|scope| said.settings.iter().filter(move |it| it.scope == *scope));
+        let own = own.map(|it| (it.name.clone(), it.value.clone())).chain(typed.iter().cloned());
+        let named = said.releases.iter().rfind(|(scope, _)| levels.contains(&scope.as_str()));
+        let release = release.or(named.map(|(_, release)| release));
+        (name, Chosen::new(product, own).in_release(release.map_or("", String::as_str)))
+    })
+    .collect()
 }
 
 /// The settings of a product in pasted lines, with its defaults.

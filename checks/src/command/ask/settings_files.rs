@@ -13,11 +13,27 @@ use crate::files::failed;
 /// What `ALTER SYSTEM` of PostgreSQL writes. It counts after all other files.
 const ALTERED: &str = "postgresql.auto.conf";
 
+/// A modelled setting that was given.
+#[derive(Clone, Debug)]
+pub(super) struct Given {
+    pub(super) name: String,
+    pub(super) value: String,
+    /// The server, topic or resource. Empty: all.
+    pub(super) scope: String,
+    pub(super) place: String,
+}
+
 /// What files and pasted lines say.
 #[derive(Debug, Default)]
 pub(super) struct Said {
-    /// The modelled settings with their values. The last one counts.
-    pub(super) settings: Vec<(String, String)>,
+    /// The modelled settings. In each scope, the last one counts.
+    pub(super) settings: Vec<Given>,
+    /// The servers, topics and resources that have settings of their own.
+    pub(super) scopes: Vec<String>,
+    /// The releases that files name, each with its scope.
+    pub(super) releases: Vec<(String, String)>,
+    /// The scope of the next statement. Empty: all.
+    scope: String,
     /// Sentences about what was read where.
     pub(super) read: Vec<String>,
     /// Settings and files that were not, each with its place.
@@ -34,6 +50,7 @@ impl Said {
         files: &[&PathBuf],
     ) -> Result<(), Failure> {
         for file in files {
+            self.scope.clear();
             if self.read_file(product, file)? == 0 {
                 let (file, name) = (file.display(), product.words.name);
                 let said = format!(
@@ -43,6 +60,7 @@ impl Said {
                 return Err(Failure::Usage(said));
             }
         }
+        self.scope.clear();
         let is_named = files.iter().any(|file| file.ends_with(ALTERED));
         let beside = files.iter().map(|file| file.with_file_name(ALTERED)).find(|it| it.is_file());
         let beside = beside.filter(|_| product.name == "postgresql" && !is_named);
@@ -65,8 +83,18 @@ impl Said {
             match statement {
                 Statement::Modelled(it) => {
                     found.push(it.setting.written(&it.value));
-                    self.settings.push((it.setting.name.to_owned(), it.value));
+                    let (name, scope) = (it.setting.name.to_owned(), self.scope.clone());
+                    let place = format!("{}:{}", file.display(), it.line);
+                    self.settings.push(Given { name, value: it.value, scope, place });
                 }
+                Statement::Scope(scope) => {
+                    includes += usize::from(!scope.is_empty());
+                    if !scope.is_empty() && !self.scopes.contains(&scope) {
+                        self.scopes.push(scope.clone());
+                    }
+                    self.scope = scope;
+                }
+                Statement::Release(release) => self.releases.push((self.scope.clone(), release)),
                 Statement::Harmless => harmless += 1,
                 Statement::Include { path, is_optional } => {
                     includes += 1;

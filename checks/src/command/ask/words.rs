@@ -1,6 +1,6 @@
 //! The words of an answer: roles instead of replicas' numbers, and a product's terms instead of this project's.
 
-use holdfast_cluster::{Address, Moment, Story};
+use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_products::{Chosen, Product};
 
@@ -20,6 +20,21 @@ pub(super) struct Words {
     pub(super) follower: String,
     /// The product, if it is one.
     pub(super) product: Option<&'static Product>,
+    /// The role that promotes a follower, where followers do not elect.
+    promoter: Option<&'static str>,
+    /// The condition under which the product keeps acknowledged writes.
+    pub(super) proviso: Option<&'static str>,
+}
+
+/// The cause of a violation. A read that only contradicts an earlier read misses no acknowledged write.
+pub(super) fn cause(violation: &Violation) -> Option<&str> {
+    let is_undone = violation.what.matches(" read ").count() > 1;
+    let why = violation.why.as_deref()?;
+    Some(if is_undone && why.ends_with("a write that was acknowledged") {
+        "a failover undoes a write that was read"
+    } else {
+        why
+    })
 }
 
 impl Words {
@@ -39,6 +54,8 @@ impl Words {
             leader: if has_leader { "leader".to_owned() } else { String::new() },
             follower: follower.to_owned(),
             product: None,
+            promoter: None,
+            proviso: None,
         }
     }
 
@@ -50,6 +67,8 @@ impl Words {
             leader: product.words.leader.to_owned(),
             follower: product.words.follower.to_owned(),
             product: Some(product),
+            promoter: chosen.promoter(),
+            proviso: chosen.proviso(),
         }
     }
 
@@ -118,7 +137,17 @@ impl Words {
             {
                 return None;
             }
-            None => format!("{}{becomes}", moment.headline),
+            None => match (self.promoter, moment.headline.split_once(" suspects the leader")) {
+                (Some(promoter), Some((follower, _))) if follower.starts_with("Replica") => {
+                    let verb = if becomes.is_empty() { "prepares to promote" } else { "promotes" };
+                    format!(
+                        "{} takes the leader for failed, and {verb} {}",
+                        capitalised(promoter),
+                        follower.to_lowercase()
+                    )
+                }
+                (Some(_) | None, _) => format!("{}{becomes}", moment.headline),
+            },
         })
     }
 }
@@ -135,6 +164,8 @@ mod tests {
             leader: "primary".to_owned(),
             follower: "standby".to_owned(),
             product: None,
+            promoter: None,
+            proviso: None,
         };
         assert_eq!(
             words.told("Replica 0 hears from replica 1"),

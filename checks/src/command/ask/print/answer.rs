@@ -9,11 +9,13 @@ use holdfast_cluster::{Address, Verdict};
 use super::Report;
 use crate::ask::Answer;
 use crate::catalog::program;
+use crate::command::ask::words::cause;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Statement};
+use holdfast_ask::advice::Cure;
 use holdfast_ask::safeguards::sizes_in;
 
 /// The width of an answer: that of the narrowest usual terminal.
@@ -44,9 +46,11 @@ pub(super) fn write(
         about.find(|answer| !answer.is_of_modifying)
     };
     let (mut has_told_story, mut is_missed) = (false, false);
+    let mut cured = None;
     for name in report.asked.iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
         match (told(report, find(name), name), find(name)) {
+            (Told::Kept, _) if report.misses_lost_writes(name) => is_missed = true,
             (Told::Kept, _) if report.unknown.matters() => {
                 let whether = lowered(&report.says(&statement, true));
                 put(out, Tone::Open, &format!("Not decided: whether {whether}."))?;
@@ -56,12 +60,13 @@ pub(super) fn write(
             }
             (Told::Broken, Some(answer)) => {
                 let violation = answer.judged.trace.as_ref().and_then(|of| of.violation.as_ref());
-                let why = violation.and_then(|violation| violation.why.as_deref());
+                let why = violation.and_then(cause);
                 let why =
                     why.map_or_else(String::new, |why| format!(": {}", report.words.told(why)));
                 put(out, Tone::Bad, &format!("{}{why}.", report.says(&statement, false)))?;
                 if !std::mem::replace(&mut has_told_story, true) {
-                    cure(report, name, out)?;
+                    cured = report.cure(name);
+                    cured.iter().try_for_each(|cured| cure(cured, out))?;
                     story(report, answer, out)?;
                 }
             }
@@ -77,6 +82,7 @@ pub(super) fn write(
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
     }
     not_understood(report, out)?;
+    cured.iter().try_for_each(|cured| recipe(report, cured, out))?;
     evidence(report, out)?;
     for (setting, elsewhere) in &report.idle {
         let said = format!("--{} {} changes nothing here.", setting.flag, setting.value);
@@ -109,14 +115,31 @@ fn told(report: &Report<'_>, answer: Option<&Answer<'_>>, name: &str) -> Told {
 }
 
 /// Prints what to change, and what it costs.
-fn cure(report: &Report<'_>, name: &'static str, out: &mut dyn Write) -> Result<(), Failure> {
-    let Some(cure) = report.cure(name) else { return Ok(()) };
+fn cure(cure: &Cure, out: &mut dyn Write) -> Result<(), Failure> {
     let costs = if cure.costs.is_empty() {
         String::new()
     } else {
         format!(" Cost: {}.", cure.costs.join("; "))
     };
     put(out, Tone::Loud, &format!("To prevent it: {}.{costs}", cure.written.join("; ")))
+}
+
+/// Prints every step that a cure takes, and the command that tries these steps on servers.
+fn recipe(report: &Report<'_>, cure: &Cure, out: &mut dyn Write) -> Result<(), Failure> {
+    let Some((product, recipe)) = report.words.product.zip(cure.recipe.as_ref()) else {
+        return Ok(());
+    };
+    let quoted = |line: &String| {
+        // Names of standbys are the user's text.
+        if line.contains(['"', '$', '`', '\\', '!']) {
+            format!(" '{}'", line.replace('\'', "'\\''"))
+        } else {
+            format!(" \"{line}\"")
+        }
+    };
+    let settings: String = cure.settings.iter().map(quoted).collect();
+    writeln!(out, "\nThe recipe:\n{recipe}To try it on servers:")?;
+    Ok(writeln!(out, "  {} reenact {}{settings} --rounds 50\n", program(), product.name)?)
 }
 
 /// Prints the shortest way to a violation.

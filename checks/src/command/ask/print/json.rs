@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::Report;
 use crate::ask::Answer;
+use crate::command::ask::basis::Basis;
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::happened;
@@ -37,11 +38,16 @@ pub(super) fn write(
     let untested = report.idle.iter().map(|(setting, _)| setting.words().join(" "));
     let broken = report.asked.iter().find(|name| report.decision.is_violated(name));
     let cure = broken.and_then(|name| report.cure(name));
-    let cure = cure.map(|cure| json!({ "change": cure.written, "costs": cure.costs }));
+    let cure = cure.map(|cure| {
+        let recipe = cure.recipe.map(|recipe| recipe.to_string());
+        json!({ "change": cure.written, "costs": cure.costs, "recipe": recipe })
+    });
     let answer = json!({
         "status": word(status),
         "asked": report.asked,
         "properties": properties.collect::<Vec<_>>(),
+        "modelled": report.unknown.basis.map(Basis::modelled).unwrap_or_default(),
+        "rests_on": report.unknown.basis.map(Basis::json),
         "not_understood": report.unknown.settings,
         "to_prevent_it": cure,
         "known_ways_tried": report.decision.ways(),
@@ -56,7 +62,7 @@ pub(super) fn write(
 /// The property called `name`, if a theorem decides it. It has the fields of an explored one.
 fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
     let (theorem, statement) = (report.decision.theorem(name)?, report.statement(name)?);
-    let is_decided = !report.unknown.matters();
+    let is_decided = !report.is_withheld(name);
     Some(json!({
         "property": statement.name,
         "sentence": statement.sentence,
@@ -75,7 +81,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let judged = answer.judged;
     let statement = &judged.statement;
     let is_untested = answer.is_vacuous() || answer.is_not_asked();
-    let is_open = report.decision.is_open(statement.name) || report.unknown.matters();
+    let is_open = report.decision.is_open(statement.name) || report.is_withheld(statement.name);
     let found = match judged.finding {
         Finding::Decided(Verdict::Holds) if is_open => finding(Finding::Undecided),
         Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),

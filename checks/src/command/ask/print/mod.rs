@@ -10,7 +10,9 @@ use std::io::{IsTerminal, Write, stdout};
 use std::time::{Duration, Instant};
 
 use holdfast_contract::consistency::Guarantee;
+use holdfast_products::Promise;
 
+use super::basis::Basis;
 use super::options::{Format, Options};
 use super::promise::says;
 use super::words::Words;
@@ -31,6 +33,8 @@ pub(super) struct Unknown<'a> {
     pub(super) settings: &'a [String],
     /// Whether the user says that they do not matter.
     pub(super) is_accepted: bool,
+    /// What was understood, if the question is about a product.
+    pub(super) basis: Option<&'a Basis>,
 }
 
 impl Unknown<'_> {
@@ -101,7 +105,7 @@ impl Report<'_> {
         }
         let status = |name: &&'static str| {
             if self.decision.holds(name) {
-                return if self.unknown.matters() { Status::Truncated } else { Status::Fine };
+                return if self.is_withheld(name) { Status::Truncated } else { Status::Fine };
             }
             let about = answers.iter().filter(|answer| answer.judged.statement.name == *name);
             // Nothing was found, but not everything was tried.
@@ -110,6 +114,18 @@ impl Report<'_> {
         // Nothing is known of a promise that no client can put to the test.
         let judged = self.asked.iter().filter(|name| self.decision.judges(name));
         judged.map(status).max().unwrap_or(Status::Truncated)
+    }
+
+    /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too small for.
+    fn misses_lost_writes(&self, name: &str) -> bool {
+        let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
+        let is_lost = self.decision.is_violated(Promise::Kept.property(self.family.name));
+        self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
+    }
+
+    /// Whether `name` is not said to hold of the product, even if it holds in the explored worlds.
+    fn is_withheld(&self, name: &str) -> bool {
+        self.unknown.matters() || self.misses_lost_writes(name)
     }
 
     /// Prints every property and every world.

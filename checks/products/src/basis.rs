@@ -1,0 +1,151 @@
+//! What an answer rests on: the release, the replicas, the failover, and the conditions of a *yes*.
+
+use super::Chosen;
+use super::setting::numbers;
+
+/// The oldest and the newest release that a translation covers, by the name of the product or of a relative.
+const RELEASES: &[(&str, &str, &str)] = &[
+    ("postgresql", "10", "18"),
+    ("patroni", "2", "4"),
+    ("mysql", "5.6", "9"),
+    ("mariadb", "10.3", "12"),
+    ("group-replication", "5.7", "9"),
+    ("galera", "3", "4"),
+    ("mariadb-galera", "10.3", "12"),
+    ("percona-xtradb-cluster", "5.7", "8"),
+    ("redis", "5", "8"),
+    ("valkey", "7.2", "9"),
+    ("mongodb", "4.0", "8"),
+    ("kafka", "0.11", "4"),
+    ("rabbitmq", "3.8", "4"),
+    ("jetstream", "2.9", "2"),
+    ("etcd", "3.4", "3"),
+    ("consul", "1.7", "1"),
+    ("zookeeper", "3.5", "3"),
+    ("cockroachdb", "21", "25"),
+    ("tikv", "4", "8"),
+    ("cassandra", "3", "5"),
+    ("riak", "2", "3"),
+    ("couchdb", "2", "3"),
+    ("elasticsearch", "7", "9"),
+    ("opensearch", "1", "3"),
+    ("drbd", "8.4", "9"),
+];
+
+impl Chosen<'_> {
+    /// The covered releases of the product, or of the relative that the release names: `valkey-8`.
+    fn releases(&self) -> Option<(&'static str, &'static str)> {
+        let relative = self.release.rsplit_once('-').map(|(name, _)| name);
+        let of = |name: &str| RELEASES.iter().find(|(known, ..)| crate::is_same(known, name));
+        relative.and_then(of).or_else(|| of(self.product.name)).map(|(_, from, to)| (*from, *to))
+    }
+
+    /// Whether the release is known to be older than `other`. Release 8 is not known to be older than 8.2.
+    #[must_use]
+    pub fn is_before(&self, other: &str) -> bool {
+        let (own, other) = (numbers(&self.release), numbers(other));
+        own.iter().zip(&other).find(|(own, other)| own != other).is_some_and(|(a, b)| a < b)
+    }
+
+    /// The release that was given, or else the one whose defaults count.
+    #[must_use]
+    pub fn release(&self) -> String {
+        let defaults = self.product.settings.iter().filter_map(|setting| setting.older);
+        let since = defaults.map(|(since, _)| since).max_by_key(|since| numbers(since));
+        match self.releases() {
+            _ if !self.release.is_empty() => format!("release {}", self.release),
+            Some((from, to)) => format!("releases {} to {to}.x", since.unwrap_or(from)),
+            None => "the current service".to_owned(),
+        }
+    }
+
+    /// The role that promotes a follower. `None` where replicas elect their leader, or have none.
+    #[must_use]
+    pub fn promoter(&self) -> Option<&'static str> {
+        match self.product.name {
+            "postgresql" | "mysql" | "mariadb" => Some("an operator"),
+            "redis" if self.is_on("cluster-enabled") => None,
+            "redis" => Some("Sentinel"),
+            "patroni" => Some("Patroni"),
+            "drbd" => Some("the cluster manager"),
+            "kafka" => Some("the controller"),
+            "elasticsearch" => Some("the master"),
+            _ => None,
+        }
+    }
+
+    /// How the leader is replaced, as a clause.
+    #[must_use]
+    pub fn failover(&self) -> String {
+        let crate::Words { leader, follower, .. } = self.product.words;
+        let translation = (self.product.translate)(self).ok();
+        let mut pairs = translation.iter().flat_map(crate::Translation::pairs);
+        let election = pairs.find(|(name, _)| *name == "election").map(|(_, how)| how);
+        let whom = match election {
+            _ if leader.is_empty() => return format!("every {follower} accepts writes"),
+            Some("never") => return format!("no {follower} is promoted"),
+            Some("fenced") => format!("the most advanced {follower} of all"),
+            Some("best-reachable") => format!("the most advanced {follower} that answers"),
+            Some("appointed") => format!("a {follower} that is in sync"),
+            Some("majority") => format!("a {follower} that has a quorum"),
+            Some(_) | None => format!("any {follower}"),
+        };
+        self.promoter().map_or_else(
+            || format!("a majority elects the {leader}"),
+            |promoter| format!("{promoter} promotes {whom}"),
+        )
+    }
+
+    /// What the model does not decide with these settings. Beside any of it, a *yes* is *not decided*.
+    #[must_use]
+    pub fn doubts(&self) -> Vec<String> {
+        let own = numbers(&self.release);
+        let uncovered = self.releases().filter(|(from, to)| {
+            let is_newer = own.first().is_none_or(|major| Some(major) > numbers(to).first());
+            !self.release.is_empty() && (self.is_before(from) || is_newer)
+        });
+        let uncovered = uncovered
+            .map(|(from, to)| format!("release {} (covered: {from} to {to}.x)", self.release));
+        let open = match self.product.name {
+            "postgresql"
+                if self.get("synchronous-standby-names").contains('*')
+                    && !self.is_said("standbys") =>
+            {
+                Some("how many standbys '*' stands for (--standbys N)")
+            }
+            "redis" if self.is_on("cluster-enabled") => Some("Redis Cluster, which has no model"),
+            "cassandra" if self.get("commitlog-sync") == "periodic" => {
+                Some("commitlog_sync: periodic, with which a power failure loses the latest writes")
+            }
+            _ => None,
+        };
+        uncovered.into_iter().chain(open.map(str::to_owned)).collect()
+    }
+
+    /// The condition under which acknowledged writes are kept, as the end of that sentence.
+    #[must_use]
+    pub fn proviso(&self) -> Option<&'static str> {
+        match self.product.name {
+            "kafka" => {
+                match (self.is_said("replication-factor"), self.get("flush-each-message") == "1") {
+                    (true, true) => None,
+                    (false, true) => Some("in topics with three replicas"),
+                    (true, false) => Some("if brokers lose power one at a time"),
+                    (false, false) => {
+                        Some("in topics with three replicas that lose power one at a time")
+                    }
+                }
+            }
+            "redis" => Some("if no server restarts with an empty disk"),
+            "patroni" if !self.is_on("synchronous-mode-strict") => {
+                Some("if the primary's disk is not lost while no standby is synchronous")
+            }
+            "jetstream" => Some("in streams with three replicas, apart from nats-server #5957"),
+            "galera" => Some("apart from the defects that Jepsen found in 12.1.2"),
+            "riak" => Some("if clients resolve siblings and no node loses power"),
+            "couchdb" => Some("if every node comes back"),
+            "drbd" => Some("if both disks sync what they acknowledge"),
+            _ => None,
+        }
+    }
+}

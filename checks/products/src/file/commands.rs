@@ -1,0 +1,121 @@
+//! Settings outside files: environment variables, flags of a command, and connection strings.
+
+use super::{Item, Pair};
+use crate::Product;
+
+/// The prefixes of variables that stand for any setting of a product.
+const PREFIXES: &[(&str, &str)] =
+    &[("kafka", "KAFKA_CFG_"), ("kafka", "KAFKA_"), ("etcd", "ETCD_")];
+
+/// The name and the value in a line such as `export ETCD_NAME=a`.
+pub(super) fn variable(line: &str) -> Option<(&str, String)> {
+    let line = line.trim();
+    let (name, value) = line.strip_prefix("export ").unwrap_or(line).split_once('=')?;
+    let is_upper =
+        name.chars().all(|it| it.is_ascii_uppercase() || it.is_ascii_digit() || it == '_');
+    (is_upper && (name.contains('_') || name.starts_with("PG")))
+        .then(|| (name, value.trim_matches(['"', '\'']).to_owned()))
+}
+
+/// The items of an environment variable. One that stands for no setting is called `$NAME`.
+pub(super) fn environment(product: &Product, line: usize, name: &str, value: &str) -> Vec<Item> {
+    if ["_FLAGS", "_ARGS", "PGOPTIONS"].iter().any(|end| name.ends_with(end))
+        && !name.contains("INITDB")
+    {
+        return flags(&[(line, value.to_owned())]);
+    }
+    let mut prefixes = PREFIXES.iter().filter(|(of, _)| *of == product.name);
+    let name = match prefixes.find_map(|(_, prefix)| name.strip_prefix(prefix)) {
+        Some(setting) => setting.to_lowercase(),
+        None if product.name == "elasticsearch" && name.contains('.') => name.to_owned(),
+        None => format!("${name}"),
+    };
+    vec![Item::pair(line, &name, value)]
+}
+
+/// The settings among the words of a command, each with its line. A single word may be a whole command.
+pub(super) fn flags(words: &[(usize, String)]) -> Vec<Item> {
+    let mut split = Vec::new();
+    for (index, (line, word)) in words.iter().enumerate() {
+        let is_script =
+            index > 1 && words[index - 2].1.ends_with("sh") && words[index - 1].1.ends_with('c');
+        if words.len() > 1 && !is_script {
+            split.push((*line, word.clone()));
+            continue;
+        }
+        if is_script {
+            split.truncate(split.len().saturating_sub(2));
+        }
+        let Some(parts) = shlex::split(word) else {
+            return vec![Item::Unread(*line, "a command with an open quote".to_owned())];
+        };
+        let parts: Vec<_> = parts.into_iter().map(|part| (*line, part)).collect();
+        if parts.len() > 1 {
+            return [assigned(&split), flags(&parts)].concat();
+        }
+        split.extend(parts);
+    }
+    assigned(&split)
+}
+
+/// `--name=value`, `--name value`, `--name`, and `name=value` behind `-c` or `--override`.
+fn assigned(words: &[(usize, String)]) -> Vec<Item> {
+    let mut items = Vec::new();
+    let mut words = words.iter().skip_while(|(_, word)| word == "exec").enumerate().peekable();
+    while let Some((index, (line, word))) = words.next() {
+        let flag = word.strip_prefix("--").or_else(|| word.strip_prefix("-c")).map(str::trim);
+        match (flag, flag.unwrap_or(word).split_once(['=', ' '])) {
+            (Some("" | "override"), _) => {}
+            (_, Some((name, value))) => items.push(Item::pair(*line, name, value)),
+            (Some(name), None) => {
+                let values =
+                    std::iter::from_fn(|| words.next_if(|(_, (_, next))| !next.starts_with('-')));
+                let values: Vec<_> = values.map(|(_, (_, value))| value.as_str()).collect();
+                items.push(Item::pair(
+                    *line,
+                    name,
+                    &if values.is_empty() { "on".to_owned() } else { values.join(" ") },
+                ));
+            }
+            // The program. A script may set anything.
+            (None, None)
+                if index == 0 && !word.contains(".sh")
+                    || word.ends_with("docker-entrypoint.sh") => {}
+            (None, None) => items.push(Item::Unread(*line, "a word of the command".to_owned())),
+        }
+    }
+    items
+}
+
+/// Whether `text` is a connection string.
+pub(super) fn is_address(text: &str) -> bool {
+    text.split_once("://").is_some_and(|(scheme, _)| {
+        scheme.chars().all(|it| it.is_ascii_alphabetic() || "+:".contains(it))
+    })
+}
+
+/// Whether `text` is a connection string of `product`.
+pub(super) fn is_own_address(product: &Product, text: &str) -> bool {
+    let scheme = text.trim_start_matches("jdbc:").split([':', '+']).next().unwrap_or_default();
+    is_address(text) && crate::find(scheme).is_some_and(|it| it.file.0 == product.file.0)
+}
+
+/// The settings inside a value: those of a connection string, and Galera's provider options.
+pub(super) fn inside(product: &Product, Pair { line, name, value }: &Pair) -> Option<Vec<Item>> {
+    let whole = format!("{name}:{value}");
+    let address = [value, &whole].into_iter().find(|text| is_own_address(product, text));
+    let options = match address {
+        Some(address) => address.split_once('?').map_or("", |(_, options)| options),
+        None if crate::is_same(name, "wsrep_provider_options") => value,
+        None => return None,
+    };
+    let options = options.split(['&', ';']).filter_map(|option| option.split_once('='));
+    let item = |(name, value): (&str, &str)| {
+        let value = percent_encoding::percent_decode_str(value.trim()).decode_utf8_lossy();
+        match name.trim() {
+            "options" => flags(&[(*line, value.replace('+', " "))]),
+            name => vec![Item::pair(*line, name, &value)],
+        }
+    };
+    Some(options.flat_map(item).collect())
+}

@@ -1,0 +1,84 @@
+//! Settings that are known not to matter for any promise. Whatever is neither here nor modelled is not understood.
+//!
+//! In the lists, `[product product]` begins a section, and a comment names the source of the settings below it. Names are in
+//! lower case, with dashes for dots and underscores, and `$` before environment variables. `*` at either end stands for any
+//! rest. `name=value` is harmless with that value only, and `!name=value` with every other one.
+
+use crate::Product;
+
+const LISTS: [&str; 4] = [
+    include_str!("postgresql.txt"),
+    include_str!("mysql.txt"),
+    include_str!("redis.txt"),
+    include_str!("others.txt"),
+];
+
+/// The entries for the product called `name`.
+fn entries(name: &str) -> impl Iterator<Item = &'static str> {
+    let sections =
+        LISTS.iter().flat_map(|list| list.split("\n[")).filter_map(|it| it.split_once("]\n"));
+    let own = sections.filter(move |(products, _)| {
+        products.trim_start_matches('[').split(' ').any(|it| it == name || it == "*")
+    });
+    own.flat_map(|(_, entries)| entries.lines())
+        .filter(|line| !line.starts_with('#'))
+        .flat_map(str::split_whitespace)
+}
+
+fn fits(pattern: &str, name: &str) -> bool {
+    match pattern.split_once('*') {
+        Some((start, end)) => name.strip_prefix(start).is_some_and(|rest| rest.ends_with(end)),
+        None => pattern == name,
+    }
+}
+
+impl Product {
+    /// Whether a setting with this value is known to change nothing that the product promises.
+    #[must_use]
+    pub fn is_harmless(&self, name: &str, value: &str) -> bool {
+        if self.name == "patroni" {
+            let name = name.trim_start_matches("bootstrap.dcs.");
+            if let Some(parameter) = name.strip_prefix("postgresql.parameters.") {
+                return crate::postgresql::POSTGRESQL.is_harmless(parameter, value);
+            }
+        }
+        let is_modelled = self.setting(name).is_some();
+        let name =
+            name.trim_start_matches("bootstrap.dcs.").to_lowercase().replace(['_', '.'], "-");
+        let is_value = |only: &str| {
+            let switched = crate::setting::switched;
+            only.eq_ignore_ascii_case(value)
+                || switched(only).is_some() && switched(only) == switched(value)
+        };
+        // An entry with a value overrides the others.
+        let narrow = entries(self.name).filter_map(|entry| match entry.split_once('=') {
+            Some((known, but)) if known.starts_with('!') => {
+                fits(&known[1..], &name).then(|| !is_value(but))
+            }
+            Some((known, only)) => fits(known, &name).then(|| is_value(only)),
+            None => None,
+        });
+        !is_modelled
+            && narrow.max().unwrap_or_else(|| entries(self.name).any(|known| fits(known, &name)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_value_overrides_a_pattern() {
+        for (product, name, value, is_harmless) in [
+            ("mariadb", "innodb_io_capacity", "9", true),
+            ("mariadb", "innodb_doublewrite", "1", true),
+            ("mariadb", "innodb_doublewrite", "OFF", false),
+            ("mariadb", "log_bin", "OFF", false),
+            ("mariadb", "replicate_ignore_db", "shop", false),
+            ("kafka", "log.flush.interval.messages", "1", false),
+            ("patroni", "bootstrap.dcs.postgresql.parameters.full_page_writes", "off", false),
+            ("patroni", "bootstrap.dcs.postgresql.parameters.work_mem", "4MB", true),
+        ] {
+            let product = crate::find(product).expect(product);
+            assert_eq!(product.is_harmless(name, value), is_harmless, "{name} = {value}");
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! What servers print of their settings: `SHOW ALL`, `SHOW VARIABLES`, `CONFIG GET`, `kafka-configs` and `kafka-topics`.
+
+use super::Item;
+use crate::Product;
+
+/// The items in `text`, if it is such a listing.
+pub(super) fn items(product: &Product, text: &str) -> Option<Vec<Item>> {
+    let lines = text.lines().zip(1..).filter(|(line, _)| !line.starts_with('#'));
+    let lines: Vec<_> = lines.collect();
+    match product.name {
+        "redis" => config_get(&lines),
+        "kafka" => described(&lines),
+        "postgresql" | "mysql" | "mariadb" | "galera" | "group-replication" => table(&lines),
+        _ => None,
+    }
+}
+
+/// Rows of a name and a value, with or without a frame and a heading.
+fn table(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
+    let is_frame = |line: &str| {
+        line.chars().all(|letter| "+-= ".contains(letter))
+            || line.starts_with('(') && line.contains(" row")
+            || line.contains(" in set")
+            || ["=#", "=>", "mysql>", "]>"]
+                .iter()
+                .any(|prompt| line.contains(prompt) && line.ends_with(';'))
+    };
+    let rows: Vec<_> = lines.iter().filter(|(line, _)| !is_frame(line)).collect();
+    let cells = |line: &'_ str| -> Option<(String, String)> {
+        let mut cells = line.strip_prefix('|').unwrap_or(line).split(['|', '\t']).map(str::trim);
+        let name = cells
+            .next()
+            .filter(|name| name.chars().all(|it| it.is_alphanumeric() || "_.".contains(it)))?;
+        Some((name.to_owned(), cells.next().unwrap_or_default().to_owned()))
+    };
+    // A file with tabs between names and values has quotes or equals signs.
+    let is_row = |line: &str| {
+        line.contains('|')
+            || !line.contains(['\'', '#']) && line.contains('\t') && !line.contains("\t=")
+    };
+    let (first, _) = rows.first().filter(|(line, _)| is_row(line) && !line.contains("\t\t"))?;
+    cells(first).filter(|(name, _)| !name.is_empty())?;
+    if !first.contains('|')
+        && rows.iter().any(|(line, _)| line.starts_with('[') || cells(line).is_none())
+    {
+        return None;
+    }
+    let item = |&&(line, number): &&(&str, usize)| match cells(line) {
+        Some((name, _)) if name == "name" || name == "Variable_name" => None,
+        Some((name, value)) if name == "server_version" || name == "version" => {
+            Some(Item::Release(value.split([' ', '-']).next()?.to_owned()))
+        }
+        // The server has read that folder's file already.
+        Some((name, _)) if name == "data_directory" => None,
+        Some((name, value)) => Some(Item::pair(number, &name, &value)),
+        None => Some(Item::Unread(number, "a row without a name".to_owned())),
+    };
+    Some(rows.iter().filter_map(item).collect())
+}
+
+/// Names and values on lines of their own, numbered at a terminal. Since RESP3, a line has both.
+fn config_get(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
+    let bare = |text: &str| text.trim().trim_matches('"').to_owned();
+    let numbered = |line: &'_ str| -> Option<String> {
+        let (number, rest) = line.trim_start().split_once([')', '#'])?;
+        number.parse::<u32>().ok().map(|_| rest.to_owned())
+    };
+    let mut words = Vec::new();
+    for (rest, number) in lines.iter().filter_map(|(line, number)| Some((numbered(line)?, *number)))
+    {
+        words.extend(rest.splitn(2, "\" => ").map(|word| (bare(word), number)));
+    }
+    if words.is_empty() {
+        let is_name =
+            |(line, _): &(&str, usize)| !line.is_empty() && !line.contains(char::is_whitespace);
+        if lines.len() < 2 || !lines.iter().step_by(2).all(is_name) {
+            return None;
+        }
+        words = lines.iter().map(|(line, number)| (bare(line), *number)).collect();
+    }
+    let pair = |two: &[(String, usize)]| {
+        Item::pair(two[0].1, &two[0].0, two.get(1).map_or("", |(value, _)| value))
+    };
+    Some(words.chunks(2).map(pair).collect())
+}
+
+/// The output of `kafka-configs --describe` and `kafka-topics --describe`.
+fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
+    let is_it = |line: &str| {
+        line.contains(" sensitive=")
+            || line.contains("PartitionCount:")
+            || line.contains("onfigs for ")
+    };
+    lines.iter().find(|(line, _)| is_it(line))?;
+    let mut items = Vec::new();
+    for &(line, number) in lines {
+        let after = |label: &str| {
+            line.split_once(label).and_then(|(_, rest)| rest.split_whitespace().next())
+        };
+        let assigned = |text: &str| {
+            text.trim().split_once('=').map(|(name, value)| Item::pair(number, name, value))
+        };
+        if line.contains("onfigs for ") {
+            let name = |kind: &str| {
+                Some(format!("{kind} {}", after(&format!("for {kind} "))?.trim_matches('\'')))
+            };
+            items.push(Item::Scope(name("topic").or_else(|| name("broker")).unwrap_or_default()));
+            items.extend(
+                line.split_once(" are ")
+                    .into_iter()
+                    .flat_map(|(_, all)| all.split(','))
+                    .filter_map(assigned),
+            );
+        } else if let Some((setting, _)) = line.split_once(" sensitive=") {
+            items.extend(assigned(setting));
+        } else if let Some(factor) = after("ReplicationFactor:") {
+            items.push(Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default())));
+            items.push(Item::pair(number, "replication.factor", factor));
+            items.extend(after("Configs:").unwrap_or_default().split(',').filter_map(assigned));
+        } else if !line.contains("Partition:") && !line.starts_with('$') {
+            items.extend(assigned(line));
+        }
+    }
+    Some(items)
+}
