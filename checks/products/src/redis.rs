@@ -71,7 +71,7 @@ pub(crate) const REDIS: Product = Product {
         READS,
     ],
     safest: &[("appendonly", "yes"), ("appendfsync", "always"), ("waitaof", "2")],
-    not_covered: "WAIT returns a number, also after its timeout. Here a client takes no answer for an error.",
+    not_covered: "WAIT and WAITAOF return a number, also after a timeout. Here clients wait without one.",
     named: |_| Vec::new(),
     stronger: |chosen| {
         let replicas = chosen.count("replicas").unwrap_or_default().to_string();

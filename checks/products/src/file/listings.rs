@@ -48,10 +48,11 @@ fn table(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
     let item = |&&(line, number): &&(&str, usize)| match cells(line) {
         Some((name, _)) if name == "name" || name == "Variable_name" => None,
         Some((name, value)) if name == "server_version" || name == "version" => {
-            Some(Item::Release(value.split([' ', '-']).next()?.to_owned()))
+            let of = if value.contains("MariaDB") { "mariadb-" } else { "" };
+            Some(Item::Release(format!("{of}{}", value.split([' ', '-']).next()?)))
         }
-        // The server has read that folder's file already.
-        Some((name, _)) if name == "data_directory" => None,
+        // The server has read these files already.
+        Some((name, _)) if name == "data_directory" || name == "config_file" => None,
         Some((name, value)) => Some(Item::pair(number, &name, &value)),
         None => Some(Item::Unread(number, "a row without a name".to_owned())),
     };
