@@ -66,7 +66,11 @@ const CORRECTED: &[(&str, &str, bool)] = &[
     ("single-leader --replicas 3 --ack k=1", "quiet-means-converged", false),
     ("redis --replicas 1", "quiet-means-converged", false),
     // A client overwrote a value that it had not read.
-    ("cassandra --lightweight-transactions all", "no-acknowledged-update-is-lost", false),
+    (
+        "cassandra --lightweight-transactions all --commitlog-sync batch",
+        "no-acknowledged-update-is-lost",
+        false,
+    ),
     // A client repeated its write at another replica, although the question had no retries.
     ("leaderless --crashes 1 --down 2", "linearizable", false),
     ("leaderless --retries 1 --down 2", "linearizable", true),

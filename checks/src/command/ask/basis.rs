@@ -53,11 +53,11 @@ impl Basis {
         let modelled =
             (!self.written.is_empty()).then(|| format!("Modelled: {}.", self.written.join(", ")));
         let replicas = match self.replicas.as_deref() {
-            None => String::new(),
-            Some("1") => "a single server; ".to_owned(),
-            Some(count) => format!("{count} servers; "),
+            None => failover.clone(),
+            Some("1") => "a single server".to_owned(),
+            Some(count) => format!("{count} servers; {failover}"),
         };
-        let basis = format!("Assumed: {release}; {replicas}{failover}.");
+        let basis = format!("Assumed: {release}; {replicas}.");
         let read = self
             .seen
             .is_empty()

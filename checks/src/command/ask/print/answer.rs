@@ -222,7 +222,7 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
 fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
     proofs(report, out)?;
-    let is_kept = !report.unknown.matters() && report.asked.iter().all(|name| decision.holds(name));
+    let is_kept = report.asked.iter().all(|name| decision.holds(name) && !report.is_withheld(name));
     let ways = decision.ways().len();
     let (states, time) = decision.found().fold((0, Duration::ZERO), |(states, time), (_, of)| {
         (states + of.exploration.states, time + of.exploration.time)
