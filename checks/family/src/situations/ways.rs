@@ -3,6 +3,7 @@
 //! A scenario that violates a property shows a way to do so: its clients, network and faults, reduced to those that the
 //! shortest trace uses. That world is small, so a configuration is explored in all of them to the end.
 
+use holdfast_cluster::Ask;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
 use holdfast_contract::consistency::Guarantee;
 
@@ -62,7 +63,9 @@ pub fn tried<P: Protocols>(
             question.protocol.can_be_judged_by(property.name)
                 && is_fair(property, &environment, question)
         };
-        let can_change = !question.members.is_empty() || !changes_members(&clients);
+        let is_absent = |ask| matches!(ask, Ask::RemoveReplica(id) if id >= question.replicas);
+        let can_change = (!question.members.is_empty() || !changes_members(&clients))
+            && !clients.iter().flat_map(super::asks).any(is_absent);
         let Some(property) = property.filter(is_asked).filter(|_| can_change) else { continue };
         if !limits.allow(&clients) {
             continue;
