@@ -136,12 +136,12 @@ fn called(name: &'static str) -> &'static str {
     name.split_once(": ").map_or(name, |(_, words)| words)
 }
 
-fn numbers(count: usize) -> Vec<String> {
+pub(crate) fn numbers(count: usize) -> Vec<String> {
     (0..count).map(|number| number.to_string()).collect()
 }
 
 /// `words` with the names of `arguments`, in braces, replaced by `things`.
-fn filled(words: &str, arguments: &[impl AsRef<str>], things: &[String]) -> String {
+pub(crate) fn filled(words: &str, arguments: &[impl AsRef<str>], things: &[String]) -> String {
     let pairs = arguments.iter().zip(things);
     pairs.fold(words.to_owned(), |words, (argument, thing)| {
         words.replace(&format!("{{{}}}", argument.as_ref()), thing)

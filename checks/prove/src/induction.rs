@@ -54,6 +54,7 @@ pub(crate) fn decide(system: &System, index: usize) -> Obligation {
     claim.answered(match solver.solve(&[]) {
         Ok(None) => Answer::Proved,
         Ok(Some(_)) => claim.broken(),
+        Err(Exhausted) if solver.cycle().is_some() && claim.is_proved_frugally() => Answer::Proved,
         Err(Exhausted) => match claim.broken() {
             Answer::Undecided(_) => insist(solver),
             found @ (Answer::Proved | Answer::Broken(_)) => found,
@@ -156,6 +157,14 @@ impl<'a> Claim<'a> {
         let mut solver = self.before();
         solver.assert(&!self.goal().clone());
         solver
+    }
+
+    /// Whether it follows with few witnesses, where there can always be one more.
+    fn is_proved_frugally(&self) -> bool {
+        let mut solver = self.solver();
+        solver.is_frugal = true;
+        solver.give_up_after(WORK_AT_LAST);
+        matches!(solver.solve(&[]), Ok(None))
     }
 
     /// The same without the statement.

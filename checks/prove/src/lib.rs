@@ -6,7 +6,7 @@
 //!
 //! In reading order: [`formula`] and [`protocol`] are the words in which a protocol is written, [`induction`] asks the
 //! questions, `solver` answers them, and [`counterexample`] tells why one is not answered. [`facts`] tries statements in the
-//! states of a protocol that runs.
+//! states of a protocol that runs, and [`refinement`] judges its steps by the actions.
 
 pub mod formula;
 pub mod protocol;
@@ -20,6 +20,7 @@ pub mod induction;
 pub mod theorem;
 pub mod facts;
 mod notation;
+pub mod refinement;
 
 /// The names that a theorem usually needs.
 pub mod prelude {

@@ -164,12 +164,25 @@ pub struct Action<S> {
     pub name: &'static str,
     arguments: Vec<Variable>,
     step: Step<S>,
+    lemma: Option<Formula>,
+}
+
+impl<S> Action<S> {
+    /// The same action with an axiom about its arguments, such as an instance of well-founded induction. Like every axiom it
+    /// is assumed, and has to be true in every state. It is no part of the guard: a machine need not establish it.
+    #[must_use]
+    pub fn assuming<A: Arguments>(self, axiom: impl Fn(A) -> Formula) -> Self {
+        let arguments = A::fresh();
+        let lemma = axiom(arguments);
+        let own: Vec<_> = self.arguments.iter().copied().map(plain).collect();
+        Self { lemma: Some(lemma.replace(&arguments.terms(), &own)), ..self }
+    }
 }
 
 /// An action called `name`, which `step` describes.
 pub fn action<S, A: Arguments>(name: &'static str, step: impl Fn(A) -> Step<S>) -> Action<S> {
     let arguments = A::fresh();
-    Action { name, arguments: arguments.variables(), step: step(arguments) }
+    Action { name, arguments: arguments.variables(), step: step(arguments), lemma: None }
 }
 
 /// Statements with their names.
@@ -246,6 +259,8 @@ pub(crate) struct Effect {
     pub(crate) name: &'static str,
     pub(crate) arguments: Vec<Variable>,
     /// When it is possible.
+    pub(crate) guard: Formula,
+    /// The guard, with what its proofs may use beside it.
     pub(crate) when: Formula,
     /// The relations after it, said about the state before.
     pub(crate) relations: Vec<Described>,
@@ -257,10 +272,11 @@ impl<S: State> From<Protocol<S>> for System {
     fn from(protocol: Protocol<S>) -> Self {
         let Protocol { axioms, actions, statements } = protocol;
         let before = S::before();
-        let effect = |Action { name, arguments, step }: Action<S>| Effect {
+        let effect = |Action { name, arguments, step, lemma }: Action<S>| Effect {
             name,
             arguments,
-            when: step.when,
+            guard: step.when.clone(),
+            when: lemma.into_iter().fold(step.when, |guard, lemma| guard & lemma),
             relations: step.then.relations(),
             statements: statements(&step.then),
         };

@@ -34,7 +34,7 @@ impl Structure {
         holding.map(|(row, _)| self.tuple(sorts, row)).collect()
     }
 
-    fn tuple(&self, sorts: &[usize], mut row: usize) -> Vec<usize> {
+    pub(crate) fn tuple(&self, sorts: &[usize], mut row: usize) -> Vec<usize> {
         let mut tuple: Vec<_> = sorts
             .iter()
             .rev()

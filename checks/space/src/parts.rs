@@ -27,7 +27,7 @@ pub(crate) type Parcel<P> = Vec<Shared<Envelope<<P as Protocol>::Message>>>;
 
 /// All parts of the states of one cluster, with their computed steps and judgements.
 pub(crate) struct Parts<P: Protocol> {
-    /// The cluster without properties.
+    /// The cluster without properties but refinement, which is judged with each reaction.
     pub(crate) cluster: Cluster<P>,
     /// The cluster with its properties.
     pub(crate) judged: Cluster<P>,
@@ -77,22 +77,25 @@ pub(crate) struct Charge<P: Protocol> {
     pub(crate) replies: Parcel<P>,
     /// The message of a panic.
     pub(crate) panicked: Option<Arc<str>>,
+    /// The violations of the reaction itself.
+    pub(crate) broken: u32,
 }
 
 impl<P: Protocol> Charge<P> {
     const fn price(price: FaultBudget) -> Self {
-        Self { price, replies: Vec::new(), panicked: None }
+        Self { price, replies: Vec::new(), panicked: None, broken: 0 }
     }
 
     /// The charge of a step of one replica alone, which has led to `after`.
     pub(crate) fn of(price: FaultBudget, after: &State<P>) -> Self {
         let replies = after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_)));
-        Self { price, replies: replies.cloned().collect(), panicked: after.panicked.clone() }
+        let (replies, panicked) = (replies.cloned().collect(), after.panicked.clone());
+        Self { price, replies, panicked, broken: after.left_the_proof() }
     }
 
     /// The charge of a step that only panics.
     pub(crate) const fn panic(message: Arc<str>) -> Self {
-        Self { price: FaultBudget::NONE, replies: Vec::new(), panicked: Some(message) }
+        Self { price: FaultBudget::NONE, replies: Vec::new(), panicked: Some(message), broken: 0 }
     }
 }
 
@@ -132,8 +135,9 @@ impl<P: Narrate> Parts<P> {
         ] {
             assert_eq!(charges.intern(Charge::price(price)), number, "these come first");
         }
+        let refinement = cluster.properties.iter().filter(|it| it.is_refinement());
         Self {
-            cluster: Cluster { properties: Vec::new(), ..cluster.clone() },
+            cluster: Cluster { properties: refinement.copied().collect(), ..cluster.clone() },
             judged: cluster.clone(),
             start: Vec::new(),
             properties: cluster.properties.iter().map(known).collect(),

@@ -38,7 +38,8 @@ impl<P: Narrate> Parts<P> {
                 Some((self.noted(node, action, reaction), node.inbox, 0))
             });
             let ([reaction, kind], inbox, broken) = outcome?;
-            let place = self.tables.reaction(reaction).place;
+            let Reaction { place, charge, .. } = *self.tables.reaction(reaction);
+            let broken = broken | self.charges.get(charge).broken;
             Some(Step {
                 order: order_of(action),
                 node: self.node(me, place, inbox, node.out_of_danger),

@@ -86,6 +86,10 @@ impl<P: Narrate> Terrain for Parts<P> {
         })
     }
 
+    fn violations(&self, charge: u32) -> u32 {
+        self.charges.get(charge).broken
+    }
+
     fn judge_many(&self, row: &[u32], is_quiescent: bool, properties: Properties) -> Vec<Judged> {
         self.judgements(row, is_quiescent, properties)
     }

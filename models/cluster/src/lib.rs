@@ -22,6 +22,7 @@ mod environment;
 mod faults;
 mod frame;
 mod growth;
+mod handled;
 mod heard;
 pub mod judging;
 mod kind;
@@ -71,6 +72,7 @@ pub use environment::{CrashPoints, Environment, Links, Symmetry};
 pub use faults::FaultBudget;
 pub use frame::{Choice, Film, Frame};
 pub use growth::growth;
+pub use handled::Handled;
 pub use heard::{Heard, Next};
 #[doc(hidden)]
 pub use holdfast_contract::protocol::Kinds;

@@ -32,9 +32,11 @@ impl<P: Protocol> Cluster<P> {
         match started {
             Err(message) => state.panicked = Some(message),
             Ok(process) => {
+                let begun = self.begin(state.place(replica), None).map(|it| it.with(&effects));
                 let process = Process { replica: Shared::new(process), timers: Vec::new() };
                 state.place_mut(replica).process = Some(process);
                 self.release(state, replica, effects, u8::MAX);
+                self.end(state, replica, begun);
             }
         }
     }
@@ -83,9 +85,11 @@ impl<P: Protocol> Cluster<P> {
 
     /// Syncs what is written, and tells the replica if it waits for that.
     pub(super) fn flush(&self, state: &mut State<P>, replica: ReplicaId) {
+        let begun = self.begin(state.place(replica), None);
         let disk = &mut state.place_mut(replica).disk;
         disk.synced = disk.written.clone();
         let told = disk.synced.as_deref().and_then(|durable| self.protocol.synced(durable));
+        self.end(state, replica, begun);
         if let Some(message) = told {
             let input = Input::Message { from: replica, message };
             self.step(state, replica, input, Extent::Whole);
@@ -118,6 +122,7 @@ impl<P: Protocol> Cluster<P> {
     fn step(&self, state: &mut State<P>, me: ReplicaId, input: Input<P>, extent: Extent) -> bool {
         let (place, is_whole) = (state.place(me), matches!(extent, Extent::Whole));
         let Some(process) = &place.process else { return is_whole };
+        let begun = self.begin(place, Some(&input));
         let mut replica = P::Replica::clone(&process.replica);
         let mut effects = Effects::none();
         let stepped = without_unwinding(|| {
@@ -141,17 +146,22 @@ impl<P: Protocol> Cluster<P> {
         }
         match extent {
             Extent::Whole => {
+                let begun = begun.map(|it| it.with(&effects));
                 self.release(state, me, effects, u8::MAX);
+                self.end(state, me, begun);
                 true
             }
             Extent::First(0, crash) => {
                 let is_half_saved = self.save_half(state, me, effects.persist);
-                self.go_down(state, me, crash);
+                self.stop(state, me, crash);
+                self.end(state, me, begun);
                 is_half_saved
             }
             Extent::First(count, crash) => {
                 let interrupted = usize::from(count) < effects.outward_count();
+                let begun = begun.map(|it| it.with(&effects));
                 self.release(state, me, effects, count);
+                self.end(state, me, begun);
                 self.go_down(state, me, crash);
                 interrupted
             }
@@ -174,6 +184,12 @@ impl<P: Protocol> Cluster<P> {
     }
 
     pub(super) fn go_down(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
+        let begun = self.begin(state.place(replica), None);
+        self.stop(state, replica, crash);
+        self.end(state, replica, begun);
+    }
+
+    fn stop(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
         state.place_mut(replica).crash(crash);
         self.doubt(state, replica, crash);
         if self.closes_connections(crash) {

@@ -82,6 +82,12 @@ impl<P: Protocol> State<P> {
         &self.places[usize::from(replica.0)]
     }
 
+    /// The bit of [`State::broken`] for refinement, if the last step has violated it; otherwise 0.
+    #[must_use]
+    pub const fn left_the_proof(&self) -> u32 {
+        self.broken & LEFT_THE_PROOF
+    }
+
     pub(super) fn place_mut(&mut self, replica: ReplicaId) -> &mut Place<P> {
         &mut self.places[usize::from(replica.0)]
     }
@@ -90,3 +96,6 @@ impl<P: Protocol> State<P> {
 /// The bit of [`State::broken`] for [`super::Property::OBSOLETE_MESSAGES_ARE_IGNORED`]. Scenarios
 /// judge fewer properties than there are bits.
 pub(super) const ACTED_ON_OBSOLETE: u32 = 1 << 31;
+
+/// The bit of [`State::broken`] for [`super::Property::refinement`].
+pub(super) const LEFT_THE_PROOF: u32 = 1 << 30;

@@ -50,14 +50,14 @@ impl<P: Protocol> Cluster<P> {
         for client in 0..self.clients.len() {
             self.skip_finished_steps(&mut state, client);
         }
-        state.broken = self.settle(&mut state);
+        state.broken |= self.settle(&mut state);
         (state, is_complete)
     }
 
     /// The state after `action`; `None` if it changes nothing.
     #[must_use]
     pub fn next_state(&self, before: &State<P>, action: &Action<P>) -> Option<State<P>> {
-        let mut state = before.clone();
+        let mut state = State { broken: 0, ..before.clone() };
         if let Action::Crash { crash, .. } | Action::CrashDuring { crash, .. } = action
             && let Some(left) = crash.budget(&mut state.budget)
         {
@@ -114,13 +114,13 @@ impl<P: Protocol> Cluster<P> {
             Action::Heal => state.partitioned = false,
             Action::Stabilize => self.stabilize(&mut state),
         }
-        let acted_on = self.settle(&mut state);
+        let marked = self.settle(&mut state) | std::mem::replace(&mut state.broken, before.broken);
         if !happened || state == *before {
             return None;
         }
         // A step that panicked is judged by the panic alone.
         let broken = || self.broken_between(&View::new(self, before), &View::new(self, &state));
-        state.broken = if state.panicked.is_none() { broken() | acted_on } else { 0 };
+        state.broken = if state.panicked.is_none() { broken() | marked } else { 0 };
         Some(state)
     }
 

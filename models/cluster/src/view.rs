@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use super::handled::Trial;
 use super::{Cluster, Disk, FaultBudget, State, Step};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
@@ -15,6 +16,8 @@ pub struct View<'a, P: Protocol> {
     /// The replicas that a cached judgement has looked at.
     replicas: Option<&'a Cell<ReplicaSet>>,
     memory: Option<&'a dyn Memory>,
+    /// The step that is being taken, for refinement.
+    pub(super) trial: Option<&'a Trial<'a, P>>,
 }
 
 /// Cache of judgements about one or two replicas.
@@ -56,19 +59,23 @@ impl<'a, P: Protocol> View<'a, P> {
     /// A view of `state`.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<P>, state: &'a State<P>) -> Self {
-        Self { cluster, state, watch: None, replicas: None, memory: None }
+        Self { cluster, state, watch: None, replicas: None, memory: None, trial: None }
     }
 
     /// A view of `state` that records what is looked at.
     #[must_use]
     pub const fn watched(cluster: &'a Cluster<P>, state: &'a State<P>, watch: &'a Watch) -> Self {
-        Self { cluster, state, watch: Some(watch), replicas: None, memory: None }
+        Self { cluster, state, watch: Some(watch), replicas: None, memory: None, trial: None }
     }
 
     /// The same view, with a cache for judgements about one or two replicas.
     #[must_use]
     pub const fn remembering(self, memory: &'a dyn Memory) -> Self {
         Self { memory: Some(memory), ..self }
+    }
+
+    pub(super) const fn trying(self, trial: &'a Trial<'a, P>) -> Self {
+        Self { trial: Some(trial), ..self }
     }
 
     /// Whether something holds for every running replica.

@@ -1,5 +1,6 @@
 //! Violations in words: what happened, not which rule says that it must not.
 
+use super::handled::failure_in;
 use super::rows::{called, columns, heard, or_nothing, rows};
 use super::titles::with_titles;
 use super::trace::{label, moment};
@@ -36,6 +37,7 @@ pub fn violation<P: Narrate>(
             what,
             why: answering(path).map(|replica| P::staleness(past.now(), replica)),
         }),
+        Judge::Invariant(_) if property.is_refinement() => Some(left_the_proof(cluster, path)),
         Judge::Invariant(_) | Judge::Transition(_) => {
             let is_built_in = property.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name;
             let obsolete = is_built_in.then(|| wrongly_obsolete(cluster, path)).flatten();
@@ -53,6 +55,15 @@ pub fn violation<P: Narrate>(
         Violation { what, why: None }
     };
     Some(told.unwrap_or_else(by_rule))
+}
+
+/// The guard that the last step of `path` violates, or what its replica then says without reason.
+fn left_the_proof<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Violation {
+    let failure = failure_in(|| match path {
+        [.., (before, Some(action)), _] => _ = cluster.next_state(before, action),
+        _ => _ = cluster.initial_state(),
+    });
+    Violation { what: format!("Not a step of the theorem: {failure}"), why: None }
 }
 
 /// The delivery of the message that the last step of `path` has dropped as obsolete, although its receiver acts on it.

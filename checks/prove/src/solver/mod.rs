@@ -73,6 +73,10 @@ pub(crate) struct Solver {
     /// Formulas that have to hold, too, and that no proposal has violated so far.
     expected: Vec<NodeId>,
     work: Cell<u64>,
+    /// For each thing, how many witnesses lie between it and the constants.
+    depths: Vec<usize>,
+    /// Whether witnesses are added one at a time, the least deep first. That helps where there can always be one more.
+    pub(crate) is_frugal: bool,
     /// The work after which the search gives up, if it does.
     limit: Option<u64>,
 }
@@ -110,6 +114,7 @@ impl Solver {
 
     fn add_thing(&mut self, sort: SortId) -> Thing {
         self.things.push(sort);
+        self.depths.push(0);
         let thing = self.things.len() - 1;
         (0..self.functions).for_each(|function| self.add_image(function, thing));
         thing
@@ -240,19 +245,25 @@ impl Solver {
                     continue;
                 }
             };
-            let Violations { mut instances, lacking } = self.violations(&proposal);
+            let Violations { mut instances, mut lacking } = self.violations(&proposal);
             if self.limit.is_some_and(|limit| self.work.get() > limit)
                 || self.things.len() > MOST_THINGS
             {
                 return Err(Exhausted);
             }
-            if instances.is_empty() && lacking.is_empty() {
-                if self.meets_expectations(&proposal) {
+            if instances.is_empty() && (lacking.is_empty() || self.is_frugal) {
+                if !self.meets_expectations(&proposal) {
+                    continue;
+                }
+                if lacking.is_empty() {
                     return Ok(Some(proposal));
                 }
-                continue;
             }
             if instances.is_empty() {
+                if self.is_frugal {
+                    lacking.sort_by_key(|claim| self.depth(*claim));
+                    lacking.truncate(1);
+                }
                 // Only now, as every new thing makes all that follows larger.
                 instances = lacking.into_iter().map(|claim| (claim, self.witness(claim))).collect();
             }
@@ -302,7 +313,14 @@ impl Solver {
         };
         let sorts: Vec<_> =
             variables.iter().map(|slot| self.vocabulary.variables[*slot].1).collect();
-        sorts.into_iter().map(|sort| self.add_thing(sort)).collect()
+        let (first, depth) = (self.things.len(), self.depth(claim) + 1);
+        let things = sorts.into_iter().map(|sort| self.add_thing(sort)).collect();
+        self.depths[first..].fill(depth);
+        things
+    }
+
+    fn depth(&self, claim: usize) -> usize {
+        self.claims[claim].free.iter().map(|thing| self.depths[*thing]).max().unwrap_or(0)
     }
 
     fn violations(&self, proposal: &Proposal) -> Violations {

@@ -16,7 +16,7 @@ type Table<K, V> = HashMap<K, V, FxBuildHasher>;
 const ANY: u32 = u32::MAX;
 
 /// The parts that a judgement depends on: the combination of nodes, the history or else the front, and quiescence.
-type Basis = ([u32; 3], Option<bool>);
+type Basis = ([u32; 4], Option<bool>);
 
 pub(super) struct Known<'a> {
     pub(super) terrain: Arc<dyn Terrain + 'a>,
@@ -25,7 +25,7 @@ pub(super) struct Known<'a> {
     /// Whether some judgement has depended on quiescence.
     pub(super) looks_at_rest: bool,
     /// The properties of steps.
-    of_steps: Properties,
+    pub(super) of_steps: Properties,
     start: Option<(Vec<u32>, Vec<Letter>)>,
     fronts: Table<u32, Front>,
     front_offers: Table<u32, Vec<Offer>>,
@@ -160,6 +160,11 @@ impl<'a> Known<'a> {
         &self.reactions[number as usize]
     }
 
+    /// See [`Terrain::violations`].
+    pub(super) fn marks(&self, reaction: u32) -> u32 {
+        self.terrain.violations(self.reaction(reaction).charge)
+    }
+
     pub(super) fn charge(&mut self, front: u32, charge: u32) -> u32 {
         if charge == Tables::NO_CHARGE {
             return front;
@@ -197,6 +202,7 @@ impl<'a> Known<'a> {
                 part(seen.places, combination),
                 part(seen.history, history),
                 part(seen.clients, front),
+                part(seen.broken, row[row.len() - 1]),
             ];
             (parts, seen.quiescence.then_some(is_quiescent))
         };

@@ -161,7 +161,7 @@ impl<'a> Walker<'a> {
         let is_quiescent =
             self.known.looks_at_rest && !self.any_effect(|offer| is_stable || !offer.is_fault);
         let found = if is_quiescent { self.known.judge(&self.row, true, sought) } else { busy };
-        found | Properties::from(self.row[self.replicas() + 1]) & sought
+        found | Properties::from(self.row[self.replicas() + 1]) & sought & self.known.of_steps
     }
 
     /// Takes a random step that changes the state. Faults are `spread` times rarer than their weight says.
@@ -254,7 +254,8 @@ impl<'a> Walker<'a> {
         if was_in_danger && !self.front().in_danger {
             self.change_nodes(u32::MAX, Known::leave_danger);
         }
-        self.row[replicas + 1] = self.known.judge_step(&before, &self.row);
+        let marks = effect.reaction.map_or(0, |it| self.known.marks(it));
+        self.row[replicas + 1] = self.known.judge_step(&before, &self.row) | marks;
     }
 
     /// Changes the nodes of the replicas with these bits.

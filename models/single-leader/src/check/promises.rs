@@ -1,6 +1,7 @@
 //! Under which settings and faults each property is promised.
 
 use super::properties::*;
+use crate::proof::raft::RAFT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     Safeguards, SingleLeader, Truncation, Visibility,
@@ -122,10 +123,17 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     )
     .in_the_table(),
     Promise::new(
+        &[REFINES_THE_PROOF],
+        "with the settings of the theorem `raft`, where no disk forgets and no key expires",
+        |policy, under| policy.runs_as_raft() && under.disks_remember() && !under.expires_keys(),
+    ),
+    Promise::new(
         &[STEPS_ARE_PROVED],
-        "where a theorem covers the settings and faults",
+        "where a theorem other than `raft` covers the settings and faults",
         |policy, under| {
-            policy.proved(ONE_LEADER_PER_EPOCH.name, &under.environment, under.clients).is_some()
+            let theorem =
+                policy.proved(ONE_LEADER_PER_EPOCH.name, &under.environment, under.clients);
+            theorem.is_some_and(|it| it.name != RAFT.name)
         },
     )
     .in_the_table(),

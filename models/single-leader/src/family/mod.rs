@@ -8,6 +8,7 @@ use crate::proof::REPLICATED_LOG;
 use crate::proof::abstraction;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
+use crate::proof::raft::RAFT;
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule,
     Safeguard, Safeguards, SingleLeader, scenarios,
@@ -67,6 +68,7 @@ const ABOUT_HANDLERS: &[Property<SingleLeader>] = &[
     DISKS_CAN_KEEP_DIFFERENCES,
     QUIET_MEANS_WAITED_FOR,
     STEPS_ARE_PROVED,
+    REFINES_THE_PROOF,
 ];
 
 /// Liveness properties.
@@ -122,7 +124,7 @@ impl Protocols for SingleLeader {
     ];
 
     const THEOREMS: &'static [&'static Theorem] =
-        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS];
+        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS, &RAFT];
     const SHOWN: &'static [Shown<Self>] = &[Shown {
         theorem: &REPLICATED_LOG,
         scenarios: abstraction::SCENARIOS,
@@ -202,6 +204,8 @@ impl Protocols for SingleLeader {
             self.accepting == Accepting::WhileLeased && self.ack == AckRule::Asynchronous
         } else if name == STEPS_ARE_PROVED.name {
             self.replicates_as_proved() || self.changes_as_proved() || self.appoints_as_proved()
+        } else if name == REFINES_THE_PROOF.name {
+            self.runs_as_raft()
         } else if name == UNHEARD_LEADERS_LEAVE.name {
             self.election == Election::PreVote
         } else if name == NEW_MEMBERS_HOLD_THE_LOG.name {

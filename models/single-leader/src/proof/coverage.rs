@@ -12,9 +12,10 @@ use crate::check::properties::{
 use crate::proof::REPLICATED_LOG;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
+use crate::proof::raft::RAFT;
 use crate::{
-    Accepting, AckMeans, AckRule, Changing, Election, Eviction, ReadRule, Safeguard, Safeguards,
-    SingleLeader, Visibility,
+    Accepting, AckMeans, AckRule, Changing, Election, Eviction, Persistence, ReadRule, Safeguard,
+    Safeguards, SingleLeader, Visibility,
 };
 
 /// The properties that the theorem's statements about logs amount to.
@@ -52,7 +53,10 @@ impl SingleLeader {
         {
             return None;
         }
-        match changes(clients) {
+        let is_raft = self.runs_as_raft()
+            && (is_about_logs || is_about_reads)
+            && !has_custom_requests(clients);
+        let with_other_rules = match changes(clients) {
             0 if self.appoints_as_proved() => {
                 ABOUT_LEADERS.contains(&property).then_some(&IN_SYNC_SET)
             }
@@ -66,7 +70,28 @@ impl SingleLeader {
             }
             // Another change may begin after the first one.
             _ => None,
-        }
+        };
+        with_other_rules.or(is_raft.then_some(&RAFT))
+    }
+
+    /// Whether it differs from what nodes run by default only in settings that the theorem `raft` allows.
+    pub(crate) fn runs_as_raft(&self) -> bool {
+        let usual = Self {
+            members: self.members,
+            election: self.election,
+            persistence: self.persistence,
+            rejoin: self.rejoin,
+            joining: self.joining,
+            leaving: self.leaving,
+            notice: self.notice,
+            lag_limit: self.lag_limit,
+            batch: self.batch,
+            compact_after: self.compact_after,
+            compact_keeping: self.compact_keeping,
+            ..Self::majority(self.replicas)
+        };
+        let syncs = matches!(self.persistence, Persistence::BeforeAck | Persistence::InParallel);
+        *self == usual && self.elects_by_majority() && syncs
     }
 
     /// Whether its acknowledgements and elections are those of the theorem about replicated logs.
@@ -158,4 +183,10 @@ fn changes(clients: &[Client]) -> usize {
     let is_change =
         |step: &&Step| matches!(step, Step::Ask(Ask::AddReplica(_) | Ask::RemoveReplica(_), _));
     clients.iter().flat_map(|client| client.script).filter(is_change).count()
+}
+
+/// Whether a client sends requests that the theorems do not know, such as those for keys with a TTL.
+fn has_custom_requests(clients: &[Client]) -> bool {
+    let is_custom = |step: &Step| matches!(step, Step::Ask(Ask::Custom(_), _));
+    clients.iter().flat_map(|client| client.script).any(is_custom)
 }

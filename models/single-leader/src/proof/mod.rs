@@ -12,6 +12,7 @@ mod coverage;
 mod actions;
 pub mod in_sync;
 pub mod joint;
+pub(crate) mod raft;
 mod statements;
 
 use holdfast_prove::prelude::*;

@@ -59,6 +59,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, DISKS_CAN_KEEP_DIFFERENCES, LOGS_MATCH,
             FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE, ACKNOWLEDGED_LOGS_AGREE, LEADERS_ARE_COMPLETE,
             READERS_SEE_A_PREFIX, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds REFINES_THE_PROOF;
 
     "shown-entries-are-not-compacted" [A64]
         "Can a replica that compacts visible entries still follow a new leader?"

@@ -37,6 +37,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         reached AN_UPDATE_IS_REFUSED, MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
             NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds REFINES_THE_PROOF;
 
     "learner-is-counted"
         "Does an acknowledged write survive if a learner's acknowledgement counts?"
@@ -44,6 +45,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+        violated REFINES_THE_PROOF 7;
 
     "learner-is-not-counted"
         "Is a write acknowledged that only the leader and a learner hold?"

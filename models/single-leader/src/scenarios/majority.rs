@@ -70,6 +70,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, STEPS_ARE_PROVED, LOGS_MATCH,
             LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds REFINES_THE_PROOF;
 
     "votes-are-forgotten" [A39]
         "Can one epoch have two leaders if a replica forgets its vote in a crash?"
@@ -143,6 +144,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
+        violated REFINES_THE_PROOF 4;
 
     "leader-restarts-before-its-disk" [A41]
         "Does an acknowledged write survive a restart and a power failure of a leader whose disk had not synced it?"

@@ -30,6 +30,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, NO_READ_IS_UNDONE, SEQUENTIAL;
         violated REGULAR 12, LINEARIZABLE 12;
+        violated REFINES_THE_PROOF 2;
 
     "majority-confirms-reads-at-the-old-leader" [A51]
         "Is a read at a possibly deposed leader linearizable if a majority confirms it first (read index)?"
@@ -66,6 +67,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LINEARIZABLE 16;
+        violated REFINES_THE_PROOF 4;
 
     "later-read-awaits-the-next-confirmation" [A51]
         "Is a read linearizable if it arrives during a round of confirmations, and waits for the next one?"
@@ -73,6 +75,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         &[client(&[write("x", "1", 1)]), client(&[read("x", 0)]), client(&[read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
+        holds REFINES_THE_PROOF;
 
     "lease-outlives-its-promise" [A53]
         "Is a lease read linearizable if followers honour the lease for its duration plus one clock skew?"

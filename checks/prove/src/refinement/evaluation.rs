@@ -1,0 +1,172 @@
+//! Evaluation of an account: its guards, its successor, and the words for what is wrong.
+
+use std::cell::Cell;
+
+use super::{Action, Record, Refinement, Relation, Thing};
+use crate::counterexample::{filled, numbers};
+use crate::structure::{Evaluation, Structure};
+use crate::vocabulary::{EQUAL, Node, NodeId, RelationId, Slot};
+
+/// The state of the theorem, as far as one replica knows it.
+struct Local<'a> {
+    refinement: &'a Refinement,
+    things: &'a [Vec<(u64, String)>],
+    structure: Structure,
+    values: Vec<usize>,
+    work: Cell<u64>,
+}
+
+/// See [`super::Account::judge`].
+pub(super) fn judge(
+    refinement: &Refinement,
+    things: &[Vec<(u64, String)>],
+    mut records: &[u16],
+    me: Thing,
+) -> Result<(), String> {
+    let mut local = Local::empty(refinement, things);
+    let (mut shown, mut taken) = (local.structure.tables.clone(), Vec::new());
+    while let [record, id, length, rest @ ..] = records {
+        let (id, (elements, rest)) = (usize::from(*id), rest.split_at(usize::from(*length)));
+        let elements: Vec<_> = elements.iter().copied().map(usize::from).collect();
+        let row = || local.structure.row(&refinement.vocabulary, id, elements.iter().copied());
+        if *record == Record::Before as u16 {
+            let row = row();
+            local.structure.tables[id][row] = true;
+        } else if *record == Record::After as u16 {
+            shown[id][row()] = true;
+        } else if *record == Record::Function as u16 {
+            local.structure.functions[id][elements[0]] = elements[1];
+        } else if *record == Record::Constant as u16 {
+            local.values[id] = elements[0];
+        } else {
+            taken.push((&refinement.actions[id], elements));
+        }
+        records = rest;
+    }
+    let is_total = local.structure.functions.iter().flatten().all(|value| *value != usize::MAX);
+    assert!(is_total, "a function has no value for one of the things");
+    for (action, arguments) in &taken {
+        let is_own = arguments.first().is_none_or(|actor| *actor == usize::from(me.element));
+        assert!(is_own, "the first argument of an action is the replica that takes it");
+        local.take(action, arguments)?;
+    }
+    let mut relations = refinement.relations.iter();
+    relations.find_map(|it| local.difference(it, &shown[it.id], me)).map_or(Ok(()), |difference| {
+        let names: Vec<_> = taken.iter().map(|(it, _)| format!("\"{}\"", it.name)).collect();
+        let by = if names.is_empty() { "no action".to_owned() } else { names.join(", ") };
+        Err(format!("it takes {by}, and {difference}"))
+    })
+}
+
+impl<'a> Local<'a> {
+    fn empty(refinement: &'a Refinement, things: &'a [Vec<(u64, String)>]) -> Self {
+        let vocabulary = &refinement.vocabulary;
+        let sizes: Vec<_> = things.iter().map(Vec::len).collect();
+        let table = |sorts: &Vec<usize>| vec![false; sorts.iter().map(|at| sizes[*at]).product()];
+        let tables = vocabulary.relations.iter().map(|(_, sorts)| table(sorts)).collect();
+        let functions = vocabulary.functions.iter().map(|it| vec![usize::MAX; sizes[it.1]]);
+        let structure = Structure { functions: functions.collect(), tables, sizes };
+        let values = vec![0; vocabulary.variables.len()];
+        Self { refinement, things, structure, values, work: Cell::new(0) }
+    }
+
+    fn evaluation(&self) -> Evaluation<'_> {
+        let (vocabulary, structure) = (&self.refinement.vocabulary, &self.structure);
+        Evaluation { vocabulary, structure, work: &self.work, limit: u64::MAX }
+    }
+
+    fn take(&mut self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+        let mut values = self.values.clone();
+        action.arguments.iter().zip(arguments).for_each(|(slot, it)| values[*slot] = *it);
+        if !self.evaluation().is_true(action.guard, &mut values) {
+            let names: Vec<_> = action.arguments.iter().map(|it| self.name(*it, &values)).collect();
+            let step = filled(action.sentence, &numbers(names.len()), &names);
+            let needs = self.needs(action.guard, &mut values).join(", or that ");
+            return Err(format!("{step}, but the guard of \"{}\" needs that {needs}", action.name));
+        }
+        let after = action.updates.iter().map(|(id, slots, holds)| {
+            let mut table = Vec::with_capacity(self.structure.tables[*id].len());
+            self.fill(&mut table, slots, *holds, &mut values);
+            (*id, table)
+        });
+        for (id, table) in after.collect::<Vec<_>>() {
+            self.structure.tables[id] = table;
+        }
+        Ok(())
+    }
+
+    /// Adds whether `holds` is true, for all values of `slots` in the order of rows.
+    fn fill(&self, table: &mut Vec<bool>, slots: &[Slot], holds: NodeId, values: &mut Vec<usize>) {
+        let Some((slot, others)) = slots.split_first() else {
+            return table.push(self.evaluation().is_true(holds, values));
+        };
+        for value in 0..self.structure.sizes[self.refinement.vocabulary.variables[*slot].1] {
+            values[*slot] = value;
+            self.fill(table, others, holds, values);
+        }
+    }
+
+    /// How the replica's account of `relation` differs from the computed one.
+    fn difference(&self, relation: &Relation, shown: &[bool], me: Thing) -> Option<String> {
+        let (computed, sorts) = (
+            &self.structure.tables[relation.id],
+            &self.refinement.vocabulary.relations[relation.id].1,
+        );
+        let tuple = |row| self.structure.tuple(sorts, row);
+        let is_mine = |row| relation.is_own && tuple(row)[0] == usize::from(me.element);
+        let differs = |row: &usize| shown[*row] != computed[*row] && (shown[*row] || is_mine(*row));
+        let row = (0..shown.len()).find(differs)?;
+        let names = sorts.iter().zip(tuple(row)).map(|(sort, it)| self.things[*sort][it].1.clone());
+        let words = self.words(relation.id, &names.collect::<Vec<_>>());
+        Some(if shown[row] {
+            format!("then says that {words}, which does not follow")
+        } else {
+            format!("then does not show that {words}")
+        })
+    }
+
+    /// Clauses of which one would have to be true for the false `node`.
+    fn needs(&self, node: NodeId, values: &mut Vec<usize>) -> Vec<String> {
+        let evaluation = self.evaluation();
+        match &self.refinement.vocabulary.nodes[node] {
+            Node::Holds { positive, relation, arguments } => {
+                let name = |(slot, function): &(Slot, Option<usize>)| match function {
+                    Some(it) => {
+                        let function = self.refinement.vocabulary.functions[*it].0;
+                        format!("the {function} of {}", self.name(*slot, values))
+                    }
+                    None => self.name(*slot, values),
+                };
+                let words = self.words(*relation, &arguments.iter().map(name).collect::<Vec<_>>());
+                vec![if *positive { words } else { format!("it is false that {words}") }]
+            }
+            Node::Join { all: true, parts } => {
+                let first = parts.iter().find(|part| !evaluation.is_true(**part, values));
+                first.map_or_else(Vec::new, |part| self.needs(*part, values))
+            }
+            Node::Join { all: false, parts } => {
+                parts.iter().flat_map(|part| self.needs(*part, values)).collect()
+            }
+            Node::Quantified { all: true, variables, parts } => {
+                evaluation.search(true, variables, parts, values, &mut |_| true);
+                parts.iter().flatten().flat_map(|part| self.needs(*part, values)).collect()
+            }
+            Node::Quantified { all: false, variables, .. } => {
+                let sort = self.refinement.vocabulary.variables[variables[0]].0.sort;
+                vec![format!("a fitting {} exists", sort.to_lowercase())]
+            }
+        }
+    }
+
+    fn name(&self, slot: Slot, values: &[usize]) -> String {
+        self.things[self.refinement.vocabulary.variables[slot].1][values[slot]].1.clone()
+    }
+
+    fn words(&self, id: RelationId, names: &[String]) -> String {
+        match self.refinement.relations.iter().find(|it| it.id == id) {
+            Some(it) => filled(it.described.words, it.described.arguments, names),
+            None if id == EQUAL => names.join(" is "),
+            None => format!("{}({})", self.refinement.vocabulary.relations[id].0, names.join(", ")),
+        }
+    }
+}

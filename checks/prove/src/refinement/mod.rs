@@ -1,0 +1,232 @@
+//! Refinement: whether the steps of a machine that runs are steps of a theorem, judged by the theorem's own formulas.
+//!
+//! A step is judged at the replica that takes it, as in assume-guarantee reasoning. A theorem's relations are of two kinds:
+//!
+//! * A replica's *own* relations have it as their first argument. Its state shows them in whole.
+//! * *Facts* stay true once they hold. A replica knows some of them, and each message claims some.
+//!
+//! An [`Account`] has what a replica shows and hears before a step, the actions that it takes, and what it shows and claims
+//! afterwards. The guards have to be true, the own relations have to be those that the actions compute, and every claim has
+//! to follow. By induction on the steps of a run, every fact that is known or claimed holds in the state of the theorem.
+//!
+//! That needs guards which more facts cannot make false, and which read no other replica's relations: [`Refinement::of`]
+//! checks both. It trusts the account for the relations that no action changes, and quantifiers range over its things.
+
+mod evaluation;
+mod locality;
+
+use std::collections::HashSet;
+use std::fmt::Display;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{PoisonError, RwLock};
+
+use crate::formula::{Name, Sort};
+use crate::protocol::{Described, Safeguards, System};
+use crate::theorem::Theorem;
+use crate::vocabulary::{NodeId, RelationId, Slot, SortId, Vocabulary};
+
+/// The number of accounts whose verdict is kept: some 100 MB.
+const MOST_KEPT: usize = 100_000;
+
+/// The actions of a theorem, ready to judge steps.
+#[derive(Debug)]
+pub struct Refinement {
+    vocabulary: Vocabulary,
+    relations: Vec<Relation>,
+    actions: Vec<Action>,
+    constants: Vec<(&'static str, Slot)>,
+    /// Accounts that are steps of the theorem. Things are numbered as they occur, so few accounts differ.
+    kept: RwLock<HashSet<Vec<u16>>>,
+}
+
+/// A relation of the theorem's state.
+#[derive(Debug)]
+struct Relation {
+    id: RelationId,
+    described: Described,
+    is_own: bool,
+}
+
+#[derive(Debug)]
+struct Action {
+    name: &'static str,
+    sentence: &'static str,
+    arguments: Vec<Slot>,
+    guard: NodeId,
+    /// The relations that it changes, with their variables and formulas. Those that depend on all replicas are left out.
+    updates: Vec<(RelationId, Vec<Slot>, NodeId)>,
+}
+
+/// A thing in an [`Account`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Thing {
+    sort: u16,
+    element: u16,
+}
+
+/// The side of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Side {
+    /// The state before it, and its input. Relations that no action changes are stated here.
+    Before,
+    /// The state after it, its messages and its replies.
+    After,
+}
+
+/// A step of one replica in the words of a theorem. Its methods panic at a name that the theorem lacks.
+#[derive(Debug)]
+pub struct Account<'a> {
+    refinement: &'a Refinement,
+    /// For each sort, the digests of its things, and their names if a failure is to be told.
+    things: Vec<Vec<(u64, String)>>,
+    /// Records of a [`Record`], a number, and the elements that follow from both.
+    records: Vec<u16>,
+    is_told: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Record {
+    Before,
+    After,
+    Function,
+    Constant,
+    Action,
+}
+
+impl Refinement {
+    /// The actions of `theorem`, of whose relations those called `own` belong to their first argument.
+    ///
+    /// # Errors
+    /// If a step cannot be judged at one replica. The text names the action and the relation.
+    pub fn of(theorem: &Theorem, own: &[&str]) -> Result<Self, String> {
+        let system = (theorem.system)(&Safeguards::all());
+        let mut vocabulary = Vocabulary::default();
+        let relations = system.relations.iter().map(|it| {
+            let sorts = it.variables.iter().map(|of| vocabulary.sort(of.sort)).collect();
+            let id = vocabulary.relation(it.name, sorts);
+            Relation { id, described: it.clone(), is_own: own.contains(&it.name) }
+        });
+        let relations: Vec<_> = relations.collect();
+        let actions = actions(&system, &relations, &mut vocabulary)?;
+        let constants = vocabulary.variables.iter().enumerate().filter_map(|(slot, (it, _))| {
+            if let Name::Constant(name) = it.name { Some((name, slot)) } else { None }
+        });
+        let constants = constants.collect();
+        Ok(Self { vocabulary, relations, actions, constants, kept: RwLock::default() })
+    }
+
+    /// An empty account. Unless it `is_told`, things have no names, and a failure has no useful text.
+    #[must_use]
+    pub fn account(&self, is_told: bool) -> Account<'_> {
+        let things = vec![Vec::new(); self.vocabulary.sorts.len()];
+        Account { refinement: self, things, records: Vec::with_capacity(512), is_told }
+    }
+}
+
+fn actions(
+    system: &System,
+    relations: &[Relation],
+    vocabulary: &mut Vocabulary,
+) -> Result<Vec<Action>, String> {
+    let mut actions = Vec::new();
+    for (index, effect) in system.actions.iter().enumerate() {
+        let (name, sentence) = crate::induction::called(effect.name);
+        if index > 0 {
+            locality::check(system, effect, relations)
+                .map_err(|flaw| format!("\"{name}\" {flaw}"))?;
+        }
+        let changed = relations.iter().zip(&effect.relations).filter(|(relation, after)| {
+            !after.is_unchanged()
+                && (relation.is_own || locality::is_local(after, effect, relations))
+        });
+        let updates = changed.map(|(relation, after)| {
+            let slots = after.variables.iter().map(|it| vocabulary.slot(*it)).collect();
+            (relation.id, slots, vocabulary.read(&after.holds, true))
+        });
+        let updates = updates.collect();
+        let arguments = effect.arguments.iter().map(|it| vocabulary.slot(*it)).collect();
+        let guard = vocabulary.read(&effect.guard, true);
+        actions.push(Action { name, sentence, arguments, guard, updates });
+    }
+    Ok(actions)
+}
+
+fn position<T>(list: &[T], name: &str, name_of: impl Fn(&T) -> &str) -> usize {
+    let found = list.iter().position(|it| name_of(it) == name);
+    found.unwrap_or_else(|| panic!("no action of the theorem speaks of `{name}`"))
+}
+
+impl Account<'_> {
+    /// The thing of sort `S` that `value` stands for.
+    pub fn thing<S: Sort>(&mut self, value: impl Hash + Display) -> Thing {
+        let sort: SortId = position(&self.refinement.vocabulary.sorts, S::NAME, |name| name);
+        let mut hasher = DefaultHasher::new();
+        value.hash(&mut hasher);
+        let (digest, things) = (hasher.finish(), &mut self.things[sort]);
+        let element = things.iter().position(|(known, _)| *known == digest).unwrap_or_else(|| {
+            things.push((digest, if self.is_told { value.to_string() } else { String::new() }));
+            things.len() - 1
+        });
+        Thing { sort: sort as u16, element: element as u16 }
+    }
+
+    /// `relation` holds for `things` on that side of the step.
+    pub fn show(&mut self, side: Side, relation: &str, things: &[Thing]) {
+        let relations = &self.refinement.vocabulary.relations;
+        let id = position(relations, relation, |it| it.0);
+        let record = if side == Side::Before { Record::Before } else { Record::After };
+        self.record(record, id, things, &relations[id].1);
+    }
+
+    /// `function` has this `value` for `thing`. Every thing needs one.
+    pub fn map(&mut self, function: &str, thing: Thing, value: Thing) {
+        let functions = &self.refinement.vocabulary.functions;
+        let id = position(functions, function, |it| it.0);
+        self.record(Record::Function, id, &[thing, value], &[functions[id].1, functions[id].2]);
+    }
+
+    /// The constant `name` stands for `thing`.
+    pub fn constant(&mut self, name: &str, thing: Thing) {
+        let Refinement { constants, vocabulary, .. } = self.refinement;
+        let (_, slot) = constants[position(constants, name, |it| it.0)];
+        self.record(Record::Constant, slot, &[thing], &[vocabulary.variables[slot].1]);
+    }
+
+    /// The replica takes `action` with these arguments, after those that it has taken so far.
+    pub fn take(&mut self, action: &str, arguments: &[Thing]) {
+        let Refinement { actions, vocabulary, .. } = self.refinement;
+        let id = position(actions, action, |it| it.name);
+        let sorts = actions[id].arguments.iter().map(|slot| vocabulary.variables[*slot].1);
+        self.record(Record::Action, id, arguments, &sorts.collect::<Vec<_>>());
+    }
+
+    fn record(&mut self, record: Record, id: usize, things: &[Thing], sorts: &[SortId]) {
+        let given = things.iter().map(|thing| usize::from(thing.sort));
+        assert!(given.eq(sorts.iter().copied()), "the arguments are of other sorts");
+        self.records.extend([record as u16, id as u16, things.len() as u16]);
+        self.records.extend(things.iter().map(|thing| thing.element));
+    }
+
+    /// Whether this is a step of the theorem, by the replica `me`.
+    ///
+    /// # Errors
+    /// A clause that says which guard is false, or how the replica differs from the result of its actions.
+    pub fn judge(mut self, me: Thing) -> Result<(), String> {
+        let length = self.records.len();
+        self.records.extend(self.things.iter().map(|things| things.len() as u16));
+        self.records.extend([me.sort, me.element]);
+        let kept = &self.refinement.kept;
+        if kept.read().unwrap_or_else(PoisonError::into_inner).contains(&self.records) {
+            return Ok(());
+        }
+        evaluation::judge(self.refinement, &self.things, &self.records[..length], me)?;
+        let mut kept = kept.write().unwrap_or_else(PoisonError::into_inner);
+        if kept.len() == MOST_KEPT {
+            kept.clear();
+        }
+        self.records.shrink_to_fit();
+        kept.insert(self.records);
+        Ok(())
+    }
+}

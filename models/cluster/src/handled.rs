@@ -1,0 +1,121 @@
+//! Single steps of a replica, for a property that compares them with the actions of a theorem.
+
+use std::cell::RefCell;
+
+use super::state::LEFT_THE_PROOF;
+use super::{Cluster, Judge, Place, Property, State, View};
+use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, Reply};
+
+/// The name of the property for which steps are recorded.
+const NAME: &str = "refines-the-proof";
+
+/// A step of one replica: its start, an input, a sync of its disk, or a crash.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Handled<'a, P: Protocol> {
+    /// The configuration.
+    pub protocol: &'a P,
+    /// The replica.
+    pub me: ReplicaId,
+    /// Its machine before the step.
+    pub before: &'a Place<P>,
+    /// Its machine after the step.
+    pub after: &'a Place<P>,
+    /// The input, if there was one.
+    pub input: Option<&'a Input<P>>,
+    /// The messages of the step, with their receivers.
+    pub sent: &'a [(ReplicaId, P::Message)],
+    /// Its replies to clients.
+    pub replies: &'a [(ClientId, Reply)],
+    /// Whether the text of a failure is read.
+    pub is_told: bool,
+}
+
+/// A step under judgement, and the reason if it has failed.
+pub(super) struct Trial<'a, P: Protocol> {
+    step: Handled<'a, P>,
+    failure: RefCell<Option<String>>,
+}
+
+/// The beginning of a step, kept until it is judged.
+pub(super) struct Begun<P: Protocol> {
+    before: Place<P>,
+    input: Option<Input<P>>,
+    sent: Vec<(ReplicaId, P::Message)>,
+    replies: Vec<(ClientId, Reply)>,
+}
+
+impl<P: Protocol> Begun<P> {
+    /// The same step with the messages and replies of `effects`.
+    pub(super) fn with(self, effects: &Effects<P>) -> Self {
+        Self { sent: effects.send.clone(), replies: effects.reply.clone(), ..self }
+    }
+}
+
+thread_local! {
+    /// While a trace is told, the reason for its last failed step. States have no room for it.
+    static TOLD: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// The reason why a step that `take` takes is no step of the theorem; empty if all are.
+pub(super) fn failure_in(take: impl FnOnce()) -> String {
+    TOLD.set(Some(String::new()));
+    take();
+    TOLD.take().unwrap_or_default()
+}
+
+impl<P: Protocol> Property<P> {
+    /// Refinement: every step of a replica is a step of a theorem. `judge` is `|view| view.every_step(…)`.
+    #[must_use]
+    pub const fn refinement(judge: fn(&View<'_, P>) -> bool) -> Self {
+        let sentence = "Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.";
+        Self::invariant(NAME, sentence, judge)
+    }
+
+    /// Whether it is made by [`Property::refinement`].
+    #[must_use]
+    pub fn is_refinement(&self) -> bool {
+        self.name == NAME
+    }
+}
+
+impl<P: Protocol> View<'_, P> {
+    /// Whether `allows` accepts the step that has led to this state. Only for [`Property::refinement`].
+    ///
+    /// A search asks it once for each state and input of a replica, however many states of the cluster have them.
+    #[must_use]
+    pub fn every_step(&self, allows: fn(&Handled<'_, P>) -> Result<(), String>) -> bool {
+        let Some(trial) = self.trial else { return self.broken() & LEFT_THE_PROOF == 0 };
+        trial.failure.replace(allows(&trial.step).err());
+        trial.failure.borrow().is_none()
+    }
+}
+
+impl<P: Protocol> Cluster<P> {
+    /// Begins a step of the replica at `place`, if steps are judged.
+    pub(super) fn begin(&self, place: &Place<P>, input: Option<&Input<P>>) -> Option<Begun<P>> {
+        self.properties.iter().any(Property::is_refinement).then(|| Begun {
+            before: place.clone(),
+            input: input.cloned(),
+            sent: Vec::new(),
+            replies: Vec::new(),
+        })
+    }
+
+    /// Judges the step that has led to `state`, and marks a failure there.
+    pub(super) fn end(&self, state: &mut State<P>, me: ReplicaId, begun: Option<Begun<P>>) {
+        let Some(Begun { before, input, sent, replies }) = &begun else { return };
+        let property = self.properties.iter().find(|it| it.is_refinement());
+        let Some(Judge::Invariant(judge)) = property.map(|it| it.judge) else { return };
+        let (protocol, after, input) = (&self.protocol, state.place(me), input.as_ref());
+        let is_told = TOLD.with_borrow(Option::is_some);
+        let step = Handled { protocol, me, before, after, input, sent, replies, is_told };
+        let trial = Trial { step, failure: RefCell::default() };
+        judge(&View::new(self, state).trying(&trial));
+        if let Some(failure) = trial.failure.into_inner() {
+            TOLD.set(is_told.then_some(failure));
+            state.broken |= LEFT_THE_PROOF;
+        }
+    }
+}

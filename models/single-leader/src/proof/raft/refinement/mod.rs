@@ -1,0 +1,337 @@
+//! The refinement mapping of [`raft`](super): which actions a step of the machine takes. The theorem says whether they are
+//! allowed.
+//!
+//! `things` names entries and replicas, and `shown` says what states and messages mean.
+
+mod shown;
+mod things;
+
+use std::sync::LazyLock;
+
+use holdfast_cluster::{Handled, Place};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{
+    ClientId, LogMark, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
+};
+use holdfast_prove::refinement::{Refinement, Side};
+
+use super::RAFT;
+use crate::{
+    Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered, Replica, Role,
+    SingleLeader,
+};
+use things::{Chain, Things};
+
+const OWN: &[&str] =
+    &["left", "spent", "stands", "leads", "has", "synced", "index", "begun", "waits"];
+
+static REFINEMENT: LazyLock<Result<Refinement, String>> =
+    LazyLock::new(|| Refinement::of(&RAFT, OWN));
+
+/// Whether the theorem allows `step`.
+pub(crate) fn allows(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
+    // A replica that is lost for good takes no more steps.
+    if step.after.is_gone {
+        return Ok(());
+    }
+    let account = REFINEMENT.as_ref()?.account(step.is_told);
+    let (was, is) = (Machine::of(step.before), Machine::of(step.after));
+    let is = is.ok_or("its disk has lost what was synced")?;
+    let message = match step.input {
+        Some(Input::Message { from, message }) if *from != step.me => Some((*from, message)),
+        Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => None,
+    };
+    let heard = message.and_then(|(_, message)| Chain::in_message(message));
+    let mut things = Things::new(account, step.me, was, heard.as_ref(), is);
+    was.into_iter().chain([is]).for_each(|machine| things.name(machine));
+    match was {
+        Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
+        None => things.account.take("start", &[]),
+    }
+    // Messages come first: they name things that states speak of.
+    if let Some((from, message)) = message {
+        things.show_message(Side::Before, (from, step.me), message);
+    }
+    for (to, message) in step.sent {
+        things.show_message(Side::After, (step.me, *to), message);
+    }
+    was.into_iter().for_each(|was| things.show_machine(Side::Before, was));
+    things.show_machine(Side::After, is);
+    things.account.judge(things.me)
+}
+
+/// A replica's machine, running or not.
+#[derive(Clone, Copy)]
+struct Machine<'a> {
+    replica: Option<&'a Replica>,
+    /// The state in memory, or else what is written.
+    durable: &'a Durable,
+    synced: &'a Durable,
+}
+
+impl<'a> Machine<'a> {
+    /// `None` if its disk is empty.
+    fn of(place: &'a Place<SingleLeader>) -> Option<Self> {
+        let replica = place.process.as_ref().and_then(|process| match &*process.replica {
+            Participant::Replica(replica) | Participant::Witness(replica) => Some(&**replica),
+            Participant::Controller(_) | Participant::Monitor(_) => None,
+        });
+        let written = place.disk.written.as_deref().and_then(Remembered::durable)?;
+        let synced = place.disk.synced.as_deref().and_then(Remembered::durable)?;
+        Some(Self { replica, durable: replica.map_or(written, |it| &it.durable), synced })
+    }
+
+    fn leader(self) -> Option<&'a Leader> {
+        match &self.replica?.role {
+            Role::Leader(leader) => Some(leader),
+            Role::Follower | Role::Candidate(_) => None,
+        }
+    }
+
+    /// The votes that it has, if it is a candidate.
+    fn votes(self) -> Option<ReplicaSet> {
+        match &self.replica?.role {
+            Role::Candidate(candidate) => Some(candidate.granted),
+            Role::Follower | Role::Leader(_) => None,
+        }
+    }
+
+    /// The entry at its commit index.
+    fn committed(self) -> Option<LogMark> {
+        things::mark_at(self.durable, self.replica?.commit_position)
+    }
+}
+
+/// A step of a replica that has started before.
+struct Step<'a, 'b> {
+    step: &'a Handled<'a, SingleLeader>,
+    was: Machine<'a>,
+    is: Machine<'a>,
+    /// The message of another replica, and the entries in it.
+    message: Option<(ReplicaId, &'a Message)>,
+    heard: Option<Chain>,
+    things: &'a mut Things<'b>,
+}
+
+impl Step<'_, '_> {
+    fn take(&mut self) {
+        let leads = self.election();
+        if leads {
+            self.append();
+        } else {
+            self.receive();
+        }
+        self.disk();
+        self.confirm();
+        if leads {
+            self.commit();
+            self.read();
+        }
+        self.reply();
+        if self.is.leader().is_none() && self.is.votes().is_none() {
+            self.things.take("step down", &[]);
+        }
+    }
+
+    /// Returns whether the replica leads during this step.
+    fn election(&mut self) -> bool {
+        let (was, is, things) = (self.was.durable, self.is.durable, &mut *self.things);
+        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_mark()));
+        let joins = is.epoch > was.epoch;
+        let mut votes = self.was.votes().filter(|_| !joins);
+        match (is.vote.filter(|_| joins || is.vote != was.vote), self.message) {
+            (Some(candidate), _) if candidate == self.step.me => {
+                things.take("stand", &[epoch, last]);
+                votes = Some(ReplicaSet::EMPTY.with(candidate));
+            }
+            (Some(candidate), Some((_, Message::RequestVote { last: theirs, .. }))) => {
+                let (candidate, theirs) = (things.replica(candidate), things.entry(*theirs));
+                things.take("vote", &[candidate, epoch, theirs, last]);
+            }
+            (Some(leader), _) => {
+                let leader = things.replica(leader);
+                things.take("recognise", &[leader, epoch]);
+            }
+            (None, _) if joins => things.take("join", &[epoch]),
+            (None, _) => {}
+        }
+        let led = self.was.leader().is_some() && !joins;
+        if led || self.is.leader().is_none() {
+            return led;
+        }
+        let voter = self.message.filter(|(_, it)| matches!(it, Message::Vote { .. }));
+        let votes = voter.iter().fold(votes.unwrap_or_default(), |all, (from, _)| all.with(*from));
+        let quorum = things.quorum(votes, was);
+        things.take("count", &[epoch, quorum, last]);
+        things.take("win", &[epoch, quorum, last]);
+        things.take("lead", &[epoch, last]);
+        true
+    }
+
+    fn append(&mut self) {
+        let things = &mut *self.things;
+        let (epoch, mut last) =
+            (things.epoch(self.is.durable.epoch), self.was.durable.log.last_mark());
+        for (mark, changes) in things.appended.clone() {
+            let (old, new) = (things.entry(last), things.entry(mark));
+            if changes {
+                let index = things.entry(self.was.committed().unwrap_or_default());
+                things.take("change", &[epoch, old, new, index]);
+            } else {
+                things.take("append", &[epoch, old, new]);
+            }
+            last = mark;
+        }
+    }
+
+    fn receive(&mut self) {
+        let last = self.is.durable.log.last_mark();
+        if !self.things.precedes(last, self.was.durable.log.last_mark()) {
+            let (epoch, last) = (self.things.epoch(self.is.durable.epoch), self.things.entry(last));
+            self.things.take("receive", &[epoch, last]);
+        }
+    }
+
+    /// Syncs, losses, and the acknowledgements of followers and of the leader's own disk.
+    fn disk(&mut self) {
+        let (is, things) = (self.is.durable, &mut *self.things);
+        let (epoch, synced) =
+            (things.epoch(is.epoch), things.entry(self.is.synced.log.last_mark()));
+        things.take("sync", &[synced]);
+        if self.is.replica.is_none() && is == self.is.synced {
+            things.take("lose", &[]);
+        }
+        let own = shown::own_acknowledgement(self.is);
+        let own = own.or_else(|| self.was.leader().and(Some(self.is.synced.log.last_mark())));
+        let own = own.filter(|it| it.epoch == is.epoch);
+        if let Some(own) = own.map(|mark| things.entry(mark)) {
+            things.take("acknowledge", &[epoch, own, own]);
+        }
+        for (_, message) in self.step.sent {
+            let Message::Appended { position, .. } = *message else { continue };
+            let in_message = self.heard.as_ref().and_then(|chain| chain.at(position));
+            let mark = in_message.unwrap_or(LogMark { epoch: is.epoch, position });
+            let is_compacted = position < is.log.base().position && mark != LogMark::default();
+            let own = things.entry(if is_compacted { is.log.base() } else { mark });
+            let entry = things.entry(mark);
+            things.take("acknowledge", &[epoch, entry, own]);
+        }
+    }
+
+    fn confirm(&mut self) {
+        for (_, message) in self.step.sent {
+            if let Message::Confirmed { epoch, round, .. } = message {
+                let (epoch, round) = (self.things.epoch(*epoch), self.things.round(*round));
+                self.things.take("confirm", &[epoch, round]);
+            }
+        }
+    }
+
+    fn commit(&mut self) {
+        let advances =
+            |it: &LogMark| self.was.committed().is_none_or(|was| was.position < it.position);
+        let Some(mark) = self.is.committed().filter(advances) else { return };
+        let is = self.is.durable;
+        let acknowledges = |from| match self.message {
+            Some((sender, Message::Appended { position, .. })) => {
+                sender == from && *position >= mark.position
+            }
+            _ => false,
+        };
+        let has_matched = |id| self.was.leader().is_some_and(|it| it.matched(id) >= mark.position);
+        let holds = |id: &ReplicaId| {
+            if *id == self.step.me {
+                self.is.synced.log.last_position() >= mark.position
+            } else {
+                has_matched(*id) || acknowledges(*id)
+            }
+        };
+        let holders = is.members().iter().filter(holds).collect();
+        let things = &mut *self.things;
+        let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is));
+        let (entry, last) = (things.entry(mark), things.entry(is.log.last_mark()));
+        things.take("commit", &[epoch, entry, quorum, last]);
+    }
+
+    fn read(&mut self) {
+        let epoch = self.things.epoch(self.is.durable.epoch);
+        if let Some((client, request)) = self.arriving() {
+            let round = self.round_of(client, request).unwrap_or(1);
+            let (read, round) = (self.things.read(client, request), self.things.round(round));
+            self.things.take("arrive", &[epoch, read, round]);
+        }
+        let begun = |machine: Machine<'_>| machine.leader().map_or(0, |it| it.round);
+        let asked = self.step.sent.iter().filter_map(|(_, message)| match message {
+            Message::Confirm { round, .. } => Some(*round),
+            _ => None,
+        });
+        if let Some(round) = asked.chain([begun(self.is)]).max().filter(|it| *it > begun(self.was))
+        {
+            let round = self.things.round(round);
+            self.things.take("ask", &[epoch, round]);
+        }
+    }
+
+    /// The read that the leader takes up in this step.
+    fn arriving(&self) -> Option<(ClientId, RequestId)> {
+        let Some(Input::Request { from, request }) = self.step.input else { return None };
+        let was = self.was.leader()?;
+        let is_known = was.served.get(from).is_some_and(|last| last.request >= request.id)
+            || was.reads.iter().any(|it| (it.client, it.request) == (*from, request.id));
+        let is_it = |it: &PendingUpdate| (it.client, it.request) == (*from, request.id);
+        let is_logged = self.is.leader().is_some_and(|it| it.pending.iter().any(is_it));
+        (!request.operation.is_update() && !is_known && !is_logged).then_some((*from, request.id))
+    }
+
+    /// The round that a read waits for: the next one, if it is answered as it arrives.
+    fn round_of(&self, client: ClientId, request: RequestId) -> Option<u64> {
+        let waiting = [self.was, self.is].into_iter().filter_map(Machine::leader);
+        let mut reads = waiting.flat_map(|it| &it.reads);
+        let known = reads.find(|it| (it.client, it.request) == (client, request));
+        known.map(|it| it.round).or(Some(self.was.leader()?.round + 1))
+    }
+
+    /// Every reply with a result is that of an entry, or of a read. So is every answer that a leader keeps for duplicates.
+    fn reply(&mut self) {
+        let was = self.was.leader();
+        let is_kept = |client, reply| was.is_some_and(|it| it.served.get(client) == Some(reply));
+        let has_result = |reply: &Reply| match reply.outcome {
+            Outcome::Refused(why) => why.is_final() && why != Refusal::Unsupported,
+            _ => reply.outcome != Outcome::Indeterminate,
+        };
+        let sent = self.step.replies.iter().map(|(client, reply)| (client, reply));
+        let kept = self.is.leader().into_iter().flat_map(|it| &it.served);
+        let kept = kept.filter(|(client, reply)| !sent.clone().any(|it| it == (client, reply)));
+        for (client, reply) in sent.clone().chain(kept) {
+            if !has_result(reply) || is_kept(client, reply) {
+                continue;
+            }
+            let is_it = |it: &PendingRead| (it.client, it.request) == (*client, reply.request);
+            let is_asked = matches!(self.step.input, Some(Input::Request { from, request })
+                if (from, request.id) == (client, reply.request) && !request.operation.is_update());
+            if is_asked || was.is_some_and(|it| it.reads.iter().any(is_it)) {
+                self.return_read(*client, reply);
+            } else {
+                let entry = self.things.entry_of(self.is.durable, *client, reply.request);
+                self.things.take("answer", &[entry]);
+            }
+        }
+    }
+
+    fn return_read(&mut self, client: ClientId, reply: &Reply) {
+        let (is, was) = (self.is.durable, self.was.leader());
+        let round = self.round_of(client, reply.request).unwrap_or(1);
+        let confirms = |id: &ReplicaId| {
+            let has = was.and_then(|it| it.followers.get(id)).is_some_and(|it| it.round >= round);
+            let does = matches!(self.message, Some((from, Message::Confirmed { round: given, .. }))
+                if from == *id && *given >= round);
+            *id == self.step.me || has || does
+        };
+        let confirming = is.members().iter().filter(confirms).collect();
+        let things = &mut *self.things;
+        let (epoch, read) = (things.epoch(is.epoch), things.read(client, reply.request));
+        let (quorum, last) = (things.quorum(confirming, is), things.entry(is.log.last_mark()));
+        let store = things.entry_at(is, reply.token.0);
+        things.take("return", &[epoch, read, store, quorum, last]);
+    }
+}

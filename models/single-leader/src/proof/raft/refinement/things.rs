@@ -1,0 +1,283 @@
+//! The things of one step, and the relations among them that no action changes.
+//!
+//! An entry is named by its epoch and position: one leader appends all entries of an epoch. What precedes an entry is taken
+//! from the log before the step, from the message, and from what a leader appends; never from a follower's new log.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use holdfast_contract::vocabulary::{
+    ClientId, Command, Epoch, Log, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet,
+    RequestId, is_majority,
+};
+use holdfast_prove::refinement::{Account, Side, Thing};
+
+use super::Machine;
+use crate::proof::raft::{Quorum, Round};
+use crate::{Durable, FIRST_EPOCH, FIRST_LEADER, Message, proof};
+
+/// Consecutive entries.
+pub(super) struct Chain(pub(super) Vec<LogMark>);
+
+impl Chain {
+    fn after<'a>(first: LogMark, entries: impl Iterator<Item = &'a LogEntry>) -> Self {
+        let positions = (first.position.0 + 1..).map(LogPosition);
+        let marks =
+            entries.zip(positions).map(|(it, position)| LogMark { epoch: it.epoch, position });
+        Self([first].into_iter().chain(marks).collect())
+    }
+
+    pub(super) fn of(log: &Log) -> Self {
+        Self::after(log.base(), log.iter().map(|(_, entry)| entry))
+    }
+
+    /// The entries of a leader's log in `message`, with the one before them.
+    pub(super) fn in_message(message: &Message) -> Option<Self> {
+        if let Message::Append { previous, entries, .. } = message {
+            Some(Self::after(*previous, entries.iter()))
+        } else if let Message::Snapshot { snapshot, entries, .. } = message {
+            Some(Self::after(snapshot.applied, entries.iter()))
+        } else {
+            None
+        }
+    }
+
+    pub(super) fn at(&self, position: LogPosition) -> Option<LogMark> {
+        self.0.iter().copied().find(|mark| mark.position == position)
+    }
+}
+
+pub(super) fn mark_at(durable: &Durable, position: LogPosition) -> Option<LogMark> {
+    Some(LogMark { epoch: durable.log.epoch_at(position)?, position })
+}
+
+/// A thing with words for it.
+#[derive(Hash)]
+enum Named {
+    Entry(LogMark),
+    Quorum(ReplicaSet),
+    Round(u64),
+    Request(ClientId, RequestId),
+    Epoch(Epoch),
+}
+
+impl fmt::Display for Named {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Entry(mark) if mark.position == LogPosition::ZERO => write!(f, "the empty log"),
+            Self::Entry(mark) => write!(f, "entry {} of epoch {}", mark.position.0, mark.epoch.0),
+            Self::Quorum(set) => {
+                write!(f, "the replicas {:?}", Vec::from_iter(set.iter().map(|id| id.0)))
+            }
+            Self::Round(round) => write!(f, "round {round}"),
+            Self::Request(client, id) => write!(f, "request {} of client {}", id.0, client.0),
+            Self::Epoch(epoch) => write!(f, "epoch {}", epoch.0),
+        }
+    }
+}
+
+/// The account of a step, with the things that it has named.
+pub(super) struct Things<'a> {
+    pub(super) account: Account<'a>,
+    pub(super) me: Thing,
+    pub(super) id: ReplicaId,
+    pub(super) entries: Vec<(LogMark, Thing)>,
+    pub(super) epochs: Vec<(Epoch, Thing)>,
+    pub(super) rounds: Vec<(u64, Thing)>,
+    /// The entries that the replica appends as a leader, and whether each changes the members.
+    pub(super) appended: Vec<(LogMark, bool)>,
+    /// Entries with one that precedes them.
+    parents: Vec<(LogMark, LogMark)>,
+}
+
+impl<'a> Things<'a> {
+    /// The things of a step from the state `was`, with the entries that it has `heard`, to `is`.
+    pub(super) fn new(
+        mut account: Account<'a>,
+        id: ReplicaId,
+        before: Option<Machine<'_>>,
+        heard: Option<&Chain>,
+        is: Machine<'_>,
+    ) -> Self {
+        let me = account.thing::<proof::Replica>(id);
+        let was = before.map(|it| it.durable);
+        // Earlier steps have shown that the disk holds a prefix of the log, which may be compacted further.
+        let disk = before.map(|it| {
+            let (Chain(mut marks), base) = (Chain::of(&it.synced.log), it.durable.log.base());
+            marks.extend(Some(base).filter(|_| it.synced.log.last_position() < base.position));
+            Chain(marks)
+        });
+        let old = was.map_or(Chain(vec![LogMark::default()]), |it| Chain::of(&it.log));
+        let new = Chain::of(&is.durable.log);
+        let last = old.0[old.0.len() - 1];
+        // A leader alone may compact what it appends in the same step.
+        let own = (last.position.0 + 1..=is.durable.log.last_position().0).map(LogPosition);
+        let own = own.map(|position| LogMark { epoch: is.durable.epoch, position });
+        let own = Chain([last].into_iter().chain(own.filter(|_| heard.is_none())).collect());
+        let chains = [Some(&old), disk.as_ref(), heard, Some(&own)].into_iter().flatten();
+        let parents = chains.clone().flat_map(|it| it.0.windows(2).map(|pair| (pair[1], pair[0])));
+        let changes = |mark: &LogMark| match is.durable.log.get(mark.position) {
+            Some(entry) => entry.command.changes_members(),
+            None => was.is_some_and(|was| was.members() != is.durable.snapshot.members),
+        };
+        let appended = own.0[1..].iter().map(|mark| (*mark, changes(mark))).collect();
+        let (entries, epochs, rounds) = (Vec::new(), Vec::new(), Vec::new());
+        let parents = Vec::from_iter(parents.collect::<BTreeSet<_>>());
+        let mut things = Self { account, me, id, entries, epochs, rounds, appended, parents };
+        let (root, first) = (things.entry(LogMark::default()), things.epoch(FIRST_EPOCH));
+        let leader = things.replica(FIRST_LEADER);
+        things.account.constant("root", root);
+        things.account.constant("first epoch", first);
+        things.account.constant("first leader", leader);
+        for mark in chains.chain([&new]).flat_map(|it| &it.0) {
+            things.entry(*mark);
+        }
+        things.describe_requests(was, is.durable);
+        things
+    }
+
+    /// The requests and changes in a log to which the replica appends. The snapshot stands for a request that it has answered.
+    fn describe_requests(&mut self, was: Option<&Durable>, is: &Durable) {
+        let Some(was) = was.filter(|_| !self.appended.is_empty()) else { return };
+        let new = is.log.iter().filter(|(at, _)| *at > was.log.last_position());
+        let mut described = Vec::new();
+        for (position, entry) in was.log.iter().chain(new) {
+            let thing = self.entry(LogMark { epoch: entry.epoch, position });
+            if entry.command.changes_members() {
+                self.account.show(Side::Before, "changes", &[thing]);
+            }
+            let Command::Update { client, request, .. } = entry.command else { continue };
+            // A replica that returns in doubt is no client.
+            if is.members().union(was.members()).iter().all(|id| ClientId::of(id) != client) {
+                described.push((thing, client, request));
+            }
+            let answered = was.snapshot.answered(client).filter(|it| it.request >= request);
+            if answered.is_some() && position > was.log.last_position() {
+                described.push((self.entry(was.log.base()), client, request));
+            }
+        }
+        for (mark, thing) in self.entries.clone() {
+            if self.appended.contains(&(mark, true)) {
+                self.account.show(Side::Before, "changes", &[thing]);
+            }
+            match described.iter().find(|it| it.0 == thing) {
+                Some(&(_, client, id)) => {
+                    let request = self.account.thing::<proof::Request>(Named::Request(client, id));
+                    self.account.map("request", thing, request);
+                }
+                None => self.account.show(Side::Before, "blank", &[thing]),
+            }
+        }
+    }
+
+    /// The replica takes `action`.
+    pub(super) fn take(&mut self, action: &str, arguments: &[Thing]) {
+        self.account.take(action, &[&[self.me], arguments].concat());
+    }
+
+    /// Whether `one` is known to be in the prefix of `other`. The entries of one epoch are one path.
+    pub(super) fn precedes(&self, one: LogMark, other: LogMark) -> bool {
+        let leads_there = |(child, parent): &(LogMark, LogMark)| {
+            (child.epoch == other.epoch && child.position <= other.position)
+                && parent.epoch < child.epoch
+                && self.precedes(one, *parent)
+        };
+        one.position <= other.position
+            && (one.epoch == other.epoch
+                || one.position == LogPosition::ZERO
+                || self.parents.iter().any(leads_there))
+    }
+
+    pub(super) fn entry(&mut self, mark: LogMark) -> Thing {
+        if let Some((_, known)) = self.entries.iter().find(|(known, _)| *known == mark) {
+            return *known;
+        }
+        let thing = self.account.thing::<proof::Entry>(Named::Entry(mark));
+        let epoch = self.epoch(mark.epoch.max(FIRST_EPOCH));
+        let none = self.account.thing::<proof::Request>("no request");
+        self.account.map("epoch", thing, epoch);
+        self.account.map("request", thing, none);
+        self.entries.push((mark, thing));
+        for at in 0..self.entries.len() {
+            let known = self.entries[at];
+            for ((one, first), (other, second)) in [(known, (mark, thing)), ((mark, thing), known)]
+            {
+                if self.precedes(one, other) {
+                    self.account.show(Side::Before, "precedes", &[first, second]);
+                }
+                if one.position <= other.position {
+                    self.account.show(Side::Before, "no_longer", &[first, second]);
+                }
+            }
+        }
+        thing
+    }
+
+    /// The entry of `durable` at `position`; one that it lacks, if there is none.
+    pub(super) fn entry_at(&mut self, durable: &Durable, position: LogPosition) -> Thing {
+        self.entry(mark_at(durable, position).unwrap_or(LogMark { epoch: durable.epoch, position }))
+    }
+
+    /// The entry with this request. The last one of a snapshot stands for those before it.
+    pub(super) fn entry_of(&mut self, durable: &Durable, by: ClientId, id: RequestId) -> Thing {
+        let Durable { log, snapshot, .. } = durable;
+        let is_it = |entry: &LogEntry| matches!(entry.command, Command::Update { client, request, .. } if (client, request) == (by, id));
+        let logged = log.iter().find(|(_, entry)| is_it(entry)).map(|(position, _)| position);
+        let compacted = snapshot.answered(by).filter(|it| it.request == id);
+        let position = logged.or(compacted.map(|_| log.base().position));
+        self.entry_at(durable, position.unwrap_or(log.last_position().next()))
+    }
+
+    pub(super) fn epoch(&mut self, epoch: Epoch) -> Thing {
+        let name = |account: &mut Account<'_>| account.thing::<proof::Epoch>(Named::Epoch(epoch));
+        ordered(&mut self.account, &mut self.epochs, ("until", epoch), name)
+    }
+
+    pub(super) fn round(&mut self, round: u64) -> Thing {
+        let name = |account: &mut Account<'_>| account.thing::<Round>(Named::Round(round));
+        ordered(&mut self.account, &mut self.rounds, ("no_later", round), name)
+    }
+
+    pub(super) fn replica(&mut self, id: ReplicaId) -> Thing {
+        self.account.thing::<proof::Replica>(id)
+    }
+
+    pub(super) fn read(&mut self, client: ClientId, request: RequestId) -> Thing {
+        self.account.thing::<proof::Read>(Named::Request(client, request))
+    }
+
+    /// The members among `replicas`, as of the last entry of `durable`.
+    pub(super) fn quorum(&mut self, replicas: ReplicaSet, durable: &Durable) -> Thing {
+        let members = durable.members();
+        let replicas: ReplicaSet = replicas.iter().filter(|id| members.contains(*id)).collect();
+        let quorum = self.account.thing::<Quorum>(Named::Quorum(replicas));
+        for id in replicas.iter() {
+            let replica = self.replica(id);
+            self.account.show(Side::Before, "within", &[replica, quorum]);
+        }
+        if is_majority(replicas, members) {
+            let last = self.entry(durable.log.last_mark());
+            self.account.show(Side::Before, "majority", &[quorum, last]);
+        }
+        quorum
+    }
+}
+
+/// The thing for `value` in a sort that `order` orders as the values are.
+fn ordered<T: Copy + Ord>(
+    account: &mut Account<'_>,
+    known: &mut Vec<(T, Thing)>,
+    (order, value): (&str, T),
+    name: impl FnOnce(&mut Account<'_>) -> Thing,
+) -> Thing {
+    if let Some((_, thing)) = known.iter().find(|(other, _)| *other == value) {
+        return *thing;
+    }
+    let thing = name(account);
+    known.push((value, thing));
+    for (other, its) in known {
+        let pair = if *other <= value { [*its, thing] } else { [thing, *its] };
+        account.show(Side::Before, order, &pair);
+    }
+    thing
+}
