@@ -299,3 +299,15 @@ pub(crate) const PATRONI: Product = Product {
             .with(chosen, "manual-failover", &[("election", election)]))
     },
 };
+
+impl Product {
+    /// PostgreSQL and its parameter, if this is Patroni and passes the setting `name` on to it.
+    pub(crate) fn passed_to_postgresql<'a>(
+        &self,
+        name: &'a str,
+    ) -> Option<(&'static Self, &'a str)> {
+        let name = name.trim_start_matches("bootstrap.dcs.");
+        let parameter = name.strip_prefix("postgresql.parameters.");
+        parameter.filter(|_| self.name == "patroni").map(|parameter| (&POSTGRESQL, parameter))
+    }
+}

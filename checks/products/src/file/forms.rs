@@ -30,7 +30,7 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
     let is_deployed = said()
         .any(|line| ["services:", "kind:", "apiVersion:"].iter().any(|it| line.starts_with(it)));
     if is_deployed {
-        return manifests::items(product, &tree::leaves(text)?);
+        return manifests::items(product, &tree::leaves(text)?, |pair| nested(product, vec![pair]));
     }
     let is_tree = first == "---" || first.ends_with(':') && !first.contains(' ');
     if product.file.1 == Format::Yaml && !commands::is_address(first) || is_tree {
@@ -40,7 +40,7 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
 }
 
 /// The items of a tree. A value of several lines is a file of its own.
-pub(super) fn nested(product: &Product, pairs: Vec<Pair>) -> Result<Vec<Item>, String> {
+fn nested(product: &Product, pairs: Vec<Pair>) -> Result<Vec<Item>, String> {
     // In a file of one node, Patroni takes the settings of the cluster from `bootstrap.dcs` alone.
     let is_of_a_node = product.name == "patroni" && pairs.iter().any(|pair| pair.name == "scope");
     let mut all = Vec::new();

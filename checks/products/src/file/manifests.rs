@@ -1,7 +1,7 @@
 //! Compose files and Kubernetes manifests. Each service, container or topic is a scope.
 
 use super::tree::Leaf;
-use super::{Item, Pair, commands, forms};
+use super::{Item, Pair, commands};
 use crate::Product;
 
 /// Kinds that run containers.
@@ -29,11 +29,15 @@ const MOUNTED: &[&str] = &[
     "initdb",
 ];
 
-/// The items of all documents.
+/// The items of all documents. `nested` reads the files in a ConfigMap.
 ///
 /// # Errors
 /// If one is the resource of an operator.
-pub(super) fn items(product: &Product, leaves: &[Leaf]) -> Result<Vec<Item>, String> {
+pub(super) fn items(
+    product: &Product,
+    leaves: &[Leaf],
+    nested: impl Fn(Pair) -> Result<Vec<Item>, String>,
+) -> Result<Vec<Item>, String> {
     let mut items = Vec::new();
     let has_map = leaves.iter().any(|leaf| leaf.path == ["kind"] && leaf.value == "ConfigMap");
     for document in leaves.chunk_by(|one, other| one.document == other.document) {
@@ -70,7 +74,7 @@ pub(super) fn items(product: &Product, leaves: &[Leaf]) -> Result<Vec<Item>, Str
                             name,
                             &pair.value,
                         )),
-                        None => items.extend(forms::nested(product, vec![pair])?),
+                        None => items.extend(nested(pair)?),
                     }
                 }
             }

@@ -48,17 +48,6 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
     /// Aliases of aliases multiply, and each level copies its leaves.
     const MOST: (usize, usize) = (100_000, 64);
 
-    /// A mapping or a sequence that is being read.
-    #[derive(Default)]
-    struct Open {
-        anchor: usize,
-        /// The number of entries, in a sequence.
-        count: Option<usize>,
-        /// The name of the next value, in a mapping.
-        name: Option<String>,
-        leaves: Vec<Leaf>,
-    }
-
     let (mut all, mut open, mut document) = (Vec::new(), Vec::<Open>::new(), 0);
     let (mut anchors, mut copied) = (std::collections::BTreeMap::<usize, Vec<Leaf>>::new(), 0);
     for event in Parser::new_from_str(text) {
@@ -70,7 +59,7 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
             return Err(format!("line {line}: this YAML has too many aliases or levels"));
         }
         let leaf = |value: String| vec![Leaf { document, line, path: Vec::new(), value }];
-        let (anchor, mut read) = match event {
+        let (anchor, read) = match event {
             Event::MappingStart(anchor, ..) | Event::SequenceStart(anchor, ..) => {
                 let count = matches!(event, Event::SequenceStart(..)).then_some(0);
                 open.push(Open { anchor, count, ..Open::default() });
@@ -104,28 +93,46 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
         if anchor > 0 {
             anchors.insert(anchor, read.clone());
         }
-        let Some(parent) = open.last_mut() else {
-            all.append(&mut read);
-            continue;
-        };
-        let index =
-            parent.count.as_mut().map(|count| format!("#{}", std::mem::replace(count, *count + 1)));
-        match index.or_else(|| parent.name.take()) {
-            None => parent.name = Some(read.pop().map(|leaf| leaf.value).unwrap_or_default()),
-            // Merged values come first, so that the mapping's own count.
-            Some(name) if name == "<<" => {
-                for leaf in &mut read {
-                    leaf.path.drain(
-                        ..usize::from(leaf.path.first().is_some_and(|it| it.starts_with('#'))),
-                    );
-                }
-                parent.leaves.splice(..0, read);
-            }
-            Some(name) => {
-                read.iter_mut().for_each(|leaf| leaf.path.insert(0, name.clone()));
-                parent.leaves.append(&mut read);
-            }
+        match open.last_mut() {
+            Some(parent) => parent.take(read),
+            None => all.extend(read),
         }
     }
     Ok(all)
+}
+
+/// A mapping or a sequence that is being read.
+#[cfg(feature = "yaml")]
+#[derive(Default)]
+struct Open {
+    anchor: usize,
+    /// The number of entries, in a sequence.
+    count: Option<usize>,
+    /// The name of the next value, in a mapping.
+    name: Option<String>,
+    leaves: Vec<Leaf>,
+}
+
+#[cfg(feature = "yaml")]
+impl Open {
+    /// Takes the next name or value.
+    fn take(&mut self, mut read: Vec<Leaf>) {
+        let index =
+            self.count.as_mut().map(|count| format!("#{}", std::mem::replace(count, *count + 1)));
+        match index.or_else(|| self.name.take()) {
+            None => self.name = Some(read.pop().map(|leaf| leaf.value).unwrap_or_default()),
+            // Merged values come first, so that the mapping's own count.
+            Some(name) if name == "<<" => {
+                for leaf in &mut read {
+                    let is_entry = leaf.path.first().is_some_and(|it| it.starts_with('#'));
+                    leaf.path.drain(..usize::from(is_entry));
+                }
+                self.leaves.splice(..0, read);
+            }
+            Some(name) => {
+                read.iter_mut().for_each(|leaf| leaf.path.insert(0, name.clone()));
+                self.leaves.append(&mut read);
+            }
+        }
+    }
 }

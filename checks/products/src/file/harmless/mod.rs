@@ -36,11 +36,8 @@ impl Product {
     /// Whether a setting with this value is known to change nothing that the product promises.
     #[must_use]
     pub fn is_harmless(&self, name: &str, value: &str) -> bool {
-        if self.name == "patroni" {
-            let name = name.trim_start_matches("bootstrap.dcs.");
-            if let Some(parameter) = name.strip_prefix("postgresql.parameters.") {
-                return crate::postgresql::POSTGRESQL.is_harmless(parameter, value);
-            }
+        if let Some((server, parameter)) = self.passed_to_postgresql(name) {
+            return server.is_harmless(parameter, value);
         }
         let is_modelled = self.setting(name).is_some();
         let name =
