@@ -145,7 +145,7 @@ fn corrected_answers_stay_correct() {
 
 #[test]
 fn an_unfinished_search_holds_nothing() {
-    for question in ["single-leader --compact-after 1", "multi-leader-certification"] {
+    for question in ["single-leader --truncation snapshot", "multi-leader-certification"] {
         let words: Vec<_> = ["ask"].into_iter().chain(question.split_whitespace()).collect();
         for more in [&["--property", "linearizable"][..], &[]] {
             let asked = check(&[&words[..], more, &["--time", "0s"]].concat());

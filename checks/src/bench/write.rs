@@ -72,12 +72,6 @@ pub fn markdown(report: &Report) -> String {
     for sentence in others(report) {
         text.push_str(&format!("{sentence}\n\n"));
     }
-    let bars = Bar::all(report);
-    if !bars.is_empty() {
-        let rows = bars.iter().map(|bar| bar_cells(bar, bar.verdict.to_string()));
-        text.push_str(&ruled(&BAR_HEADS, rows));
-        text.push('\n');
-    }
     text + &noise(report) + "\n"
 }
 

@@ -1,7 +1,6 @@
 //! Under which settings and faults each property is promised.
 
 use super::properties::*;
-use crate::proof::raft::RAFT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     Safeguards, SingleLeader, Truncation, Visibility,
@@ -133,7 +132,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         |policy, under| {
             let theorem =
                 policy.proved(ONE_LEADER_PER_EPOCH.name, &under.environment, under.clients);
-            theorem.is_some_and(|it| it.name != RAFT.name)
+            theorem.is_some_and(|it| it.name != "raft")
         },
     )
     .in_the_table(),

@@ -44,8 +44,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         without(Safeguard::LearnersUncounted, LEARNING), ONLY_THE_LEARNER_HEARS, ADD_AND_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
-        violated REFINES_THE_PROOF 7;
+        violated REFINES_THE_PROOF 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
 
     "learner-is-not-counted"
         "Is a write acknowledged that only the leader and a learner hold?"

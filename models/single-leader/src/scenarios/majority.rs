@@ -143,8 +143,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
-        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
-        violated REFINES_THE_PROOF 4;
+        violated REFINES_THE_PROOF 4,
+            ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
 
     "leader-restarts-before-its-disk" [A41]
         "Does an acknowledged write survive a restart and a power failure of a leader whose disk had not synced it?"

@@ -29,8 +29,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         reading(ReadRule::LeaderLocal), suspicions(1).at_most_once(), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, NO_READ_IS_UNDONE, SEQUENTIAL;
-        violated REGULAR 12, LINEARIZABLE 12;
-        violated REFINES_THE_PROOF 2;
+        violated REFINES_THE_PROOF 2, REGULAR 12, LINEARIZABLE 12;
 
     "majority-confirms-reads-at-the-old-leader" [A51]
         "Is a read at a possibly deposed leader linearizable if a majority confirms it first (read index)?"
@@ -66,8 +65,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         &[client(&[write("x", "1", 1)]), client(&[read("x", 0)]), client(&[read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated LINEARIZABLE 16;
-        violated REFINES_THE_PROOF 4;
+        violated REFINES_THE_PROOF 4, LINEARIZABLE 16;
 
     "later-read-awaits-the-next-confirmation" [A51]
         "Is a read linearizable if it arrives during a round of confirmations, and waits for the next one?"

@@ -7,14 +7,13 @@
 mod in_sync;
 
 use super::predicates::{durable_of, leads, replica_of};
-use crate::proof::raft;
 use crate::{Durable, Remembered, Replica, Role, SingleLeader};
 use holdfast_cluster::{Property, View, properties};
 use holdfast_contract::vocabulary::{LogMark, LogPosition, ReplicaId, ReplicaSet, is_majority};
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem `raft`.
 pub const REFINES_THE_PROOF: Property<SingleLeader> =
-    Property::refinement(|view| view.every_step(raft::refinement::allows));
+    Property::refinement(|view| view.every_step(SingleLeader::raft_allows));
 
 properties! { for SingleLeader;
 

@@ -214,11 +214,9 @@ fn following(s: &Raft, safeguards: &Safeguards) -> Vec<Action> {
     ]
 }
 
-fn reads(s: &Raft, safeguards: &Safeguards) -> Vec<Action> {
+fn reads(s: &Raft, _: &Safeguards) -> Vec<Action> {
     let arrive = action("arrive: {2} arrives at {0}, and waits for {3}", |(n, t, r, k)| Step {
-        when: s.leads(n, t)
-            & forall(|j| !s.waits(n, r, j))
-            & safeguards.demand("reads-await-next-round", !s.begun(n, k)),
+        when: s.leads(n, t) & forall(|j| !s.waits(n, r, j)) & !s.begun(n, k),
         then: Raft {
             waits: s.waits.with((n, r, k)),
             expects: s.expects.or(|(m, other, e)| m.is(n) & other.is(r) & s.committed(e)),

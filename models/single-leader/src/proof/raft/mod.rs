@@ -9,7 +9,7 @@
 //! the machine at that replica alone.
 
 mod actions;
-pub(crate) mod refinement;
+mod refinement;
 mod statements;
 
 use holdfast_prove::prelude::*;

@@ -28,36 +28,38 @@ const OWN: &[&str] =
 static REFINEMENT: LazyLock<Result<Refinement, String>> =
     LazyLock::new(|| Refinement::of(&RAFT, OWN));
 
-/// Whether the theorem allows `step`.
-pub(crate) fn allows(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
-    // A replica that is lost for good takes no more steps.
-    if step.after.is_gone {
-        return Ok(());
+impl SingleLeader {
+    /// Whether the theorem allows `step`.
+    pub(crate) fn raft_allows(step: &Handled<'_, Self>) -> Result<(), String> {
+        // A replica that is lost for good takes no more steps.
+        if step.after.is_gone {
+            return Ok(());
+        }
+        let account = REFINEMENT.as_ref()?.account(step.is_told);
+        let (was, is) = (Machine::of(step.before), Machine::of(step.after));
+        let is = is.ok_or("its disk has lost what was synced")?;
+        let message = match step.input {
+            Some(Input::Message { from, message }) if *from != step.me => Some((*from, message)),
+            Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => None,
+        };
+        let heard = message.and_then(|(_, message)| Chain::in_message(message));
+        let mut things = Things::new(account, step.me, was, heard.as_ref(), is);
+        was.into_iter().chain([is]).for_each(|machine| things.name(machine));
+        match was {
+            Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
+            None => things.account.take("start", &[]),
+        }
+        // Messages come first: they name things that states speak of.
+        if let Some((from, message)) = message {
+            things.show_message(Side::Before, (from, step.me), message);
+        }
+        for (to, message) in step.sent {
+            things.show_message(Side::After, (step.me, *to), message);
+        }
+        was.into_iter().for_each(|was| things.show_machine(Side::Before, was));
+        things.show_machine(Side::After, is);
+        things.account.judge(things.me)
     }
-    let account = REFINEMENT.as_ref()?.account(step.is_told);
-    let (was, is) = (Machine::of(step.before), Machine::of(step.after));
-    let is = is.ok_or("its disk has lost what was synced")?;
-    let message = match step.input {
-        Some(Input::Message { from, message }) if *from != step.me => Some((*from, message)),
-        Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => None,
-    };
-    let heard = message.and_then(|(_, message)| Chain::in_message(message));
-    let mut things = Things::new(account, step.me, was, heard.as_ref(), is);
-    was.into_iter().chain([is]).for_each(|machine| things.name(machine));
-    match was {
-        Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
-        None => things.account.take("start", &[]),
-    }
-    // Messages come first: they name things that states speak of.
-    if let Some((from, message)) = message {
-        things.show_message(Side::Before, (from, step.me), message);
-    }
-    for (to, message) in step.sent {
-        things.show_message(Side::After, (step.me, *to), message);
-    }
-    was.into_iter().for_each(|was| things.show_machine(Side::Before, was));
-    things.show_machine(Side::After, is);
-    things.account.judge(things.me)
 }
 
 /// A replica's machine, running or not.
