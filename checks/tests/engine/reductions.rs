@@ -18,7 +18,7 @@ use crate::support::supervised::supervised;
 const SMALL: usize = 2_000;
 
 /// With crashes inside steps, states multiply even more.
-const VERY_SMALL: usize = 700;
+const VERY_SMALL: usize = 1_000;
 
 static SMALL_ONES: LazyLock<HashMap<&str, Exploration>> =
     LazyLock::new(|| of_size(0..SMALL).map(|(entry, found)| (entry.name, found)).collect());
