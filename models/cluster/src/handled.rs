@@ -7,8 +7,8 @@ use super::{Cluster, Judge, Place, Property, State, View};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Reply};
 
-/// The name of the property for which steps are recorded.
-const NAME: &str = "refines-the-proof";
+/// The sentence of the properties for which steps are recorded, whatever their names.
+const SENTENCE: &str = "Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.";
 
 /// A step of one replica: its start, an input, a sync of its disk, or a crash.
 #[derive(Debug)]
@@ -40,6 +40,7 @@ pub(super) struct Trial<'a, P: Protocol> {
 
 /// The beginning of a step, kept until it is judged.
 pub(super) struct Begun<P: Protocol> {
+    judge: fn(&View<'_, P>) -> bool,
     before: Place<P>,
     input: Option<Input<P>>,
     sent: Vec<(ReplicaId, P::Message)>,
@@ -67,16 +68,17 @@ pub(super) fn failure_in(take: impl FnOnce()) -> String {
 
 impl<P: Protocol> Property<P> {
     /// Refinement: every step of a replica is a step of a theorem. `judge` is `|view| view.every_step(…)`.
+    ///
+    /// It may be given another name. A cluster judges one refinement: further ones share the verdict of the first.
     #[must_use]
     pub const fn refinement(judge: fn(&View<'_, P>) -> bool) -> Self {
-        let sentence = "Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.";
-        Self::invariant(NAME, sentence, judge)
+        Self::invariant("refines-the-proof", SENTENCE, judge)
     }
 
     /// Whether it is made by [`Property::refinement`].
     #[must_use]
     pub fn is_refinement(&self) -> bool {
-        self.name == NAME
+        self.sentence == SENTENCE
     }
 }
 
@@ -95,7 +97,10 @@ impl<P: Protocol> View<'_, P> {
 impl<P: Protocol> Cluster<P> {
     /// Begins a step of the replica at `place`, if steps are judged.
     pub(super) fn begin(&self, place: &Place<P>, input: Option<&Input<P>>) -> Option<Begun<P>> {
-        self.properties.iter().any(Property::is_refinement).then(|| Begun {
+        let refinement = self.properties.iter().find(|it| it.is_refinement())?;
+        let Judge::Invariant(judge) = refinement.judge else { return None };
+        Some(Begun {
+            judge,
             before: place.clone(),
             input: input.cloned(),
             sent: Vec::new(),
@@ -105,9 +110,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Judges the step that has led to `state`, and marks a failure there.
     pub(super) fn end(&self, state: &mut State<P>, me: ReplicaId, begun: Option<Begun<P>>) {
-        let Some(Begun { before, input, sent, replies }) = &begun else { return };
-        let property = self.properties.iter().find(|it| it.is_refinement());
-        let Some(Judge::Invariant(judge)) = property.map(|it| it.judge) else { return };
+        let Some(Begun { judge, before, input, sent, replies }) = &begun else { return };
         let (protocol, after, input) = (&self.protocol, state.place(me), input.as_ref());
         let is_told = TOLD.with_borrow(Option::is_some);
         let step = Handled { protocol, me, before, after, input, sent, replies, is_told };
