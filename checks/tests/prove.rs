@@ -7,11 +7,19 @@ use std::process::Command;
 use holdfast_check::catalog::{entries, families};
 use holdfast_family::trial::Fate;
 use holdfast_models::cluster::Verdict;
-use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG, Replicas};
+use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG};
 use holdfast_prove::prelude::*;
 
 use crate::support::binary::{check, ran};
 use crate::support::sample::some;
+
+state! {
+    /// One relation of the theorem about replicated logs.
+    pub struct Replicas {
+        /// {entry} is committed
+        committed(entry: Entry),
+    }
+}
 
 /// A statement that is false once a write is committed.
 const NOTHING_IS_COMMITTED: Theorem = Theorem {
@@ -100,17 +108,8 @@ fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
     let answers = |name: &str| {
         ran(Command::new("z3").arg("-T:600").arg(folder.path().join(format!("{name}.smt2")))).out
     };
-    // z3 gives up on the few obligations of `raft` that need long chains of witnesses. The limit counts work, not time.
-    let raft =
-        ran(Command::new("z3").arg("rlimit=3000000").arg(folder.path().join("raft.smt2"))).out;
-    let count = |answer| raft.lines().filter(|line| *line == answer).count();
-    let (confirmed, open) = (count("unsat"), count("unknown"));
-    let _ = writeln!(std::io::stderr(), "raft: z3 confirms {confirmed}, and leaves {open} open");
-    assert_eq!(confirmed + open, raft.lines().count(), "{raft}");
-    assert!(confirmed > 900 && open * 20 < confirmed, "{confirmed} confirmed, {open} open");
     let families = families();
-    for theorem in families.iter().flat_map(|family| family.theorems).filter(|it| it.name != "raft")
-    {
+    for theorem in families.iter().flat_map(|family| family.theorems) {
         assert_eq!(
             answers(theorem.name),
             "unsat\n".repeat(theorem.prove(None, 1).obligations.len()),

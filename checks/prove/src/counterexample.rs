@@ -118,7 +118,7 @@ pub(crate) fn tell(
     let concerned = of_step.chain(of_statement).collect();
     let names = Names { solver, found, orders, concerned };
     let is_needed =
-        |name: &str| [goal, &effect.when].iter().any(|of| of.mentions(&|other| other == name));
+        |name: &str| [goal, &effect.guard].iter().any(|of| of.mentions(&|other| other == name));
     Counterexample {
         step: filled(called(effect.name), &numbers(arguments.len()), &names.tuple(&arguments, &at)),
         broken_for: names.tuple(&broken, &broken_for),

@@ -69,7 +69,7 @@ pub const POSSIBLE: &str = "the step can happen";
 /// The guard `FALSE` switches an action off on purpose: that is how an assumption is written.
 pub(crate) fn impossible(system: &System) -> Option<Obligation> {
     let is_off =
-        |it: &Effect| matches!(&it.when, Formula::Join { all: false, parts } if parts.is_empty());
+        |it: &Effect| matches!(&it.guard, Formula::Join { all: false, parts } if parts.is_empty());
     let actions = system.actions.iter().enumerate();
     actions.filter(|(index, effect)| *index == 0 || !is_off(effect)).find_map(|(index, effect)| {
         let solver = || Claim { system, effect, statement: 0, is_first: index == 0 }.before();
@@ -86,13 +86,14 @@ pub(crate) fn impossible(system: &System) -> Option<Obligation> {
     })
 }
 
-/// For each obligation its name, and formulas that cannot hold together if it is met.
+/// For each obligation its name, and formulas that cannot hold together if it is met. Statements that its proof does not use
+/// are left out: fewer premises prove no more, and other solvers get lost in many.
 pub(crate) fn negated(system: &System) -> impl Iterator<Item = (String, Vec<Formula>)> {
     (0..count(system)).map(|index| {
         let claim = Claim::new(system, index);
         let Obligation { action, statement, .. } = claim.answered(Answer::Proved);
-        let held = system.statements.iter().filter(|_| !claim.is_first).map(|(_, it)| it);
-        let before = system.axioms.iter().chain(held).chain([&claim.effect.when]).cloned();
+        let held = claim.statements_in_use();
+        let before = system.axioms.iter().chain(held).cloned().chain([claim.effect.premise()]);
         (format!("{action}: {statement}"), before.chain([!claim.goal().clone()]).collect())
     })
 }
@@ -159,12 +160,32 @@ impl<'a> Claim<'a> {
         solver
     }
 
-    /// Whether it follows with few witnesses, where there can always be one more.
-    fn is_proved_frugally(&self) -> bool {
+    /// A solver that adds few witnesses, where there can always be one more.
+    fn frugal(&self) -> Solver {
         let mut solver = self.solver();
         solver.is_frugal = true;
         solver.give_up_after(WORK_AT_LAST);
-        matches!(solver.solve(&[]), Ok(None))
+        solver
+    }
+
+    fn is_proved_frugally(&self) -> bool {
+        matches!(self.frugal().solve(&[]), Ok(None))
+    }
+
+    /// The statements before the step from which it follows; all of them if it is not proved.
+    fn statements_in_use(&self) -> Vec<&'a Formula> {
+        let all = self.system.statements.iter().filter(|_| !self.is_first).map(|(_, it)| it);
+        if self.is_untouched() {
+            return vec![&self.system.statements[self.statement].1];
+        }
+        let used = |mut solver: Solver| {
+            let expected = solver.expected.clone();
+            let is_proved = matches!(solver.solve(&[]), Ok(None));
+            let used =
+                all.clone().zip(expected).filter(|(_, node)| !solver.expected.contains(node));
+            is_proved.then(|| used.map(|(statement, _)| statement).collect())
+        };
+        used(self.solver()).or_else(|| used(self.frugal())).unwrap_or_else(|| all.clone().collect())
     }
 
     /// The same without the statement.
@@ -175,7 +196,7 @@ impl<'a> Claim<'a> {
         if !self.is_first {
             self.system.statements.iter().for_each(|(_, statement)| solver.expect(statement));
         }
-        solver.assert(&self.effect.when);
+        solver.assert(&self.effect.premise());
         solver.give_up_after(WORK_AT_FIRST);
         solver
     }

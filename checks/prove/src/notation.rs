@@ -14,10 +14,10 @@ impl Theorem {
     /// Its sorts, relations, axioms, actions and statements, as plain text. A primed relation is the one after an action.
     #[must_use]
     pub fn notation(&self) -> String {
-        let system = (self.system)(&Safeguards::all());
+        let system = (self.system)(&Safeguards::all()).without_unread();
         let mut known = Vocabulary::default();
         let of_state = system.relations.iter().map(|relation| &relation.holds);
-        let guards = system.actions.iter().map(|action| &action.when);
+        let guards = system.actions.iter().flat_map(|it| it.assumption.iter().chain([&it.guard]));
         let effects = system.actions.iter().flat_map(|of| &of.relations).map(|of| &of.holds);
         let statements = system.statements.iter().map(|(_, statement)| statement);
         for formula in of_state.chain(&system.axioms).chain(guards).chain(effects).chain(statements)
@@ -75,8 +75,11 @@ fn action(action: &Effect, mut scope: Scope) -> String {
         scope.bound.iter().enumerate().fold(words.to_owned(), |words, (number, (_, name))| {
             words.replace(&format!("{{{number}}}"), name)
         });
-    let when = scope.formula(&action.when, 0).broken(9);
+    let when = scope.formula(&action.guard, 0).broken(9);
     let mut text = format!("\naction {name}({arguments})  -- {words}\n    when {when}");
+    if let Some(assumption) = &action.assumption {
+        text += &format!("\n    assuming {}", scope.formula(assumption, 0).broken(13));
+    }
     for relation in action.relations.iter().filter(|relation| !relation.is_unchanged()) {
         let mut scope = scope.clone();
         scope.bind(&relation.variables);

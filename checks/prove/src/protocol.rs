@@ -139,9 +139,9 @@ macro_rules! state {
 /// Declares relations that no action changes, such as orders and the members of quorums.
 #[macro_export]
 macro_rules! fixed {
-    ($($(#[$what:meta])* $relation:ident($($argument:ident: $sort:ty),*)),* $(,)?) => { $(
+    ($($(#[$what:meta])* $visibility:vis $relation:ident($($argument:ident: $sort:ty),*)),* $(,)?) => { $(
         $(#[$what])*
-        fn $relation($($argument: $sort),*) -> $crate::formula::Formula {
+        $visibility fn $relation($($argument: $sort),*) -> $crate::formula::Formula {
             let terms = $crate::formula::Arguments::terms(($($argument),*));
             $crate::formula::Formula::Holds(stringify!($relation), terms)
         }
@@ -164,7 +164,7 @@ pub struct Action<S> {
     pub name: &'static str,
     arguments: Vec<Variable>,
     step: Step<S>,
-    lemma: Option<Formula>,
+    assumption: Option<Formula>,
 }
 
 impl<S> Action<S> {
@@ -173,16 +173,16 @@ impl<S> Action<S> {
     #[must_use]
     pub fn assuming<A: Arguments>(self, axiom: impl Fn(A) -> Formula) -> Self {
         let arguments = A::fresh();
-        let lemma = axiom(arguments);
+        let assumption = axiom(arguments);
         let own: Vec<_> = self.arguments.iter().copied().map(plain).collect();
-        Self { lemma: Some(lemma.replace(&arguments.terms(), &own)), ..self }
+        Self { assumption: Some(assumption.replace(&arguments.terms(), &own)), ..self }
     }
 }
 
 /// An action called `name`, which `step` describes.
 pub fn action<S, A: Arguments>(name: &'static str, step: impl Fn(A) -> Step<S>) -> Action<S> {
     let arguments = A::fresh();
-    Action { name, arguments: arguments.variables(), step: step(arguments), lemma: None }
+    Action { name, arguments: arguments.variables(), step: step(arguments), assumption: None }
 }
 
 /// Statements with their names.
@@ -251,6 +251,8 @@ pub struct System {
     pub(crate) statements: Statements,
     /// The actions.
     pub(crate) actions: Vec<Effect>,
+    /// What the protocol has, and these actions do not.
+    pub(crate) left_out: &'static [&'static str],
 }
 
 /// An action without the type of the state.
@@ -260,8 +262,8 @@ pub(crate) struct Effect {
     pub(crate) arguments: Vec<Variable>,
     /// When it is possible.
     pub(crate) guard: Formula,
-    /// The guard, with what its proofs may use beside it.
-    pub(crate) when: Formula,
+    /// What its proofs may use beside the guard.
+    pub(crate) assumption: Option<Formula>,
     /// The relations after it, said about the state before.
     pub(crate) relations: Vec<Described>,
     /// The statements after it, said about the state before.
@@ -272,11 +274,11 @@ impl<S: State> From<Protocol<S>> for System {
     fn from(protocol: Protocol<S>) -> Self {
         let Protocol { axioms, actions, statements } = protocol;
         let before = S::before();
-        let effect = |Action { name, arguments, step, lemma }: Action<S>| Effect {
+        let effect = |Action { name, arguments, step, assumption }: Action<S>| Effect {
             name,
             arguments,
-            guard: step.when.clone(),
-            when: lemma.into_iter().fold(step.when, |guard, lemma| guard & lemma),
+            guard: step.when,
+            assumption,
             relations: step.then.relations(),
             statements: statements(&step.then),
         };
@@ -285,7 +287,48 @@ impl<S: State> From<Protocol<S>> for System {
             relations: before.relations(),
             statements: statements(&before),
             actions: actions.into_iter().map(effect).collect(),
+            left_out: &[],
         }
+    }
+}
+
+impl Effect {
+    /// All that is known when it is taken.
+    pub(crate) fn premise(&self) -> Formula {
+        self.assumption.iter().cloned().fold(self.guard.clone(), |guard, assumed| guard & assumed)
+    }
+}
+
+impl System {
+    /// The same system, which says that it leaves out these faults and features of its protocol, each as a noun phrase. They
+    /// are named wherever its theorem is cited.
+    #[must_use]
+    pub fn leaving_out(self, left_out: &'static [&'static str]) -> Self {
+        Self { left_out, ..self }
+    }
+
+    /// The same without the relations on which no guard, assumption or statement depends. Theorems may share a state.
+    pub(crate) fn without_unread(mut self) -> Self {
+        let premises = self.actions.iter().map(Effect::premise);
+        let mut read: Vec<_> =
+            premises.chain(self.statements.iter().map(|it| it.1.clone())).collect();
+        let mut kept = vec![false; self.relations.len()];
+        let next = |read: &[Formula], kept: &[bool]| {
+            let is_read = |at: usize| {
+                read.iter().any(|it| it.mentions(&|name| name == self.relations[at].name))
+            };
+            (0..kept.len()).find(|at| !kept[*at] && is_read(*at))
+        };
+        while let Some(at) = next(&read, &kept) {
+            kept[at] = true;
+            read.extend(self.actions.iter().map(|action| action.relations[at].holds.clone()));
+        }
+        let effects = self.actions.iter_mut().map(|action| &mut action.relations);
+        for relations in effects.chain([&mut self.relations]) {
+            let mut kept = kept.iter();
+            relations.retain(|_| kept.next() == Some(&true));
+        }
+        self
     }
 }
 

@@ -4,17 +4,19 @@ use std::collections::BTreeSet;
 
 use crate::formula::{Formula, Name, Term, Variable};
 
-/// A script that asks of each set, behind its name as a comment, whether its formulas can hold together.
+/// A script that asks of each set, behind its name as a comment, whether its formulas can hold together. Each question
+/// stands alone: between `push` and `pop`, z3 simplifies less, and leaves the hardest open.
 pub(crate) fn script(sets: impl Iterator<Item = (String, Vec<Formula>)>) -> String {
-    let mut names = Names::default();
     let questions = sets.map(|(name, formulas)| {
+        let mut names = Names::default();
         let asserted: String =
             formulas.iter().map(|it| format!("(assert {})\n", names.formula(it))).collect();
-        format!("\n; {}\n(push 1)\n{asserted}(check-sat)\n(pop 1)\n", name.replace('\n', " "))
+        let sorts = names.sorts.iter().map(|sort| format!("(declare-sort |{sort}.| 0)\n"));
+        let (name, declared) =
+            (name.replace('\n', " "), sorts.chain(names.functions).collect::<String>());
+        format!("; {name}\n(set-logic UF)\n{declared}{asserted}(check-sat)\n(reset)\n\n")
     });
-    let questions: String = questions.collect();
-    let sorts = names.sorts.iter().map(|sort| format!("(declare-sort |{sort}.| 0)\n"));
-    format!("(set-logic UF)\n{}{questions}", sorts.chain(names.functions).collect::<String>())
+    questions.collect()
 }
 
 /// What has to be declared. Every name has a dot, which those of SMT-LIB lack.

@@ -47,6 +47,12 @@ impl Theorem {
         safeguards.known()
     }
 
+    /// The faults and features of its protocol that it says nothing about: see [`System::leaving_out`].
+    #[must_use]
+    pub fn left_out(&self) -> &'static [&'static str] {
+        (self.system)(&Safeguards::all()).left_out
+    }
+
     /// Whether some step goes wrong without the safeguard called `name`.
     #[must_use]
     pub fn needs(&self, name: &str) -> bool {
@@ -57,7 +63,7 @@ impl Theorem {
     /// one. The number of threads does not change the result.
     #[must_use]
     pub fn refuted(&self, name: &str, threads: usize) -> Option<Obligation> {
-        let system = || (self.system)(&Safeguards::without(name));
+        let system = || (self.system)(&Safeguards::without(name)).without_unread();
         let (all, threads) = (count(&system()), threads.max(1));
         let first = AtomicUsize::new(all);
         let search = |begin: usize| {
@@ -87,7 +93,8 @@ impl Theorem {
     /// Proves it with this many threads, which do not change the result; without one safeguard, if it is named.
     #[must_use]
     pub fn prove(&self, without: Option<&str>, threads: usize) -> Proof {
-        let system = || (self.system)(&without.map_or_else(Safeguards::all, Safeguards::without));
+        let safeguards = || without.map_or_else(Safeguards::all, Safeguards::without);
+        let system = || (self.system)(&safeguards()).without_unread();
         let (all, threads) = (count(&system()), threads.max(1));
         let share = |first: usize| {
             let system = system();

@@ -203,6 +203,9 @@ fn explain(
     for safeguard in theorem.safeguards() {
         writeln!(out, "  {} prove {} --without {safeguard}", program(), theorem.name)?;
     }
+    if !theorem.left_out().is_empty() {
+        writeln!(out, "\nIt leaves out: {}.", theorem.left_out().join("; "))?;
+    }
     writeln!(out)?;
     if tried.proof.is_complete() {
         let (steps, took) = (tried.proof.obligations.len() / statements.len(), seconds(tried.took));

@@ -2,6 +2,7 @@
 
 mod proof;
 mod protocol;
+mod refinement;
 mod scenarios;
 
 use holdfast::prelude::*;

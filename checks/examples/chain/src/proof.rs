@@ -15,8 +15,6 @@ fixed! {
 state! {
     /// What the proof speaks of.
     pub struct Links {
-        /// the head took {entry}
-        taken(entry: Entry),
         /// {entry} was passed on to {replica}
         passed(replica: Replica, entry: Entry),
         /// {replica} has stored {entry}
@@ -38,8 +36,8 @@ pub const CHAIN: Theorem = Theorem {
         let actions = vec![
             action("start: nothing is written", |()| Step { when: TRUE, then: Links::empty() }),
             action("take: {0} takes {1}", |(n, e)| Step {
-                when: is_head(n) & !s.taken(e),
-                then: Links { taken: s.taken.with(e), stored: s.stored.with((n, e)), ..s.clone() },
+                when: is_head(n),
+                then: Links { stored: s.stored.with((n, e)), ..s.clone() },
             }),
             action("pass: {0} passes {2} on to {1}", |(n, m, e)| Step {
                 when: s.stored(n, e) & is_next(n, m),

@@ -145,7 +145,7 @@ impl Chain {
         entry: Entry,
         effects: &mut Effects<Self>,
     ) {
-        if replica.store.get(&entry.key).is_none_or(|known| known.number < entry.number) {
+        if !replica.holds(&entry) {
             replica.store.insert(entry.key.clone(), entry.clone());
         }
         if me == self.tail() {
@@ -157,6 +157,11 @@ impl Chain {
 }
 
 impl Replica {
+    /// Whether it stores `entry`, or a later one of that key.
+    pub fn holds(&self, entry: &Entry) -> bool {
+        self.store.get(&entry.key).is_some_and(|known| known.number >= entry.number)
+    }
+
     /// The entry of a request: the same one for every copy of the request. Nothing if the client has sent a later
     /// request.
     fn taken(

@@ -3,6 +3,7 @@
 use holdfast::prelude::*;
 
 use crate::protocol::{Chain, Disk, Reads};
+use crate::refinement::REFINES_THE_PROOF;
 
 pub static SECTIONS: &[Section<Chain>] = &[READS, REPETITION, CRASHES];
 
@@ -18,7 +19,7 @@ const READS: Section<Chain> = scenarios! { "Reads";
         CHAIN, Environment::CALM,
         &[client(&[write("x", "1", 0)]), client(&[read("x", 2), read("x", 2)])];
         reached Property::EVERY_CLIENT_IS_DONE, Property::A_READ_FINDS_A_VALUE;
-        holds LINEARIZABLE;
+        holds LINEARIZABLE, REFINES_THE_PROOF;
 
     // The head has a write that has not reached the tail.
     "reads-anywhere"
@@ -63,12 +64,12 @@ const CRASHES: Section<Chain> = scenarios! { "Crashes";
         "Does a client read its own write if replicas lose power after they have synced it?"
         PAIR, TWO_CRASHES, TWO_WRITES;
         reached Property::EVERY_CLIENT_IS_DONE;
-        holds READ_YOUR_WRITES;
+        holds READ_YOUR_WRITES, REFINES_THE_PROOF;
 
     // The tail loses a write that it has acknowledged.
     "disks-cached"
         "Does a client read its own write if replicas lose power before they have synced it?"
         Chain { disk: Disk::Cached, ..PAIR }, TWO_CRASHES, TWO_WRITES;
         reached Property::EVERY_CLIENT_IS_DONE;
-        violated READ_YOUR_WRITES 9;
+        violated READ_YOUR_WRITES 9, REFINES_THE_PROOF 2;
 };

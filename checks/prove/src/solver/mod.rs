@@ -71,7 +71,7 @@ pub(crate) struct Solver {
     instances: HashSet<(usize, Vec<Thing>)>,
     asserted: Vec<NodeId>,
     /// Formulas that have to hold, too, and that no proposal has violated so far.
-    expected: Vec<NodeId>,
+    pub(crate) expected: Vec<NodeId>,
     work: Cell<u64>,
     /// For each thing, how many witnesses lie between it and the constants.
     depths: Vec<usize>,

@@ -10,7 +10,6 @@ pub mod witnesses;
 pub(crate) mod predicates;
 mod well_formed;
 mod probe;
-mod refinement;
 mod describe;
 mod narrate;
 mod refusals;

@@ -9,6 +9,9 @@ use holdfast_cluster::{Conditions, Promise, Property};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::majority;
 
+const WITH_A_THEOREM: &str =
+    "with the settings of a theorem, where no disk forgets and no key expires";
+
 /// All promises of single-leader replication.
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
@@ -121,21 +124,8 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         |policy, under| policy.keeps_commits(under) && policy.syncs(under),
     )
     .in_the_table(),
-    Promise::new(
-        &[REFINES_THE_PROOF],
-        "with the settings of the theorem `raft`, where no disk forgets and no key expires",
-        |policy, under| policy.runs_as_raft() && under.disks_remember() && !under.expires_keys(),
-    ),
-    Promise::new(
-        &[STEPS_ARE_PROVED],
-        "where a theorem other than `raft` covers the settings and faults",
-        |policy, under| {
-            let theorem =
-                policy.proved(ONE_LEADER_PER_EPOCH.name, &under.environment, under.clients);
-            theorem.is_some_and(|it| it.name != "raft")
-        },
-    )
-    .in_the_table(),
+    Promise::new(&[REFINES_THE_PROOF], WITH_A_THEOREM, SingleLeader::has_a_theorem),
+    Promise::new(&[STEPS_ARE_PROVED], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_the_table(),
     Promise::new(
         &[HEARD_LEADERS_ARE_KEPT, LEADERS_CAN_BE_REPLACED, DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING],
         "only in the scenarios that claim it",
@@ -184,7 +174,9 @@ impl SingleLeader {
             || under.faults().unclean_crashes == 0
                 && self.writes_log()
                 && self.persistence != Persistence::LogOnly;
-        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting();
+        // If a candidate and its voter both forget, a vote that arrives after their return counts twice.
+        let is_rare = under.faults().forgets <= 1 || self.replicas <= 3;
+        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting() && is_rare;
         !under.restarts()
             || is_written
                 && self.truncation != Truncation::HighWatermark

@@ -18,10 +18,17 @@ use holdfast_contract::vocabulary::LogPosition;
 
 pub use super::fencing::*;
 pub use super::quorums::*;
-pub use super::refinement::*;
 pub use super::succession::*;
 
 common_properties! { for SingleLeader; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY }
+
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem about its quorums.
+pub const REFINES_THE_PROOF: Property<SingleLeader> =
+    Property::refinement(|view| view.every_step(SingleLeader::proof_allows));
+
+/// [`REFINES_THE_PROOF`] under the name that it has in the other protocols.
+pub const STEPS_ARE_PROVED: Property<SingleLeader> =
+    Property { name: "steps-are-proved", ..REFINES_THE_PROOF };
 
 properties! { for SingleLeader;
 

@@ -202,10 +202,8 @@ impl Protocols for SingleLeader {
         } else if name == DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING.name {
             // Only there does a write commit in the step that appends it.
             self.accepting == Accepting::WhileLeased && self.ack == AckRule::Asynchronous
-        } else if name == STEPS_ARE_PROVED.name {
-            self.replicates_as_proved() || self.changes_as_proved() || self.appoints_as_proved()
-        } else if name == REFINES_THE_PROOF.name {
-            self.runs_as_raft()
+        } else if name == STEPS_ARE_PROVED.name || name == REFINES_THE_PROOF.name {
+            self.has_proved_settings()
         } else if name == UNHEARD_LEADERS_LEAVE.name {
             self.election == Election::PreVote
         } else if name == NEW_MEMBERS_HOLD_THE_LOG.name {

@@ -1,8 +1,8 @@
-//! Which configurations the theorem is about, and which properties follow from it.
+//! Which configurations the theorems are about, and which properties follow from them.
 
-use holdfast_cluster::{Ask, Client, Environment, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, Step};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::{ReplicaSet, majority};
+use holdfast_contract::vocabulary::majority;
 use holdfast_prove::theorem::Theorem;
 
 use crate::check::properties::{
@@ -14,11 +14,11 @@ use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
 use crate::proof::raft::RAFT;
 use crate::{
-    Accepting, AckMeans, AckRule, Changing, Election, Eviction, Persistence, ReadRule, Safeguard,
-    Safeguards, SingleLeader, Visibility,
+    AckMeans, AckRule, Changing, Election, Eviction, Joining, Persistence, ReadRule, SingleLeader,
+    Visibility,
 };
 
-/// The properties that the theorem's statements about logs amount to.
+/// The properties that the theorems' statements about logs amount to.
 const ABOUT_LOGS: &[&str] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST.name,
     ONE_LEADER_PER_EPOCH.name,
@@ -27,10 +27,6 @@ const ABOUT_LOGS: &[&str] = &[
     ACKNOWLEDGED_LOGS_AGREE.name,
     REQUESTS_ARE_APPENDED_ONCE.name,
 ];
-
-/// Those that the theorems about changing members and about in-sync sets state, too.
-const ABOUT_LEADERS: &[&str] =
-    &[NO_ACKNOWLEDGED_UPDATE_IS_LOST.name, ONE_LEADER_PER_EPOCH.name, LEADERS_ARE_COMPLETE.name];
 
 impl SingleLeader {
     /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
@@ -53,88 +49,93 @@ impl SingleLeader {
         {
             return None;
         }
-        let is_raft = self.runs_as_raft()
-            && (is_about_logs || is_about_reads)
-            && !has_custom_requests(clients);
-        let with_other_rules = match changes(clients) {
-            0 if self.appoints_as_proved() => {
-                ABOUT_LEADERS.contains(&property).then_some(&IN_SYNC_SET)
-            }
-            0 => {
-                let is_proved = is_about_logs || is_about_reads && self.reads_as_proved();
-                (is_proved && self.replicates_as_proved()).then_some(&REPLICATED_LOG)
-            }
-            1 => {
-                let is_proved = ABOUT_LEADERS.contains(&property);
-                (is_proved && self.changes_as_proved()).then_some(&JOINT_CONSENSUS)
-            }
+        let is_meant = is_about_logs || is_about_reads && self.reads_as_proved();
+        if !is_meant || requests(clients).any(|ask| matches!(ask, Ask::Custom(_))) {
+            return None;
+        }
+        let changes = changes(clients);
+        if self.appoints_as_proved() {
+            (changes == 0).then_some(&IN_SYNC_SET)
+        } else if self.changes_as_proved() {
             // Another change may begin after the first one.
-            _ => None,
-        };
-        with_other_rules.or(is_raft.then_some(&RAFT))
+            (changes <= 1).then_some(&JOINT_CONSENSUS)
+        } else if self.runs_as_raft() && (changes > 0 || self.joining == Joining::AsLearner) {
+            // With learners, as on nodes, members are meant to change.
+            Some(&RAFT)
+        } else {
+            (changes == 0 && self.replicates_as_proved()).then_some(&REPLICATED_LOG)
+        }
     }
 
-    /// Whether it differs from what nodes run by default only in settings that the theorem `raft` allows.
-    pub(crate) fn runs_as_raft(&self) -> bool {
+    /// Whether a theorem is about its logs, with some faults and requests.
+    pub(crate) fn has_proved_settings(&self) -> bool {
+        self.replicates_as_proved() || self.changes_as_proved() || self.appoints_as_proved()
+    }
+
+    /// Whether all its steps have to be those of a theorem.
+    pub(crate) fn has_a_theorem(&self, under: &Conditions) -> bool {
+        let reads = self.reads_as_proved() || !under.asks(|operation| !operation.is_update());
+        let members = !under.changes_members();
+        let is_covered = self.changes_as_proved()
+            || self.appoints_as_proved() && members
+            || self.replicates_as_proved() && reads && (members || self.runs_as_raft());
+        is_covered && under.disks_remember() && !under.expires_keys()
+    }
+
+    /// Whether majorities decide, of members that change one by one.
+    fn runs_as_raft(&self) -> bool {
+        self.ack == AckRule::Majority && self.replicates_as_proved()
+    }
+
+    /// Whether its acknowledgements and elections are those of the theorem about replicated logs.
+    fn replicates_as_proved(&self) -> bool {
+        self.keeps_logs_as_proved()
+            && self.elects_by_majority()
+            && !self.changes_jointly()
+            && self.quorums_meet()
+    }
+
+    /// Whether a registry appoints leaders, and keeps the in-sync set, as in the theorem about in-sync sets.
+    fn appoints_as_proved(&self) -> bool {
+        let Self { eviction, .. } = Self::majority(self.replicas);
+        matches!(self.ack, AckRule::InSync { .. })
+            && self.election == Election::Appointed { unclean: false }
+            && self.eviction == Eviction::Registered
+            && Self { eviction, ..*self }.keeps_logs_as_proved()
+    }
+
+    /// Whether members change as in the theorem about joint consensus.
+    fn changes_as_proved(&self) -> bool {
+        self.changing == Changing::Jointly && self.changes_jointly() && self.keeps_logs_as_proved()
+    }
+
+    /// Whether only its quorums set its logs apart from those that the theorems share. Policies about reads, and about what
+    /// is refused, do not matter to logs.
+    fn keeps_logs_as_proved(&self) -> bool {
         let usual = Self {
             members: self.members,
+            ack: self.ack,
+            ack_means: self.ack_means,
             election: self.election,
             persistence: self.persistence,
             rejoin: self.rejoin,
             joining: self.joining,
             leaving: self.leaving,
+            changing: self.changing,
             notice: self.notice,
+            visibility: self.visibility,
+            read: self.read,
             lag_limit: self.lag_limit,
             batch: self.batch,
             compact_after: self.compact_after,
             compact_keeping: self.compact_keeping,
             ..Self::majority(self.replicas)
         };
-        let syncs = matches!(self.persistence, Persistence::BeforeAck | Persistence::InParallel);
-        *self == usual && self.elects_by_majority() && syncs
-    }
-
-    /// Whether its acknowledgements and elections are those of the theorem about replicated logs.
-    pub(crate) fn replicates_as_proved(&self) -> bool {
-        self.keeps_logs_as_proved() && self.quorums_meet()
-    }
-
-    /// Whether a registry appoints leaders, and keeps the in-sync set, as in the theorem about in-sync sets.
-    pub(crate) fn appoints_as_proved(&self) -> bool {
-        let Self { election, eviction, .. } = Self::majority(self.replicas);
-        matches!(self.ack, AckRule::InSync { .. })
-            && self.election == Election::Appointed { unclean: false }
-            && self.eviction == Eviction::Registered
-            && Self { election, eviction, ..*self }.keeps_logs_as_proved()
-    }
-
-    /// Whether only the acknowledgement rule sets its logs apart from those of a majority. Policies about reads, and
-    /// about what is refused, do not matter to logs.
-    fn keeps_logs_as_proved(&self) -> bool {
-        let usual = Self {
-            ack: self.ack,
-            ack_means: self.ack_means,
-            notice: self.notice,
-            visibility: self.visibility,
-            read: self.read,
-            safeguards: if self.has(Safeguard::ReadsAwaitNextRound) {
-                Safeguards::ALL
-            } else {
-                Safeguards::ALL.without(Safeguard::ReadsAwaitNextRound)
-            },
-            lag_limit: self.lag_limit,
-            batch: self.batch,
-            changing: self.changing,
-            ..Self::majority(self.replicas)
-        };
-        *self == usual && self.ack_means != AckMeans::Received
-    }
-
-    /// Whether members change as in the theorem about joint consensus.
-    pub(crate) fn changes_as_proved(&self) -> bool {
-        self.changing == Changing::Jointly
-            && self.changes_jointly()
-            && Self { members: ReplicaSet::first(self.replicas), ..*self }.replicates_as_proved()
+        let syncs = self.persistence == Persistence::BeforeAck
+            || self.sends_first() && self.can_send_first();
+        // Followers would take for committed what their leader has not committed.
+        let tells_more = self.visibility == Visibility::Committed && self.ack != AckRule::Majority;
+        *self == usual && syncs && self.ack_means != AckMeans::Received && !tells_more
     }
 
     /// Whether every set of replicas that acknowledges an update has a member in every majority.
@@ -166,10 +167,9 @@ impl SingleLeader {
     /// Whether reads are confirmed by a majority, and return what is committed.
     fn reads_as_proved(&self) -> bool {
         self.read == ReadRule::ReadIndex
-            && self.has(Safeguard::ReadsAwaitNextRound)
+            && self.replicates_as_proved()
             && self.visibility == Visibility::Acknowledged
             && self.ack_means == AckMeans::Flushed
-            && self.accepting == Accepting::Always
     }
 }
 
@@ -178,15 +178,16 @@ const fn disks_remember(environment: &Environment) -> bool {
     environment.faults.amnesias == 0 && environment.faults.forgets == 0
 }
 
-/// How often clients add or remove a replica.
-fn changes(clients: &[Client]) -> usize {
-    let is_change =
-        |step: &&Step| matches!(step, Step::Ask(Ask::AddReplica(_) | Ask::RemoveReplica(_), _));
-    clients.iter().flat_map(|client| client.script).filter(is_change).count()
+fn requests(clients: &[Client]) -> impl Iterator<Item = &Ask> {
+    clients.iter().flat_map(|client| client.script).filter_map(|step| match step {
+        Step::Ask(ask, _) => Some(ask),
+        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
+    })
 }
 
-/// Whether a client sends requests that the theorems do not know, such as those for keys with a TTL.
-fn has_custom_requests(clients: &[Client]) -> bool {
-    let is_custom = |step: &Step| matches!(step, Step::Ask(Ask::Custom(_), _));
-    clients.iter().flat_map(|client| client.script).any(is_custom)
+/// How often clients add or remove a replica.
+fn changes(clients: &[Client]) -> usize {
+    requests(clients)
+        .filter(|ask| matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)))
+        .count()
 }

@@ -77,7 +77,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         persisting(Persistence::LogOnly), failures(1, 2).alike(&[1, 2]), &[];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated STEPS_ARE_PROVED 3, DISKS_HOLD_WHAT_WAS_SAID 1, EPOCHS_NEVER_DECREASE 2,
+        violated STEPS_ARE_PROVED 1, DISKS_HOLD_WHAT_WAS_SAID 1, EPOCHS_NEVER_DECREASE 2,
             ONE_LEADER_PER_EPOCH 8;
 
     "two-votes-in-an-epoch" [A39]
@@ -92,7 +92,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         without(Safeguard::StaleEpochsRejected, MAJORITY), suspicions(1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated STEPS_ARE_PROVED 7, LEADERS_ARE_COMPLETE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
+        violated STEPS_ARE_PROVED 5, LEADERS_ARE_COMPLETE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "majority-on-lazy-disks" [A41]
         "Can a majority replace disk syncs before each acknowledgement?"

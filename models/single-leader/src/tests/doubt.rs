@@ -3,7 +3,8 @@
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
 use crate::machine::recovery::doubt::REMINDER;
-use crate::{Message, Rejoin, Remembered, SingleLeader, Timer, Visibility};
+use crate::{Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility};
+use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
 
@@ -141,4 +142,38 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
         doubt(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT }, reminder(3, 0)),
         None
     );
+}
+
+/// The limit of doubt. Replica 2 votes for replica 1. Both lose their disks and return, and the epoch is used again.
+#[test]
+fn a_vote_that_outlasts_the_return_of_voter_and_candidate_counts_twice() {
+    let mut network =
+        Network::start(SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(5) });
+    let first = network.replicas[1].disk.clone().expect("a replica persists its first state");
+    network.fire(1, Timer::Suspect);
+    network.deliver_if(|from, to, _| (from, to) == (1, 2));
+    let late = network.in_flight.drain(..).find(|(from, ..)| *from == 2).expect("a vote");
+    network.forget(1, &first, NONCE);
+    network.forget(2, &first, NONCE);
+    for _ in 0..3 {
+        network.fire(0, Timer::Heartbeat);
+        network.deliver();
+    }
+    for (candidate, voters) in [(1, [1, 3, 3]), (4, [4, 0, 2])] {
+        network.fire(candidate, Timer::Suspect);
+        network.deliver_if(|from, to, message| {
+            matches!(message, Message::RequestVote { .. } | Message::Vote { .. })
+                && voters.contains(&from)
+                && voters.contains(&to)
+        });
+        network.in_flight.clear();
+    }
+    let leaders = |network: &Network<SingleLeader>| {
+        let leading = network.replicas.iter().filter(|it| { matches!(&it.replica, Participant::Replica(it) if matches!(it.role, Role::Leader(_)) && it.durable.epoch == Epoch(2)) });
+        Vec::from_iter(leading.map(|it| it.me.0))
+    };
+    assert_eq!(leaders(&network), [4]);
+    network.in_flight.push_back(late);
+    network.deliver_if(|_, _, message| matches!(message, Message::Vote { .. }));
+    assert_eq!(leaders(&network), [1, 4]);
 }

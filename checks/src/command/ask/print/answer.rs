@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use holdfast_cluster::{Address, Verdict};
 
-use super::Report;
+use super::{Report, is_on_paper};
 use crate::ask::Answer;
 use crate::catalog::program;
 use crate::command::ask::words::cause;
@@ -272,7 +272,16 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
     let of = if report.words.product.is_some() { " of its model, not of the product," } else { "" };
-    let said = format!("{what} is proved{of} for any number of replicas: {}.", commands.join(", "));
+    let mut said =
+        format!("{what} is proved{of} for any number of replicas: {}.", commands.join(", "));
+    if proved.iter().any(|name| is_on_paper(name)) {
+        said += " For reads, the last step is an argument on paper.";
+    }
+    let left_out = report.left_out();
+    if !left_out.is_empty() {
+        said +=
+            &format!(" The proof leaves out what only scenarios explore: {}.", left_out.join("; "));
+    }
     put(out, Tone::Quiet, &said)
 }
 

@@ -2,6 +2,7 @@
 
 use std::io::Write;
 
+use super::is_on_paper;
 use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
@@ -49,6 +50,8 @@ pub(super) fn write(
         "modelled": report.unknown.basis.map(Basis::modelled).unwrap_or_default(),
         "rests_on": report.unknown.basis.map(Basis::json),
         "not_understood": report.unknown.settings,
+        "proved_on_paper": Vec::from_iter(report.asked.iter().filter(|name| is_on_paper(name) && report.decision.theorem(name).is_some())),
+        "left_out_of_proofs": report.left_out(),
         "to_prevent_it": cure,
         "known_ways_tried": report.decision.ways(),
         "settings_without_effect": untested.collect::<Vec<_>>(),

@@ -66,7 +66,26 @@ pub(super) struct Report<'a> {
     pub(super) options: &'a Options,
 }
 
+/// Whether the property follows from a theorem's statements by an argument that no machine checks. Guarantees are about
+/// histories, and statements about states.
+fn is_on_paper(property: &str) -> bool {
+    Guarantee::called(property).is_some()
+}
+
 impl Report<'_> {
+    /// What the cited theorems leave out.
+    fn left_out(&self) -> Vec<&'static str> {
+        let is_cited = |name| self.asked.iter().any(|it| self.decision.theorem(it) == Some(name));
+        let cited = self.family.theorems.iter().filter(|theorem| is_cited(theorem.name));
+        let mut all = Vec::new();
+        for left_out in cited.flat_map(|theorem| theorem.left_out()) {
+            if !all.contains(left_out) {
+                all.push(*left_out);
+            }
+        }
+        all
+    }
+
     /// Prints the answer. The status is about the asked properties alone.
     pub(super) fn write(&self, out: &mut dyn Write) -> Result<Status, Failure> {
         let answers = self.decision.answers();

@@ -57,8 +57,11 @@ pub const PROMISES: &[Promise<Certification>] = &[
         |policy, under| policy.certifies(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(&[STEPS_ARE_PROVED], "only in the scenarios that claim it", |_, _| false)
-        .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_PROVED],
+        "where replicas apply committed entries only, and no key expires",
+        |policy, under| policy.certifies(under) && !under.expires_keys(),
+    ),
 ];
 
 impl Certification {

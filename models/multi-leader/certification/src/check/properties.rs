@@ -2,7 +2,6 @@
 //! [`holdfast_single_leader::properties`].
 
 use super::predicates::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};
-pub use super::refinement::STEPS_ARE_PROVED;
 use crate::Certification;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
 use holdfast_cluster::{Property, common_properties, properties};
@@ -12,6 +11,12 @@ use holdfast_contract::vocabulary::{Author, Operation};
 common_properties! { for Certification;
     MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
+
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
+pub const STEPS_ARE_PROVED: Property<Certification> = Property {
+    name: "steps-are-proved",
+    ..Property::refinement(|view| view.every_step(Certification::proof_allows))
+};
 
 properties! { for Certification;
 

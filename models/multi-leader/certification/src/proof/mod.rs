@@ -1,7 +1,10 @@
 //! The first committer wins, at every replica alike, for any number of replicas and transactions: a proof for this protocol.
 //!
 //! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The database state machine
-//! approach*, 2003). That the log is one is the theorem about replicated logs.
+//! approach*, 2003). That the log is one is the theorem about replicated logs. `refinement.rs` says which actions
+//! a step of the machine takes.
+
+mod refinement;
 
 use holdfast_prove::prelude::*;
 
@@ -62,9 +65,18 @@ pub const FIRST_COMMITTER_WINS: Theorem = Theorem {
                     },
                 }
             }),
+            action("answer: {0} tells a client that {1} committed", |(n, t)| Step {
+                when: s.committed(n, t),
+                then: s.clone(),
+            }),
+            action("refuse: {0} tells a client that {1} was beaten", |(n, t)| Step {
+                when: s.certified(n, t) & !s.committed(n, t),
+                then: s.clone(),
+            }),
         ];
         let axioms = vec![total_order(until)];
-        Protocol { axioms, actions, statements }.into()
+        System::from(Protocol { axioms, actions, statements })
+            .leaving_out(&["messages and crashes, which are those of the log", "reads"])
     },
 };
 

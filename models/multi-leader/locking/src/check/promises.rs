@@ -70,8 +70,11 @@ pub const PROMISES: &[Promise<Locking>] = &[
         },
     )
     .in_the_table(),
-    Promise::new(&[STEPS_ARE_PROVED], "only in the scenarios that claim it", |_, _| false)
-        .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_PROVED],
+        "with all safeguards, where no disk forgets",
+        |policy, under| policy.safeguards == Safeguards::ALL && under.disks_remember(),
+    ),
 ];
 
 impl Locking {

@@ -1,7 +1,6 @@
 //! Properties of replicas: invariants, transition invariants and liveness.
 
 use super::predicates::{holder, is_free, is_on_disk, names, number, promised};
-pub use super::refinement::STEPS_ARE_PROVED;
 use crate::Locking;
 use holdfast_cluster::judging::{
     acknowledged_total, asked_at_most, durable_of, durables, keys, only_counts,
@@ -11,6 +10,12 @@ use holdfast_cluster::{Property, common_properties, properties};
 common_properties! { for Locking;
     MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
+
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
+pub const STEPS_ARE_PROVED: Property<Locking> = Property {
+    name: "steps-are-proved",
+    ..Property::refinement(|view| view.every_step(Locking::proof_allows))
+};
 
 properties! { for Locking;
 

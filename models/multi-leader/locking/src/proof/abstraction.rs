@@ -40,6 +40,6 @@ pub fn facts(view: &Moment<'_>, facts: &mut Facts) {
     facts.things::<proof::Replica>(view.ids());
     facts.relation("locked", locks().map(|(id, of, _)| [id.to_string(), of.to_string()]));
     facts.relation("prepared", prepared().map(|(id, of, _)| [id.to_string(), of.to_string()]));
-    facts.relation("granted", keys.iter().flat_map(is_granted));
+    facts.relation("spent", keys.iter().flat_map(is_granted));
     facts.function("key", keys.iter().map(|(of, key)| (of.to_string(), key.to_string())));
 }

@@ -61,7 +61,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         without(Safeguard::DecisionsKept, Locking::wait_die(2)),
         QUIET.with_unclean_crashes(1).with_repeats(1), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated STEPS_ARE_PROVED 7, DISKS_HOLD_WHAT_IS_APPLIED 6,
+        violated STEPS_ARE_PROVED 6, DISKS_HOLD_WHAT_IS_APPLIED 6,
             EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 12;
 
     "silent-coordinator-is-waited-for"
@@ -81,7 +81,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         "Do all replicas hold every acknowledged write after one disk was replaced?"
         Locking::wait_die(2), QUIET.with_amnesias(1), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated STEPS_ARE_PROVED 3, GRANTS_ONLY_GROW 3, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9;
+        violated STEPS_ARE_PROVED 1, GRANTS_ONLY_GROW 3, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9;
 
     "disk-of-a-participant-returns-to-an-older-copy"
         "Do all replicas hold every acknowledged write after one disk returned to an older copy?"

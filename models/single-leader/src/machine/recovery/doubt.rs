@@ -5,6 +5,9 @@
 //! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
 //! that they helped has lost, or this replica holds its log.
 //!
+//! That fails if the candidate has forgotten its candidacy, too, and stands in the same epoch again: a vote does not say
+//! which candidacy it answers. So no vote may be under way for as long as two replicas take to return.
+//!
 //! A disk that looks whole gives no reason for doubt. But the leader knows what each follower has acknowledged: one that
 //! claims less is reminded, and compares. Nothing reminds a replica once that leader has stopped leading.
 

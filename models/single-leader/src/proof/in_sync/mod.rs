@@ -3,67 +3,35 @@
 //! This is Kafka's replication. A leader waits for every replica in sync, however few they are. The registry appoints one of
 //! them, and takes changes of the set only from the leader that it appointed last. Eligible leader replicas (KIP-966) count as
 //! in sync: no entry is committed while there are any.
+//!
+//! The registry is a participant of its own. Each of its versions lists the replicas that may lead.
 
 mod statements;
 
 use holdfast_prove::prelude::*;
 
-use super::{
-    Entry, Epoch, Replica, before, epoch, epochs_and_entries, first_epoch, first_leader, precedes,
-    root,
-};
-use statements::statements;
+use super::log::actions::{Action, epochs, first_state, replication};
+use super::log::{self, CLOCKS, FORGETTING, Logs};
+#[allow(deprecated)]
+pub use super::superseded::InSync;
+use super::vocabulary::*;
 
-state! {
-    /// What the proof speaks of.
-    pub struct InSync {
-        /// {replica} has left {epoch}
-        left(replica: Replica, epoch: Epoch),
-        /// the registry appointed {replica} in {epoch}
-        appointed(replica: Replica, epoch: Epoch),
-        /// the registry appointed a leader after {epoch}
-        over(epoch: Epoch),
-        /// the registry lists {replica} as in sync
-        in_sync(replica: Replica),
-        /// the leader of {epoch} waits for {replica}
-        waits(epoch: Epoch, replica: Replica),
-        /// {replica} leads {epoch}
-        leads(replica: Replica, epoch: Epoch),
-        /// the leader of {epoch} has taken office
-        led(epoch: Epoch),
-        /// {replica} has {entry}
-        has(replica: Replica, entry: Entry),
-        /// {entry} was appended
-        created(entry: Entry),
-        /// the leader of {epoch} sent its log up to {entry}
-        sent(epoch: Epoch, entry: Entry),
-        /// {replica} acknowledged {entry} to the leader that appended it
-        acked(replica: Replica, entry: Entry),
-        /// {entry} was committed
-        committed(entry: Entry),
-        /// {entry} can never be committed
-        dead(entry: Entry),
-    }
+fixed! {
+    /// The first version is the second, or an earlier one.
+    no_newer(one: Version, other: Version),
 }
 
-impl InSync {
-    fn joined(&self, replica: Replica, epoch: Epoch) -> Self {
-        Self {
-            left: self.left.or(|(other, old)| other.is(replica) & before(old, epoch)),
-            leads: self.leads.and(|(other, _)| !other.is(replica)),
-            ..self.clone()
-        }
-    }
-
-    fn ends(&self, replica: Replica, entry: Entry) -> Formula {
-        self.has(replica, entry)
-            & forall(|other| implies(self.has(replica, other), precedes(other, entry)))
-    }
+fn registry() -> Replica {
+    Replica::constant("registry")
 }
 
-/// No leader was appointed in `epoch`.
-fn is_skipped(s: &InSync, epoch: Epoch) -> Formula {
-    forall(|n| !s.appointed(n, epoch))
+fn first_version() -> Version {
+    Version::constant("first version")
+}
+
+/// The replicas that are in sync at first.
+fn members() -> Quorum {
+    Quorum::constant("members")
 }
 
 /// The theorem.
@@ -71,135 +39,135 @@ pub const IN_SYNC_SET: Theorem = Theorem {
     name: "in-sync-set",
     sentence: "What every replica in sync has acknowledged is in the log of every leader that a registry appoints later.",
     system: |safeguards| {
-        let actions = [leaders(safeguards), replication(safeguards), members(safeguards)].concat();
-        Protocol { axioms: epochs_and_entries(), actions, statements }.into()
+        let s = &Logs::before();
+        let actions = [
+            vec![start()],
+            epochs(s),
+            registering(s, safeguards),
+            leading(s, safeguards),
+            proposing(s, safeguards),
+            replication(s, safeguards),
+        ];
+        let statements = |s: &Logs| {
+            use log::statements::*;
+            [promises(s), about_replication(s), statements::about_the_registry(s)].concat()
+        };
+        let versions = vec![total_order(no_newer), !first_leader().is(registry())];
+        let axioms = [epochs_and_entries(), versions].concat();
+        System::from(Protocol { axioms, actions: actions.concat(), statements })
+            .leaving_out(&["reads", FORGETTING, CLOCKS])
     },
 };
 
-type Action = holdfast_prove::protocol::Action<InSync>;
+fn start() -> Action {
+    let (first, leader, epoch) = (first_state(), first_leader(), first_epoch());
+    let first = published(&first, registry(), first_version(), epoch, members());
+    action("start: the members are in sync with the first leader", |()| Step {
+        when: TRUE,
+        then: Logs {
+            knows: first.knows.with((leader, first_version())),
+            awaits: first.awaits.or(|(n, m)| n.is(leader) & within(m, members())),
+            led: first.led.with(epoch),
+            ..first.clone()
+        },
+    })
+}
 
-fn leaders(safeguards: &Safeguards) -> Vec<Action> {
-    let (none, s) = (InSync::empty(), &InSync::before());
+/// The registry `g` holds the version `new` of the epoch `t`, which lists `q`. Proposals against older versions are void.
+fn published(s: &Logs, g: Replica, new: Version, t: Epoch, q: Quorum) -> Logs {
+    Logs {
+        holds: s.holds.and(|(other, _)| !other.is(g)).with((g, new)),
+        registered: s.registered.with((new, t)),
+        listed: s.listed.or(|(v, m)| v.is(new) & within(m, q)),
+        admitted: s.admitted.or(|(v, m)| v.is(new) & within(m, q)),
+        unlisted: s.unlisted.or(|(v, m)| v.is(new) & !within(m, q)),
+        in_sync: s.in_sync.and(|(u, _)| !u.is(t)).or(|(u, m)| u.is(t) & within(m, q)),
+        ..s.clone()
+    }
+}
+
+fn registering(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    let replaces = |g: Replica, old, t, new| {
+        g.is(registry()) & s.holds(g, old) & s.registered(old, t) & !no_newer(new, old)
+    };
+    let is_admitted = |old, m| {
+        if safeguards.has("proposals-fenced") {
+            s.admitted(old, m)
+        } else {
+            exists(|v| s.admitted(v, m))
+        }
+    };
     vec![
-        action("start: all replicas are in sync with the first leader", |()| Step {
-            when: TRUE,
-            then: InSync {
-                appointed: none.appointed.with((first_leader(), first_epoch())),
-                in_sync: none.in_sync.or(|_| TRUE),
-                waits: none.waits.or(|(t, _)| t.is(first_epoch())),
-                leads: none.leads.with((first_leader(), first_epoch())),
-                led: none.led.with(first_epoch()),
-                has: none.has.or(|(_, e)| e.is(root())),
-                created: none.created.with(root()),
-                acked: none.acked.or(|(_, e)| e.is(root())),
-                committed: none.committed.with(root()),
-                ..none.clone()
-            },
+        // Any replica may leave the list: the leader awaits it until it hears of that.
+        action("register: {0} lists {4} in {3}, after {1}", |(g, old, t, new, q)| Step {
+            when: replaces(g, old, t, new) & all_of(q, |m| is_admitted(old, m)),
+            then: published(s, g, new, t, q),
         }),
-        action("appoint: the registry appoints {0} in {1}", |(n, t)| Step {
-            when: safeguards.demand("only-replicas-in-sync-lead", s.in_sync(n))
-                & forall(|(m, u)| implies(s.appointed(m, u), before(u, t))),
-            then: InSync {
-                appointed: s.appointed.with((n, t)),
-                over: s.over.or(|u| before(u, t)),
-                waits: s.waits.or(|(u, m)| u.is(t) & (s.in_sync(m) | m.is(n))),
-                ..s.clone()
-            },
-        }),
-        action("take office: {0} begins to lead {1}", |(n, t)| Step {
-            when: s.appointed(n, t) & !s.left(n, t) & !s.led(t),
-            then: InSync {
-                leads: s.joined(n, t).leads.with((n, t)),
-                led: s.led.with(t),
-                // Older leaders wait for its acknowledgements in vain.
-                dead: s.dead.or(|e| {
-                    let waits_in_vain = s.waits(epoch(e), n) & !s.acked(n, e);
-                    before(epoch(e), t) & (waits_in_vain | is_skipped(s, epoch(e)))
-                }),
-                ..s.joined(n, t)
-            },
-        }),
-        action("join: {0} hears of {1}", |(n, t)| Step {
-            when: !s.left(n, t),
-            then: s.joined(n, t),
-        }),
-        action("step down: {0} crashes", |n| Step {
-            when: TRUE,
-            then: InSync { leads: s.leads.and(|(m, _)| !m.is(n)), ..s.clone() },
+        action("appoint: {0} appoints {4} in {5}, and lists {3}", |(g, old, new, q, n, u)| Step {
+            when: exists(|t| replaces(g, old, t, new) & before(t, u))
+                & within(n, q)
+                & safeguards.demand("only-replicas-in-sync-lead", all_of(q, |m| s.listed(old, m))),
+            then: published(s, g, new, u, q).having_won(n, u),
         }),
     ]
 }
 
-fn replication(safeguards: &Safeguards) -> Vec<Action> {
-    let s = &InSync::before();
+fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    let covers = |v, t, q| s.registered(v, t) & forall(|m| within(m, q) | s.unlisted(v, m));
+    let awaiting = |s: &Logs, n: Replica, v, q| Logs {
+        knows: s.knows.and(|(other, _)| !other.is(n)).with((n, v)),
+        awaits: s.awaits.and(|(other, _)| !other.is(n)).or(|(other, m)| other.is(n) & within(m, q)),
+        ..s.clone()
+    };
     vec![
-        action("append: {0} appends {3} in {1}", |(n, t, last, new)| Step {
-            when: s.leads(n, t)
-                & s.ends(n, last)
-                & !last.is(new)
-                & precedes(last, new)
-                & epoch(new).is(t)
-                & forall(|e| implies(precedes(e, new), e.is(new) | precedes(e, last))),
-            then: InSync {
-                created: s.created.with(new),
-                has: s.has.with((n, new)),
-                acked: s.acked.with((n, new)),
-                ..s.clone()
+        action(
+            "take office: {0} begins to lead {1} by {3}, and awaits {4}",
+            |(n, t, last, v, q)| {
+                let joined = s.joined(n, t).beginning(t, last).leading(n, t, last);
+                Step {
+                    when: s.won(n, t) & !s.spent(n, t) & s.ends(n, last) & covers(v, t, q),
+                    then: Logs {
+                        spent: joined.spent.with((n, t)),
+                        led: s.led.with(t),
+                        ..awaiting(&joined, n, v, q)
+                    },
+                }
             },
-        }),
-        action("send: {0} sends its log up to {2}", |(n, t, e)| Step {
-            when: s.leads(n, t) & s.has(n, e),
-            then: InSync { sent: s.sent.with((t, e)), ..s.clone() },
-        }),
-        action("receive: {0} receives the log of {1} up to {2}", |(n, t, e)| Step {
-            when: s.sent(t, e)
-                & safeguards.demand("stale-epochs-rejected", !s.left(n, t))
-                & !s.leads(n, t),
-            then: InSync {
-                has: s
-                    .has
-                    .and(|(m, f)| !m.is(n) | s.has(n, e) | precedes(f, e))
-                    .or(|(m, f)| m.is(n) & precedes(f, e)),
-                acked: s.acked.or(|(m, f)| m.is(n) & precedes(f, e) & epoch(f).is(t)),
-                ..s.joined(n, t)
-            },
-        }),
-        action("commit: {0} commits {2}", |(n, t, e)| Step {
+        ),
+        action("learn: {0} learns of {2}, and awaits {3}", |(n, t, v, q)| Step {
             when: s.leads(n, t)
-                & s.has(n, e)
-                & epoch(e).is(t)
-                & forall(|m| implies(s.waits(t, m), s.acked(m, e))),
-            then: InSync { committed: s.committed.with(e), ..s.clone() },
+                & forall(|old| implies(s.knows(n, old), !no_newer(v, old)))
+                & covers(v, t, q),
+            then: awaiting(s, n, v, q),
+        }),
+        action("append: {0} appends {3} in {1}", |append| Step {
+            when: s.may_append(append, safeguards),
+            then: s.having_appended(append),
+        }),
+        action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
+            when: s.may_commit((n, t, e, q, last), safeguards)
+                & forall(|m| implies(s.awaits(n, m), within(m, q))),
+            then: s.having_committed(n, e),
         }),
     ]
 }
 
-fn members(safeguards: &Safeguards) -> Vec<Action> {
-    let s = &InSync::before();
-    vec![
-        // The leader proposes it, or has just been appointed in place of {2}. A leader that has not heard of it waits for
-        // longer, which does no harm.
-        action("drop: the registry drops {2} for {0}, appointed in {1}", |(n, t, m)| Step {
-            when: s.appointed(n, t) & !n.is(m) & safeguards.demand("proposals-fenced", !s.over(t)),
-            then: InSync {
-                in_sync: s.in_sync.and(|other| !other.is(m)),
-                waits: s.waits.and(|(u, other)| !u.is(t) | !other.is(m)),
+fn proposing(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    vec![action("propose: {0} proposes {3} after {2}, which has {4}", |(n, t, v, m, e)| {
+        let has_all = forall(|index| implies(s.index(n, index), precedes(index, e)));
+        let has_caught_up = epoch(e).is(t) & s.acked(m, e) & has_all;
+        let is_current = s.holds(registry(), v);
+        Step {
+            when: s.leads(n, t)
+                & s.knows(n, v)
+                & safeguards.demand("caught-up-before-in-sync", has_caught_up),
+            then: Logs {
+                awaits: s.awaits.with((n, m)),
+                admitted: s.admitted.with((v, m)),
+                answered: s.answered.or(|old| no_newer(old, v) & s.registered(old, t)),
+                in_sync: s.in_sync.or(|(u, other)| u.is(t) & other.is(m) & is_current.clone()),
                 ..s.clone()
             },
-        }),
-        action("wait: {0} waits for {2}, which has everything up to {3}", |(n, t, m, e)| Step {
-            when: s.leads(n, t)
-                & safeguards.demand(
-                    "caught-up-before-in-sync",
-                    epoch(e).is(t)
-                        & s.acked(m, e)
-                        & forall(|f| implies(s.committed(f) & epoch(f).is(t), precedes(f, e))),
-                ),
-            then: InSync { waits: s.waits.with((t, m)), ..s.clone() },
-        }),
-        action("add: the registry lists {1}, for which the leader of {0} waits", |(t, m)| Step {
-            when: s.waits(t, m) & s.led(t) & !s.over(t),
-            then: InSync { in_sync: s.in_sync.with(m), ..s.clone() },
-        }),
-    ]
+        }
+    })]
 }

@@ -1,109 +1,107 @@
-//! The statements that every step of an in-sync set keeps.
+//! The statements that every step of an in-sync set keeps, beside those of every log.
 
 use holdfast_prove::prelude::*;
 
-use super::{InSync, is_skipped};
-use crate::proof::{Entry, before, epoch, on_one_path, precedes, root, until};
+use super::{no_newer, registry};
+use crate::proof::log::Logs;
+use crate::proof::vocabulary::*;
 
-pub(super) fn statements(s: &InSync) -> Statements {
-    [promises(s), about_the_registry(s), about_logs(s), about_losses(s)].concat()
+pub(super) fn about_the_registry(s: &Logs) -> Statements {
+    [about_versions(s), about_leaders(s), about_losses(s)].concat()
 }
 
-fn promises(s: &InSync) -> Statements {
+/// The registry has appointed a leader after `t`.
+fn is_over(s: &Logs, t: Epoch) -> Formula {
+    forall(|v| !(s.holds(registry(), v) & s.registered(v, t)))
+}
+
+fn about_versions(s: &Logs) -> Statements {
+    let holds = |v| s.holds(registry(), v);
     vec![
+        ("the registry holds a version", exists(|(v, t)| holds(v) & s.registered(v, t))),
         (
-            "committed entries are in one log",
-            forall(|(e, f)| implies(s.committed(e) & s.committed(f), on_one_path(e, f))),
-        ),
-        (
-            "later leaders have every committed entry",
-            forall(|(n, t, e)| {
-                implies(s.leads(n, t) & s.committed(e) & before(epoch(e), t), s.has(n, e))
+            "it holds its latest one",
+            forall(|(v, w, t, m)| {
+                let exists = s.registered(w, t) | s.listed(w, m) | s.unlisted(w, m);
+                implies(
+                    holds(v) & (holds(w) | exists | s.admitted(w, m) | s.answered(w)),
+                    no_newer(w, v),
+                )
             }),
         ),
         (
-            "an epoch has one leader",
-            forall(|(n, m, t)| implies(s.leads(n, t) & s.leads(m, t), n.is(m))),
+            "later versions are of later epochs",
+            forall(|(v, t, w, u)| {
+                implies(s.registered(v, t) & s.registered(w, u) & no_newer(v, w), until(t, u))
+            }),
+        ),
+        (
+            "versions are of epochs with a winner, and the last is of the last",
+            forall(|(v, t, u)| {
+                implies(
+                    s.registered(v, t),
+                    s.elected(t) & implies(holds(v) & s.elected(u), until(u, t)),
+                )
+            }),
+        ),
+        ("a version lists a replica or not", forall(|(v, m)| !(s.listed(v, m) & s.unlisted(v, m)))),
+        (
+            "a replica that is listed or admitted is in sync",
+            forall(|(v, t, m)| {
+                let may_lead = s.listed(v, m) | s.admitted(v, m);
+                implies(holds(v) & s.registered(v, t) & may_lead, s.in_sync(t, m))
+            }),
+        ),
+        (
+            "only a proposal brings a replica back",
+            forall(|(v, t, m)| {
+                implies(s.registered(v, t) & s.unlisted(v, m) & s.in_sync(t, m), s.answered(v))
+            }),
+        ),
+        (
+            "replicas are in sync with a winner",
+            forall(|(t, m)| implies(s.in_sync(t, m), s.elected(t))),
         ),
     ]
 }
 
-fn about_the_registry(s: &InSync) -> Statements {
+fn about_leaders(s: &Logs) -> Statements {
     vec![
         (
-            "one replica is appointed in an epoch",
-            forall(|(n, m, t)| implies(s.appointed(n, t) & s.appointed(m, t), n.is(m))),
+            "a winner takes office once",
+            forall(|(n, t)| implies(s.won(n, t) & s.led(t), s.spent(n, t))),
         ),
         (
-            "an appointment ends older epochs",
-            forall(|(n, t, u)| implies(s.appointed(n, t) & before(u, t), s.over(u))),
-        ),
-        (
-            "epochs end in their order",
-            forall(|(t, u)| implies(s.over(t) & before(u, t), s.over(u))),
-        ),
-        (
-            "epochs end by an appointment",
-            forall(|t| implies(s.over(t), exists(|(n, u)| s.appointed(n, u) & before(t, u)))),
-        ),
-        (
-            "a leader was appointed, and is in its epoch",
-            forall(|(n, t)| implies(s.leads(n, t), s.appointed(n, t) & s.led(t) & !s.left(n, t))),
-        ),
-        (
-            "a leader has left older epochs",
-            forall(|(n, t, u)| implies(s.leads(n, t) & before(u, t), s.left(n, u))),
-        ),
-        ("one epoch is the current one", exists(|(n, t)| s.appointed(n, t) & !s.over(t))),
-        (
-            "the current leader waits for every replica in sync",
-            forall(|(n, t, m)| {
-                implies(s.appointed(n, t) & !s.over(t) & s.in_sync(m), s.waits(t, m))
+            "only then it acts",
+            forall(|(n, t, e, v)| {
+                let acts = s.leads(n, t) | s.logged(t, e) | (s.answered(v) & s.registered(v, t));
+                implies(acts, s.led(t)) & implies(s.led(t), s.elected(t))
             }),
         ),
-        ("a leader waits for itself", forall(|(n, t)| implies(s.appointed(n, t), s.waits(t, n)))),
         (
-            "who has left an epoch has left older ones",
-            forall(|(n, t, u)| implies(s.left(n, t) & before(u, t), s.left(n, u))),
+            "a leader knows a version of its epoch",
+            forall(|(n, t, v)| implies(s.leads(n, t) & s.knows(n, v), s.registered(v, t))),
+        ),
+        ("it has left older epochs", forall(|(n, t)| implies(s.leads(n, t), s.spent(n, t)))),
+        (
+            "it has proposed against no later version",
+            forall(|(n, t, v)| {
+                let knows = exists(|w| s.knows(n, w) & no_newer(v, w));
+                implies(s.leads(n, t) & s.registered(v, t) & s.answered(v), knows)
+            }),
         ),
         (
-            "leaders were appointed",
-            forall(|t| {
-                let has_leader = s.led(t) | exists(|m| s.waits(t, m));
-                implies(has_leader, exists(|n| s.appointed(n, t)))
-            }),
+            "a leader awaits every replica in sync",
+            forall(|(n, t, m)| implies(s.leads(n, t) & s.in_sync(t, m), s.awaits(n, m))),
         ),
     ]
 }
 
-fn about_logs(s: &InSync) -> Statements {
+fn about_losses(s: &Logs) -> Statements {
     vec![
-        ("every log begins with the root", s.created(root()) & forall(|n| s.has(n, root()))),
         (
-            "a log has the prefix of each entry",
-            forall(|(n, e, f)| implies(s.has(n, f) & precedes(e, f), s.has(n, e))),
-        ),
-        (
-            "a log is one path",
-            forall(|(n, e, f)| implies(s.has(n, e) & s.has(n, f), on_one_path(e, f))),
-        ),
-        ("logs have what was appended", forall(|(n, e)| implies(s.has(n, e), s.created(e)))),
-        (
-            "prefixes were appended, too",
-            forall(|(e, f)| implies(s.created(f) & precedes(e, f), s.created(e))),
-        ),
-        ("entries come from leaders", forall(|e: Entry| implies(s.created(e), s.led(epoch(e))))),
-        (
-            "the entries of an epoch are one path",
-            forall(|(e, f)| {
-                implies(s.created(e) & s.created(f) & epoch(e).is(epoch(f)), on_one_path(e, f))
-            }),
-        ),
-        (
-            "a leader has all entries of its epoch",
-            forall(|(n, t, e)| {
-                implies(s.leads(n, t) & s.created(e) & epoch(e).is(t), s.has(n, e) & s.acked(n, e))
-            }),
+            "every replica in sync acknowledged a committed entry",
+            forall(|(e, m)| implies(s.committed(e) & s.in_sync(epoch(e), m), s.acked(m, e))),
         ),
         (
             "a replica acknowledges what precedes in the same epoch",
@@ -112,78 +110,28 @@ fn about_logs(s: &InSync) -> Statements {
             }),
         ),
         (
-            "a replica is not behind its log",
-            forall(|(n, e, t)| implies(s.has(n, e) & before(t, epoch(e)), s.left(n, t))),
-        ),
-        (
-            "leaders send what was appended",
-            forall(|(t, e)| implies(s.sent(t, e), s.created(e) & s.led(t) & until(epoch(e), t))),
-        ),
-        (
-            "a leader has what it sent",
-            forall(|(n, t, e)| implies(s.leads(n, t) & s.sent(t, e), s.has(n, e))),
-        ),
-        (
-            "what a leader sends continues to its entries",
-            forall(|(t, e, f)| {
-                implies(s.sent(t, e) & s.created(f) & epoch(f).is(t), on_one_path(e, f))
-            }),
-        ),
-    ]
-}
-
-fn about_losses(s: &InSync) -> Statements {
-    vec![
-        (
-            "a leader has older entries, or they are dead",
+            "a replica that may lead has older entries, or is in sync with their leader, too",
             forall(|(n, t, e)| {
-                implies(s.leads(n, t) & before(epoch(e), t), s.has(n, e) | s.dead(e))
+                let may_lead = (s.in_sync(t, n) & !is_over(s, t)) | (s.won(n, t) & !s.led(t));
+                let is_safe = s.synced(n, e) | s.dead(e) | s.in_sync(epoch(e), n);
+                implies(may_lead & before(epoch(e), t) & s.elected(epoch(e)), is_safe)
             }),
         ),
         (
-            "a replica that a leader waits for has older entries, or is waited for there, too",
-            forall(|(n, t, e)| {
-                let is_safe = s.has(n, e) | s.dead(e) | s.waits(epoch(e), n);
-                let may_lead = s.waits(t, n) & !s.over(t) | s.appointed(n, t) & !s.led(t);
-                implies(may_lead & before(epoch(e), t), is_safe | is_skipped(s, epoch(e)))
+            "the leader of a dead entry awaits a replica that has left",
+            forall(|e: Entry| {
+                let t = epoch(e);
+                let in_vain = exists(|m| s.in_sync(t, m) & s.left(m, t) & !s.acked(m, e));
+                implies(s.dead(e) & s.elected(t), in_vain)
             }),
         ),
         (
-            "entries follow older ones, or those are dead",
-            forall(|(e, f)| {
-                implies(s.created(f) & before(epoch(e), epoch(f)), precedes(e, f) | s.dead(e))
-            }),
-        ),
-        (
-            "what a leader sends fits older entries, or those are dead",
-            forall(|(t, e, f)| {
-                implies(s.sent(t, f) & before(epoch(e), t), on_one_path(e, f) | s.dead(e))
-            }),
-        ),
-        (
-            "replicas acknowledge what was appended, in its epoch",
-            forall(|(n, e, t)| {
-                let joined = implies(before(t, epoch(e)), s.left(n, t));
-                implies(s.acked(n, e), s.created(e) & joined)
-            }),
-        ),
-        (
-            "a replica keeps what it acknowledged, or it is dead",
-            forall(|(n, e)| implies(s.acked(n, e), s.has(n, e) | s.dead(e))),
-        ),
-        (
-            "the leader of a dead entry waits for a replica that has left",
-            forall(|e| {
-                let waits_in_vain =
-                    exists(|n| s.waits(epoch(e), n) & s.left(n, epoch(e)) & !s.acked(n, e));
-                implies(s.dead(e), s.over(epoch(e)) & (waits_in_vain | is_skipped(s, epoch(e))))
-            }),
-        ),
-        (
-            "all replicas that its leader waits for acknowledged a committed entry",
-            forall(|e| {
-                let all = forall(|n| implies(s.waits(epoch(e), n), s.acked(n, e)));
-                implies(s.committed(e), s.created(e) & all)
+            "a dead entry is of an epoch that is over",
+            forall(|(e, v, t)| {
+                implies(
+                    s.dead(e) & s.holds(registry(), v) & s.registered(v, t),
+                    before(epoch(e), t),
+                )
             }),
         ),
     ]

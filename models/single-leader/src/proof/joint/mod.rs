@@ -2,41 +2,28 @@
 //!
 //! Old and new members decide together until the change has ended, and then the new ones alone (Ongaro, *Consensus*, 2014,
 //! §4.3). A leader may replace the new members again before it ends the change, as often as it likes. The proof is about
-//! one change from the old members. Elections and logs are those of [`replicated-log`](super).
+//! one change from the old members.
 
-mod actions;
-mod members;
 mod statements;
 
 use holdfast_prove::prelude::*;
 
-use super::{
-    Entry, Epoch, Replica, before, epoch, epochs_and_entries, first_epoch, first_leader, no_longer,
-    on_one_path, precedes, root, until,
-};
-use actions::{changes, elections, replication};
-use members::about_members;
-use statements::about_replication;
-
-sorts! {
-    /// A set of replicas that are members together.
-    Members,
-    /// A majority of such a set.
-    Majority,
-}
+use super::log::actions::{Action, Append, epochs, first_state, replication, votes};
+use super::log::{self, CLOCKS, FORGETTING, Logs};
+#[allow(deprecated)]
+pub use super::superseded::{Joint, Majority};
+pub use super::vocabulary::Members;
+use super::vocabulary::*;
 
 fixed! {
-    within(replica: Replica, majority: Majority),
+    /// The set has a majority of these members.
+    majority(quorum: Quorum, members: Members),
     /// The change has ended in the prefix of this entry: only its members decide.
     is_over(entry: Entry),
     /// The leader of this epoch chose these members.
     chosen(members: Members, epoch: Epoch),
     /// The first members were chosen before the second, or are the same.
     no_newer(one: Members, other: Members),
-}
-
-fn of(majority: Majority) -> Members {
-    majority.map("members")
 }
 
 /// The members as of an entry. Until the change is over, the old ones count, too.
@@ -49,84 +36,38 @@ fn old() -> Members {
     Members::constant("old members")
 }
 
-state! {
-    /// What the proof speaks of.
-    pub struct Joint {
-        /// {replica} has left {epoch}
-        left(replica: Replica, epoch: Epoch),
-        /// {replica} has voted in {epoch}
-        has_voted(replica: Replica, epoch: Epoch),
-        /// {replica} voted for {candidate} in {epoch}
-        voted(replica: Replica, epoch: Epoch, candidate: Replica),
-        /// {candidate} asks for votes in {epoch} with a log that ends with {last}
-        asked(candidate: Replica, epoch: Epoch, last: Entry),
-        /// {replica} is a candidate in {epoch}
-        stands(replica: Replica, epoch: Epoch),
-        /// {replica} leads {epoch}
-        leads(replica: Replica, epoch: Epoch),
-        /// {replica} was elected in {epoch}
-        won(replica: Replica, epoch: Epoch),
-        /// {epoch} has had a leader
-        elected(epoch: Epoch),
-        /// majorities of {members} elected the leader of {epoch}
-        elected_by(epoch: Epoch, members: Members),
-        /// {replica} has {entry}
-        has(replica: Replica, entry: Entry),
-        /// the log of {replica} ends with {entry}
-        ends(replica: Replica, entry: Entry),
-        /// {entry} was appended
-        created(entry: Entry),
-        /// {members} were in a log
-        known(members: Members),
-        /// the leader of {epoch} sent its log up to {entry}
-        sent(epoch: Epoch, entry: Entry),
-        /// {replica} acknowledged {entry} to the leader that appended it
-        acked(replica: Replica, entry: Entry),
-        /// {entry} was committed by the leader that appended it
-        committed(entry: Entry),
-        /// a majority of {members} acknowledged {entry}
-        committed_by(entry: Entry, members: Members),
-        /// the change ended because {entry} was committed
-        sealed(entry: Entry),
-        /// {entry} can never be committed
-        dead(entry: Entry),
-        /// each majority of {members} has a replica that will never acknowledge {entry}
-        missed_by(entry: Entry, members: Members),
-    }
-}
-
-impl Joint {
-    /// `replica` takes part in `epoch`, and in no older one.
-    fn joined(&self, replica: Replica, epoch: Epoch) -> Self {
-        let left = self.left.or(|(other, old)| other.is(replica) & before(old, epoch));
-        Self { left, ..self.stepped_down(replica) }
-    }
-
-    /// `replica` is a follower.
-    fn stepped_down(&self, replica: Replica) -> Self {
-        Self {
-            leads: self.leads.and(|(other, _)| !other.is(replica)),
-            stands: self.stands.and(|(other, _)| !other.is(replica)),
-            ..self.clone()
-        }
-    }
-}
-
 /// The theorem.
 pub const JOINT_CONSENSUS: Theorem = Theorem {
     name: "joint-consensus",
     sentence: "While members change, a leader elected by the old, by both or by the new members has every acknowledged write.",
     system: |safeguards| {
+        let s = &Logs::before();
+        let actions = [
+            vec![start()],
+            epochs(s),
+            votes(s, safeguards),
+            decisions(s, safeguards),
+            changes(s, safeguards),
+            replication(s, safeguards),
+        ];
+        let statements = |s: &Logs| {
+            use log::statements::*;
+            let parts = [promises, about_elections, about_replication, statements::about_members];
+            parts.into_iter().flat_map(|part| part(s)).collect()
+        };
         let axioms = [epochs_and_entries(), sets()].concat();
-        let actions = [elections(safeguards), replication(safeguards), changes(safeguards)];
-        let statements = |s: &Joint| [about_replication(s), about_members(s)].concat();
-        Protocol { axioms, actions: actions.concat(), statements }.into()
+        System::from(Protocol { axioms, actions: actions.concat(), statements }).leaving_out(&[
+            "reads",
+            "a second change",
+            FORGETTING,
+            CLOCKS,
+        ])
     },
 };
 
 fn sets() -> Vec<Formula> {
     vec![
-        forall(|(q, r)| implies(of(q).is(of(r)), exists(|n| within(n, q) & within(n, r)))),
+        forall(|(q, r, m)| implies(majority(q, m) & majority(r, m), meet(q, r))),
         // Along a path, members are replaced by newer ones, until the change is over.
         members_at(root()).is(old()) & !is_over(root()),
         total_order(no_newer),
@@ -136,5 +77,89 @@ fn sets() -> Vec<Formula> {
         forall(|t| !chosen(old(), t)),
         forall(|(m, t, u)| implies(chosen(m, t) & chosen(m, u), t.is(u))),
         forall(|(e, t)| implies(chosen(members_at(e), t), until(t, epoch(e)))),
+    ]
+}
+
+fn start() -> Action {
+    let first = first_state();
+    action("start: the first leader leads, with the old members", |()| Step {
+        when: TRUE,
+        then: Logs {
+            known: first.known.with(old()),
+            elected_by: first.elected_by.with((first_epoch(), old())),
+            committed_by: first.committed_by.with((root(), old())),
+            ..first.clone()
+        },
+    })
+}
+
+/// Elections and commits: by the members as of the last entry and, until the change is over, by the old ones.
+fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    let decides = |q, last| {
+        safeguards.demand("incoming-members-count", majority(q, members_at(last)))
+            & (is_over(last) | safeguards.demand("outgoing-members-count", majority(q, old())))
+    };
+    let count = |m: Members, last| m.is(members_at(last)) | (m.is(old()) & !is_over(last));
+    vec![
+        action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| {
+            // Its voters have left older epochs. What they have not acknowledged there, they never will.
+            let dies = |e| before(epoch(e), t) & !precedes(e, last) & !s.dead(e);
+            Step {
+                when: s.is_voted_for((n, t, q, last)) & decides(q, last),
+                then: Logs {
+                    elected_by: s.elected_by.or(|(u, m)| u.is(t) & count(m, last)),
+                    missed_by: s.missed_by.or(|(e, m)| dies(e) & count(m, last)),
+                    ..s.beginning(t, last).having_won(n, t)
+                },
+            }
+        }),
+        action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
+            when: s.may_commit((n, t, e, q, last), safeguards) & s.tip(n, last) & decides(q, last),
+            then: Logs {
+                committed_by: s.committed_by.or(|(f, m)| f.is(e) & count(m, last)),
+                ..s.having_committed(n, e)
+            },
+        }),
+    ]
+}
+
+fn changes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    let appends =
+        |(n, t, last, new): Append| s.may_append((n, t, last, new), safeguards) & s.tip(n, last);
+    let keeps_members = |last, new| members_at(new).is(members_at(last));
+    vec![
+        action("append: {0} appends {3} in {1}", |(n, t, last, new)| Step {
+            when: appends((n, t, last, new))
+                & keeps_members(last, new)
+                & (is_over(last) | !is_over(new)),
+            then: s.having_appended((n, t, last, new)),
+        }),
+        action("change: {0} chooses the members of {3} in {1}", |(n, t, last, new)| Step {
+            when: appends((n, t, last, new))
+                & !is_over(new)
+                & chosen(members_at(new), t)
+                & !keeps_members(last, new)
+                & safeguards.demand(
+                    "inherited-changes-end-first",
+                    members_at(last).is(old()) | chosen(members_at(last), t),
+                ),
+            then: Logs {
+                known: s.known.or(|m| m.is(members_at(new))),
+                ..s.having_appended((n, t, last, new))
+            },
+        }),
+        action("end: {0} ends the change with {3}, as {4} is committed", |(n, t, last, new, c)| {
+            let is_own = safeguards.demand("own-commit-before-the-end", s.index(n, c));
+            let is_committed = is_own & s.decided(c) & precedes(c, last) & keeps_members(last, c);
+            Step {
+                when: appends((n, t, last, new))
+                    & keeps_members(last, new)
+                    & !is_over(last)
+                    & is_over(new)
+                    & !members_at(last).is(old())
+                    & safeguards.demand("joint-until-committed", is_committed),
+                then: Logs { sealed: s.sealed.with(c), ..s.having_appended((n, t, last, new)) },
+            }
+        }),
     ]
 }

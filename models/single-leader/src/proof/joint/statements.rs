@@ -1,203 +1,141 @@
-//! The statements that every step keeps: elections and logs.
+//! The statements that every step keeps: which members elect, commit, or miss an entry.
 
 use holdfast_prove::prelude::*;
 
-use super::{Entry, Joint, before, epoch, on_one_path, precedes, root, until};
+use super::{chosen, is_over, majority, members_at, no_newer, old};
+use crate::proof::log::Logs;
+use crate::proof::vocabulary::*;
 
-/// Those that hold for members that stay, too.
-pub(super) fn about_replication(s: &Joint) -> Statements {
-    [promises(s), about_votes(s), about_logs(s), about_losses(s)].concat()
+pub(super) fn about_members(s: &Logs) -> Statements {
+    [about_changes(s), about_ends(s), about_commits(s), about_losses(s), about_elections(s)]
+        .concat()
 }
 
-/// What users rely on.
-fn promises(s: &Joint) -> Statements {
-    vec![
-        (
-            "later leaders have every committed entry",
-            forall(|(n, t, e)| {
-                implies(s.leads(n, t) & s.committed(e) & before(epoch(e), t), s.has(n, e))
-            }),
-        ),
-        (
-            "an epoch has one leader",
-            forall(|(n, m, t)| implies(s.leads(n, t) & s.leads(m, t), n.is(m))),
-        ),
-    ]
+/// These are the members as of `entry`, or its leader chose them afterwards.
+fn follow(members: Members, entry: Entry) -> Formula {
+    let is_later = chosen(members, epoch(entry)) & no_newer(members_at(entry), members);
+    members_at(entry).is(members) | is_later
 }
 
-fn about_votes(s: &Joint) -> Statements {
+fn about_changes(s: &Logs) -> Statements {
     vec![
         (
-            "a replica votes once in an epoch, or again for the winner",
-            forall(|(n, t, m, k)| {
-                let same = s.won(m, t) | s.won(k, t) | m.is(k);
-                implies(s.voted(n, t, m) & s.voted(n, t, k), same)
-            }),
-        ),
-        ("votes are counted", forall(|(n, t, m)| implies(s.voted(n, t, m), s.has_voted(n, t)))),
-        (
-            "a voter has left older epochs",
-            forall(|(n, t, u)| implies(s.has_voted(n, t) & before(u, t), s.left(n, u))),
-        ),
-        (
-            "who has left an epoch has left older ones",
-            forall(|(n, t, u)| implies(s.left(n, t) & before(u, t), s.left(n, u))),
-        ),
-        (
-            "a candidate asks with one log",
-            forall(|(n, t, e, f)| implies(s.asked(n, t, e) & s.asked(n, t, f), e.is(f))),
-        ),
-        (
-            "a candidate votes for itself, and its log is older than its epoch",
-            forall(|(n, t, e)| {
-                let is_older = before(epoch(e), t) | e.is(root());
-                implies(s.asked(n, t, e), s.voted(n, t, n) & s.created(e) & is_older)
-            }),
-        ),
-        (
-            "a candidate has not won",
-            forall(|(n, t)| {
-                let has_not = s.voted(n, t, n) & !s.won(n, t) & !s.left(n, t);
-                implies(s.stands(n, t), has_not)
-            }),
-        ),
-        (
-            "a candidate keeps its log",
-            forall(|(n, t, e, f)| {
-                let ends = s.has(n, e) & implies(s.has(n, f), precedes(f, e));
-                implies(s.stands(n, t) & s.asked(n, t, e), ends)
-            }),
-        ),
-        (
-            "a leader has won, and is in its epoch",
-            forall(|(n, t)| implies(s.leads(n, t), s.won(n, t) & !s.left(n, t))),
-        ),
-        (
-            "an epoch has one winner",
-            forall(|(n, m, t)| implies(s.won(n, t) & s.won(m, t), n.is(m))),
-        ),
-        (
-            "a winner is elected, and has voted",
-            forall(|(n, t)| implies(s.won(n, t), s.elected(t) & s.has_voted(n, t))),
-        ),
-        (
-            "votes go to candidates",
-            forall(|(n, t, m)| implies(s.voted(n, t, m), s.has_voted(m, t))),
-        ),
-    ]
-}
-
-fn about_logs(s: &Joint) -> Statements {
-    vec![
-        (
-            "every log begins with the root",
-            s.created(root()) & s.committed(root()) & forall(|n| s.has(n, root())),
-        ),
-        (
-            "a log ends with its last entry",
+            "a leader's log ends with its last entry",
             forall(|(n, e, f)| {
-                implies(s.ends(n, e), s.has(n, e) & implies(s.has(n, f), precedes(f, e)))
+                implies(s.tip(n, e), s.has(n, e) & implies(s.has(n, f), precedes(f, e)))
+            }),
+        ),
+        ("only leaders have one", forall(|(n, e)| implies(s.tip(n, e), exists(|t| s.leads(n, t))))),
+        ("a leader has had the root", forall(|(n, t)| implies(s.leads(n, t), s.logged(t, root())))),
+        (
+            "members in logs are known",
+            forall(|(e, m)| implies(s.created(e) & members_at(e).is(m), s.known(m))),
+        ),
+        (
+            "leaders choose members",
+            forall(|(m, t)| implies(s.known(m) & chosen(m, t), s.logged(t, root()))),
+        ),
+        (
+            "a leader's log has the last members that it chose",
+            forall(|(n, t, e, m)| {
+                let own = s.leads(n, t) & s.tip(n, e) & s.known(m) & chosen(m, t);
+                implies(own, no_newer(m, members_at(e)))
             }),
         ),
         (
-            "a log has the prefix of each entry",
-            forall(|(n, e, f)| implies(s.has(n, f) & precedes(e, f), s.has(n, e))),
-        ),
-        (
-            "a log is one path",
-            forall(|(n, e, f)| implies(s.has(n, e) & s.has(n, f), on_one_path(e, f))),
-        ),
-        ("logs have what was appended", forall(|(n, e)| implies(s.has(n, e), s.created(e)))),
-        (
-            "prefixes were appended, too",
-            forall(|(e, f)| implies(s.created(f) & precedes(e, f), s.created(e))),
-        ),
-        (
-            "entries come from leaders",
-            forall(|e: Entry| implies(s.created(e), s.elected(epoch(e)))),
-        ),
-        (
-            "the entries of an epoch are one path",
-            forall(|(e, f)| {
-                implies(s.created(e) & s.created(f) & epoch(e).is(epoch(f)), on_one_path(e, f))
-            }),
-        ),
-        (
-            "a leader has all entries of its epoch",
-            forall(|(n, t, e)| implies(s.leads(n, t) & s.created(e) & epoch(e).is(t), s.has(n, e))),
-        ),
-        (
-            "a replica is not behind its log",
-            forall(|(n, e, t)| implies(s.has(n, e) & before(t, epoch(e)), s.left(n, t))),
-        ),
-        (
-            "leaders send what was appended",
-            forall(|(t, e)| {
-                implies(s.sent(t, e), s.created(e) & s.elected(t) & until(epoch(e), t))
-            }),
-        ),
-        (
-            "a leader has what it sent",
-            forall(|(n, t, e)| implies(s.leads(n, t) & s.sent(t, e), s.has(n, e))),
-        ),
-        (
-            "what a leader sends continues to its entries",
-            forall(|(t, e, f)| {
-                implies(s.sent(t, e) & s.created(f) & epoch(f).is(t), on_one_path(e, f))
+            "one leader chooses members",
+            forall(|(c, e, m)| {
+                let later = s.created(e) & precedes(c, e) & members_at(e).is(m);
+                implies(later & !members_at(c).is(old()), follow(m, c))
             }),
         ),
     ]
 }
 
-/// Why nothing is lost: each later leader has an entry, or it can never be committed.
-fn about_losses(s: &Joint) -> Statements {
+fn about_ends(s: &Logs) -> Statements {
     vec![
         (
-            "a leader has older entries, or they are dead",
-            forall(|(n, t, e)| {
-                implies(s.leads(n, t) & before(epoch(e), t), s.has(n, e) | s.dead(e))
+            "a change ends after a committed entry",
+            forall(|e| {
+                implies(s.created(e) & is_over(e), exists(|c| s.sealed(c) & precedes(c, e)))
             }),
         ),
         (
-            "entries follow older ones, or those are dead",
-            forall(|(e, f)| {
-                implies(s.created(f) & before(epoch(e), epoch(f)), precedes(e, f) | s.dead(e))
+            "old and new members committed that entry",
+            forall(|c| {
+                let is_joint = !is_over(c) & !members_at(c).is(old());
+                let by_both = s.committed_by(c, old()) & s.committed_by(c, members_at(c));
+                implies(s.sealed(c), s.committed(c) & is_joint & by_both)
             }),
         ),
         (
-            "what a leader sends fits older entries, or those are dead",
-            forall(|(t, e, f)| {
-                implies(s.sent(t, f) & before(epoch(e), t), on_one_path(e, f) | s.dead(e))
+            "a leader ends the change once",
+            forall(|(n, t, e, c)| {
+                let has_ended = s.leads(n, t) & s.tip(n, e) & s.sealed(c) & epoch(c).is(t);
+                implies(has_ended, is_over(e))
             }),
         ),
         (
-            "a winner had older entries, or they are dead",
-            forall(|(n, t, f, e)| {
-                let older = s.won(n, t) & s.asked(n, t, f) & before(epoch(e), t);
-                implies(older, precedes(e, f) | s.dead(e))
+            "members stay from that entry on",
+            forall(|(c, e)| {
+                let later = s.sealed(c) & s.created(e) & precedes(c, e);
+                implies(later, members_at(e).is(members_at(c)))
+            }),
+        ),
+    ]
+}
+
+fn about_commits(s: &Logs) -> Statements {
+    vec![
+        (
+            "each majority has a replica that acknowledged what its members committed",
+            forall(|(e, m, q)| {
+                let acked = exists(|n| within(n, q) & s.acked(n, e));
+                implies(s.committed_by(e, m) & majority(q, m), acked)
+            }),
+        ),
+        ("the root is committed", s.committed(root())),
+        ("known members commit", forall(|(e, m)| implies(s.committed_by(e, m), s.known(m)))),
+        (
+            "new members commit once the change ends",
+            forall(|(e, c)| {
+                let later = s.committed(e) & s.sealed(c) & precedes(c, e);
+                implies(later, s.committed_by(e, members_at(c)))
             }),
         ),
         (
-            "a candidate has what its voters acknowledged, or it is dead",
-            forall(|(n, t, m, f, e)| {
-                let voted = s.voted(n, t, m) & s.asked(m, t, f);
-                let older = s.acked(n, e) & before(epoch(e), t);
-                implies(voted & older, precedes(e, f) | s.dead(e))
+            "old members commit until the change ends",
+            forall(|e| {
+                let has_ended = exists(|c| s.sealed(c) & precedes(c, e));
+                implies(s.committed(e), s.committed_by(e, old()) | has_ended)
             }),
         ),
         (
-            "replicas acknowledge what was appended, in its epoch",
-            forall(|(n, e, t)| {
-                let joined = implies(before(t, epoch(e)), s.left(n, t));
-                implies(s.acked(n, e), s.created(e) & joined)
+            "they do until their leader ends it",
+            forall(|(n, t, e, c)| {
+                let is_joint = s.leads(n, t) & s.tip(n, e) & !is_over(e);
+                implies(is_joint & s.committed(c) & epoch(c).is(t), s.committed_by(c, old()))
             }),
         ),
         (
-            "a replica keeps what it acknowledged, or it is dead",
-            forall(|(n, e)| implies(s.acked(n, e), s.has(n, e) | s.dead(e))),
+            "members that were chosen commit, or later ones",
+            forall(|(e, c)| {
+                let later = s.committed(e) & precedes(c, e) & !members_at(c).is(old());
+                implies(later, exists(|m| s.committed_by(e, m) & follow(m, c)))
+            }),
         ),
-        ("committed entries were appended", forall(|e| implies(s.committed(e), s.created(e)))),
-        ("no committed entry is dead", forall(|e| !(s.committed(e) & s.dead(e)))),
+    ]
+}
+
+fn about_losses(s: &Logs) -> Statements {
+    vec![
+        (
+            "each majority has a replica that will never acknowledge what its members missed",
+            forall(|(e, m, q)| {
+                let missed = exists(|n| within(n, q) & s.left(n, epoch(e)) & !s.acked(n, e));
+                implies(s.missed_by(e, m) & majority(q, m), missed)
+            }),
+        ),
         (
             "what a deposed leader appends is dead",
             forall(|(e, t)| implies(s.elected(t) & before(epoch(e), t) & !s.created(e), s.dead(e))),
@@ -206,6 +144,83 @@ fn about_losses(s: &Joint) -> Statements {
             "it is, if another entry of its epoch is dead",
             forall(|(e, c)| {
                 implies(s.dead(e) & until(epoch(c), epoch(e)) & !s.created(c), s.dead(c))
+            }),
+        ),
+        ("known members miss entries", forall(|(e, m)| implies(s.missed_by(e, m), s.known(m)))),
+        (
+            "old members missed a dead entry, unless the change has ended",
+            forall(|e| {
+                let has_ended = exists(|c| s.sealed(c) & until(epoch(c), epoch(e)));
+                implies(s.dead(e), s.missed_by(e, old()) | has_ended)
+            }),
+        ),
+        (
+            "new members missed it, if the change has ended",
+            forall(|(e, c)| {
+                let has_ended = s.sealed(c) & until(epoch(c), epoch(e));
+                implies(s.dead(e) & has_ended, s.missed_by(e, members_at(c)))
+            }),
+        ),
+        (
+            "members that were chosen missed it, or later ones",
+            forall(|(e, c)| {
+                let earlier = s.created(c) & !s.dead(c) & until(epoch(c), epoch(e));
+                let missed = exists(|m| s.missed_by(e, m) & follow(m, c));
+                implies(s.dead(e) & earlier & !members_at(c).is(old()), missed)
+            }),
+        ),
+    ]
+}
+
+fn about_elections(s: &Logs) -> Statements {
+    vec![
+        (
+            "each majority has a replica whose only vote went to the leader",
+            forall(|(t, m, q)| {
+                let only = |n| forall(move |c| implies(s.voted(n, t, c), s.won(c, t)));
+                let voted = exists(|n| within(n, q) & s.spent(n, t) & only(n));
+                implies(s.elected_by(t, m) & majority(q, m), voted)
+            }),
+        ),
+        (
+            "the members in a winner's log elected it",
+            forall(|(n, t, e)| {
+                let by_old = is_over(e) | s.elected_by(t, old());
+                implies(s.won(n, t) & s.asked(n, t, e), s.elected_by(t, members_at(e)) & by_old)
+            }),
+        ),
+        (
+            "known members elect",
+            forall(|(t, m)| implies(s.elected_by(t, m), s.known(m) & s.elected(t))),
+        ),
+        (
+            "old members elect, unless the change has ended",
+            forall(|t| {
+                let has_ended = exists(|c| s.sealed(c) & before(epoch(c), t));
+                implies(s.elected(t), s.elected_by(t, old()) | has_ended)
+            }),
+        ),
+        (
+            "new members elect, if the change has ended",
+            forall(|(t, c)| {
+                let has_ended = s.sealed(c) & before(epoch(c), t);
+                implies(s.elected(t) & has_ended, s.elected_by(t, members_at(c)))
+            }),
+        ),
+        (
+            "members that were chosen elect, or later ones",
+            forall(|(t, c, m)| {
+                let earlier = s.created(c) & !s.dead(c) & before(epoch(c), t);
+                let new = s.elected_by(t, m) & !m.is(old()) & !members_at(c).is(old());
+                implies(new & earlier, follow(m, c))
+            }),
+        ),
+        (
+            "some of them do",
+            forall(|(t, c)| {
+                let earlier = s.created(c) & !s.dead(c) & before(epoch(c), t);
+                let new = exists(|m| s.elected_by(t, m) & !m.is(old()));
+                implies(s.elected(t) & earlier & !members_at(c).is(old()), new)
             }),
         ),
     ]

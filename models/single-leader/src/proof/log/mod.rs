@@ -1,49 +1,32 @@
-//! Raft as nodes run it is safe for any number of replicas: with snapshots, a leader's disk that works beside the followers,
-//! crashes that lose what was not synced, and any sequence of changes of one member.
+//! What the theorems share: a log with snapshots, a leader's disk that works beside the followers, and crashes that lose what
+//! was not synced (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
 //!
-//! The proof follows Ongaro (*Consensus*, 2014, §3.6, §4.1, §6.4 and §10.2.1, with the correction of July 2015). Entries form
-//! a tree, as in [`replicated-log`](super). A snapshot stands for the entries that it replaces. Pre-vote, check-quorum,
-//! learners and doubt only keep a replica from steps, or let it join an epoch or step down, which it may do at any time.
+//! A snapshot stands for the entries that it replaces. Pre-vote, check-quorum and learners only keep a replica from steps, or
+//! let it join an epoch or step down, which it may do at any time.
 //!
-//! Every guard reads only the acting replica's own relations, and facts that stay true. So `refinement` can judge a step of
-//! the machine at that replica alone.
+//! The first argument of an action is the replica that takes it. Every guard reads only that replica's own relations, and
+//! facts that stay true. So a step of the machine can be judged at its replica alone.
 
-mod actions;
-mod refinement;
-mod statements;
+pub(super) mod actions;
+pub(super) mod statements;
 
 use holdfast_prove::prelude::*;
 
-use super::{
-    Entry, Epoch, Read, Replica, before, blank, epoch, epochs_and_entries, first_epoch,
-    first_leader, no_longer, on_one_path, precedes, request, root, until,
-};
+use super::vocabulary::*;
 
-sorts! {
-    /// A set of replicas.
-    Quorum,
-    /// A round of confirmations in an epoch.
-    Round,
-}
+/// No theorem covers these. A return from doubt is not safe with every delay of messages: `machine/recovery/doubt.rs`.
+pub(super) const FORGETTING: &str = "disks that are lost or put back";
+pub(super) const CLOCKS: &str = "leases and TTLs";
 
-fixed! {
-    within(replica: Replica, quorum: Quorum),
-    /// The set is a majority of the members as of this entry.
-    majority(quorum: Quorum, entry: Entry),
-    /// The entry adds or removes one member.
-    changes(entry: Entry),
-    /// The first round is the second, or an earlier one.
-    no_later(one: Round, other: Round),
-    /// True of every entry. Statements of the form "for each entry there is another one" are limited to it, and an action
-    /// assumes it only where its proof needs them. So the solver does not unfold them without end.
-    examined(entry: Entry),
-    /// The same for epochs.
-    contested(epoch: Epoch),
-}
+/// The relations that belong to their first argument.
+pub(super) const OWN: &[&str] = &[
+    "left", "spent", "stands", "leads", "has", "synced", "tip", "index", "begun", "waits", "holds",
+    "knows", "awaits",
+];
 
 state! {
-    /// What the proof speaks of. A replica's own relations come first; the facts after them stay true.
-    pub struct Raft {
+    /// What the theorems speak of. A replica's own relations come first; the facts after them stay true.
+    pub struct Logs {
         /// {replica} has left {epoch}
         left(replica: Replica, epoch: Epoch),
         /// {replica} has no vote left in {epoch}
@@ -56,12 +39,20 @@ state! {
         has(replica: Replica, entry: Entry),
         /// {replica} has synced {entry}
         synced(replica: Replica, entry: Entry),
+        /// the log of {leader} ends with {entry}
+        tip(leader: Replica, entry: Entry),
         /// the commit index of {leader} is {entry}, of its own epoch
         index(leader: Replica, entry: Entry),
         /// {leader} has begun {round}
         begun(leader: Replica, round: Round),
         /// {read} waits at {leader} for {round}
         waits(leader: Replica, read: Read, round: Round),
+        /// {registry} holds {version}
+        holds(registry: Replica, version: Version),
+        /// {leader} knows {version} of the registry
+        knows(leader: Replica, version: Version),
+        /// {leader} commits nothing without {replica}
+        awaits(leader: Replica, replica: Replica),
         /// {candidate} asks for votes in {epoch} with a log that ends with {last}
         asked(candidate: Replica, epoch: Epoch, last: Entry),
         /// {replica} voted for {candidate} in {epoch}
@@ -84,36 +75,69 @@ state! {
         acknowledged(entry: Entry),
         /// {read} returned the store after {entry}
         returned(read: Read, entry: Entry),
-        /// {epoch} has had a leader
+        /// {epoch} has a winner
         elected(epoch: Epoch),
-        /// a majority voted in {epoch} for a log that ends with {last}
+        /// a quorum voted in {epoch} for a log that ends with {last}
         began(epoch: Epoch, last: Entry),
         /// {entry} was appended
         created(entry: Entry),
-        /// the commit index was {entry} when {change} was appended
-        backs(entry: Entry, change: Entry),
         /// a leader of a later epoch lacked {entry}
         dead(entry: Entry),
         /// {read} arrived at {leader} after {entry} was committed
         expects(leader: Replica, read: Read, entry: Entry),
         /// {read} missed an entry that was committed before it arrived
         stale(read: Read),
+
+        // Of `raft` alone.
+        /// the commit index was {entry} when {change} was appended
+        backs(entry: Entry, change: Entry),
+
+        // Of `joint-consensus` alone.
+        /// {members} were in a log
+        known(members: Members),
+        /// a majority of {members} elected the leader of {epoch}
+        elected_by(epoch: Epoch, members: Members),
+        /// a majority of {members} acknowledged {entry}
+        committed_by(entry: Entry, members: Members),
+        /// each majority of {members} has a replica that will never acknowledge {entry}
+        missed_by(entry: Entry, members: Members),
+        /// the change ended because {entry} was committed
+        sealed(entry: Entry),
+
+        // Of `in-sync-set` alone.
+        /// {version} of the registry is of {epoch}
+        registered(version: Version, epoch: Epoch),
+        /// {replica} may lead by {version}
+        listed(version: Version, replica: Replica),
+        /// {replica} may not lead by {version}
+        unlisted(version: Version, replica: Replica),
+        /// {replica} may be listed after {version}
+        admitted(version: Version, replica: Replica),
+        /// its leader has proposed against {version}, or a later one
+        answered(version: Version),
+        /// {replica} is listed in {epoch}, or may still be
+        in_sync(epoch: Epoch, replica: Replica),
+        /// the leader of {epoch} has taken office
+        led(epoch: Epoch),
     }
 }
 
-impl Raft {
+impl Logs {
     /// `replica` takes part in `epoch`, and in no older one.
-    fn joined(&self, replica: Replica, epoch: Epoch) -> Self {
+    pub(super) fn joined(&self, replica: Replica, epoch: Epoch) -> Self {
         let is_left = |(other, old): (Replica, Epoch)| other.is(replica) & before(old, epoch);
         let (left, spent) = (self.left.or(is_left), self.spent.or(is_left));
         Self { left, spent, ..self.stepped_down(replica) }
     }
 
     /// `replica` is a follower.
-    fn stepped_down(&self, replica: Replica) -> Self {
+    pub(super) fn stepped_down(&self, replica: Replica) -> Self {
         Self {
             leads: self.leads.and(|(other, _)| !other.is(replica)),
             stands: self.stands.and(|(other, _)| !other.is(replica)),
+            tip: self.tip.and(|(other, _)| !other.is(replica)),
+            knows: self.knows.and(|(other, _)| !other.is(replica)),
+            awaits: self.awaits.and(|(other, _)| !other.is(replica)),
             index: self.index.and(|(other, _)| !other.is(replica)),
             begun: self.begun.and(|(other, _)| !other.is(replica)),
             waits: self.waits.and(|(other, _, _)| !other.is(replica)),
@@ -123,43 +147,15 @@ impl Raft {
     }
 
     /// `replica` has given its vote in `epoch` to `candidate`.
-    fn having_voted(&self, replica: Replica, epoch: Epoch, candidate: Replica) -> Self {
+    pub(super) fn having_voted(&self, replica: Replica, epoch: Epoch, candidate: Replica) -> Self {
         let joined = self.joined(replica, epoch);
         let voted = self.voted.with((replica, epoch, candidate));
         Self { voted, spent: joined.spent.with((replica, epoch)), ..joined }
     }
 
     /// The log of `replica` ends with `entry`.
-    fn ends(&self, replica: Replica, entry: Entry) -> Formula {
+    pub(super) fn ends(&self, replica: Replica, entry: Entry) -> Formula {
         self.has(replica, entry)
             & forall(|other| implies(self.has(replica, other), precedes(other, entry)))
     }
-}
-
-/// The theorem.
-pub(crate) const RAFT: Theorem = Theorem {
-    name: "raft",
-    sentence: "While disks keep what they synced, an acknowledged write is in the log of the latest leader, and later reads return it.",
-    system: |safeguards| {
-        let axioms = [epochs_and_entries(), members()].concat();
-        Protocol { axioms, actions: actions::all(safeguards), statements: statements::all }.into()
-    },
-};
-
-fn members() -> Vec<Formula> {
-    let tells_apart = |x, (a, b)| {
-        changes(x) & ((precedes(x, a) & !precedes(x, b)) | (precedes(x, b) & !precedes(x, a)))
-    };
-    vec![
-        // Two majorities meet, unless two changes lie between their sets of members.
-        forall(|(q, a, r, b)| {
-            let are_far = exists(|(x, y): (Entry, Entry)| {
-                !x.is(y) & tells_apart(x, (a, b)) & tells_apart(y, (a, b))
-            });
-            let meet = exists(|n| within(n, q) & within(n, r));
-            implies(majority(q, a) & majority(r, b), meet | are_far)
-        }),
-        exists(|q| majority(q, root())) & !changes(root()),
-        total_order(no_later),
-    ]
 }

@@ -4,15 +4,9 @@
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, ReplicaId};
 use holdfast_prove::refinement::{Side, Thing};
 
-use super::Machine;
 use super::things::{Chain, Things, mark_at};
+use super::{Machine, Theorem};
 use crate::{Durable, Leader, Message};
-
-/// The last entry for which a leader counts its own disk.
-pub(super) fn own_acknowledgement(machine: Machine<'_>) -> Option<LogMark> {
-    let (leader, durable) = (machine.leader()?, machine.durable);
-    mark_at(durable, leader.synced.max(machine.synced.log.last_position()))
-}
 
 impl Things<'_> {
     /// Names the things of a machine. Relations over all things of a sort are shown once all are named.
@@ -20,7 +14,7 @@ impl Things<'_> {
         self.epoch(machine.durable.epoch);
         self.epoch(machine.synced.epoch);
         self.entry(machine.synced.log.last_mark());
-        let Some(leader) = machine.leader() else { return };
+        let Some(leader) = machine.leader().filter(|_| self.theorem.has_reads()) else { return };
         let waiting = leader.reads.iter().map(|it| it.round);
         waiting.chain([leader.round + 1]).for_each(|round| _ = self.round(round));
     }
@@ -28,11 +22,14 @@ impl Things<'_> {
     /// A replica's own relations, and the facts that it knows.
     pub(super) fn show_machine(&mut self, side: Side, machine: Machine<'_>) {
         let (me, Machine { durable, synced, .. }) = (self.me, machine);
+        // An appointed leader gives no vote: its first entry shows that it has taken office.
+        let has_led =
+            self.theorem == Theorem::InSyncSet && synced.log.last_mark().epoch == synced.epoch;
         for (epoch, thing) in self.epochs.clone() {
             if epoch < synced.epoch {
                 self.account.show(side, "left", &[me, thing]);
             }
-            if epoch < synced.epoch || epoch == synced.epoch && synced.vote.is_some() {
+            if epoch < synced.epoch || epoch == synced.epoch && (synced.vote.is_some() || has_led) {
                 self.account.show(side, "spent", &[me, thing]);
             }
         }
@@ -63,10 +60,26 @@ impl Things<'_> {
         self.account.show(side, "leads", &[me, epoch]);
         self.account.show(side, "won", &[me, epoch]);
         self.show_up_to(side, "logged", &[epoch], durable.log.last_mark());
+        let tip = self.entry(durable.log.last_mark());
+        self.account.show(side, "tip", &[me, tip]);
         if committed.position >= leader.epoch_start {
             let index = self.entry(committed);
             self.account.show(side, "index", &[me, index]);
         }
+        self.show_acknowledged(side, self.id, durable.epoch, leader.synced);
+        for (id, progress) in &leader.followers {
+            self.show_acknowledged(side, *id, durable.epoch, progress.matched);
+            self.show_confirmed(side, *id, durable.epoch, progress.round);
+        }
+        match self.theorem {
+            Theorem::Raft | Theorem::ReplicatedLog => self.show_reads(side, leader, epoch),
+            Theorem::InSyncSet => self.show_view(side, leader, durable.epoch),
+            Theorem::JointConsensus => {}
+        }
+    }
+
+    fn show_reads(&mut self, side: Side, leader: &Leader, epoch: Thing) {
+        let me = self.me;
         for (_, thing) in self.rounds.clone().into_iter().filter(|it| it.0 <= leader.round) {
             self.account.show(side, "begun", &[me, thing]);
             self.account.show(side, "asks", &[epoch, thing]);
@@ -74,11 +87,6 @@ impl Things<'_> {
         for read in &leader.reads {
             let (read, round) = (self.read(read.client, read.request), self.round(read.round));
             self.account.show(side, "waits", &[me, read, round]);
-        }
-        self.show_acknowledged(side, self.id, durable.epoch, leader.synced);
-        for (id, progress) in &leader.followers {
-            self.show_acknowledged(side, *id, durable.epoch, progress.matched);
-            self.show_confirmed(side, *id, durable.epoch, progress.round);
         }
     }
 
@@ -116,13 +124,18 @@ impl Things<'_> {
                 self.account.show(side, "voted", &[sender, epoch, candidate]);
             }
             Message::Confirm { epoch, round, .. } => {
-                let (epoch, round) = (self.epoch(epoch), self.round(round));
+                let epoch = self.epoch(epoch);
                 self.account.show(side, "won", &[sender, epoch]);
-                self.account.show(side, "asks", &[epoch, round]);
+                if self.theorem.has_reads() {
+                    let round = self.round(round);
+                    self.account.show(side, "asks", &[epoch, round]);
+                }
             }
             Message::Confirmed { epoch, round, .. } => {
                 self.show_confirmed(side, from, epoch, round)
             }
+            Message::Propose { version, in_sync } => self.show_admitted(side, version, in_sync),
+            Message::Announce(ref registry) => self.show_registry(side, registry),
             // These promise nothing.
             Message::Vote { granted: false, .. }
             | Message::NotAppended { .. }
@@ -130,9 +143,7 @@ impl Things<'_> {
             | Message::PreVote { .. }
             | Message::PreVoted { .. }
             | Message::TakeOver { .. }
-            | Message::Propose { .. }
-            | Message::Register { .. }
-            | Message::Announce(_) => {}
+            | Message::Register { .. } => {}
         }
     }
 

@@ -8,13 +8,14 @@ use std::fmt;
 
 use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, Log, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet,
-    RequestId, is_majority,
+    RequestId, is_majority, majority,
 };
 use holdfast_prove::refinement::{Account, Side, Thing};
 
-use super::Machine;
-use crate::proof::raft::{Quorum, Round};
-use crate::{Durable, FIRST_EPOCH, FIRST_LEADER, Message, proof};
+use super::change::JointChange;
+use super::{Machine, Theorem};
+use crate::proof::vocabulary as sort;
+use crate::{Durable, FIRST_EPOCH, FIRST_LEADER, Message, SingleLeader};
 
 /// Consecutive entries.
 pub(super) struct Chain(pub(super) Vec<LogMark>);
@@ -59,6 +60,9 @@ enum Named {
     Round(u64),
     Request(ClientId, RequestId),
     Epoch(Epoch),
+    /// By the entry that chose them.
+    Members(Option<LogMark>),
+    Version(u64),
 }
 
 impl fmt::Display for Named {
@@ -72,34 +76,83 @@ impl fmt::Display for Named {
             Self::Round(round) => write!(f, "round {round}"),
             Self::Request(client, id) => write!(f, "request {} of client {}", id.0, client.0),
             Self::Epoch(epoch) => write!(f, "epoch {}", epoch.0),
+            Self::Members(None) => write!(f, "the old members"),
+            Self::Members(Some(by)) => write!(f, "the members of {}", Self::Entry(*by)),
+            Self::Version(version) => write!(f, "version {version}"),
         }
     }
+}
+
+/// What an entry that a leader appends does to the members.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Appended {
+    Change,
+    /// It ends a joint change.
+    End,
+    Other,
 }
 
 /// The account of a step, with the things that it has named.
 pub(super) struct Things<'a> {
     pub(super) account: Account<'a>,
+    pub(super) policy: &'a SingleLeader,
+    pub(super) theorem: Theorem,
     pub(super) me: Thing,
     pub(super) id: ReplicaId,
     pub(super) entries: Vec<(LogMark, Thing)>,
     pub(super) epochs: Vec<(Epoch, Thing)>,
     pub(super) rounds: Vec<(u64, Thing)>,
-    /// The entries that the replica appends as a leader, and whether each changes the members.
-    pub(super) appended: Vec<(LogMark, bool)>,
+    versions: Vec<(u64, Thing)>,
+    /// The entries that the replica appends as a leader.
+    pub(super) appended: Vec<(LogMark, Appended)>,
+    pub(super) change: JointChange,
     /// Entries with one that precedes them.
     parents: Vec<(LogMark, LogMark)>,
 }
 
 impl<'a> Things<'a> {
-    /// The things of a step from the state `was`, with the entries that it has `heard`, to `is`.
-    pub(super) fn new(
-        mut account: Account<'a>,
-        id: ReplicaId,
+    /// The things of every step of the participant `id`.
+    pub(super) fn new(mut account: Account<'a>, policy: &'a SingleLeader, id: ReplicaId) -> Self {
+        let mut things = Self {
+            me: account.thing::<sort::Replica>(id),
+            theorem: Theorem::of(policy),
+            account,
+            policy,
+            id,
+            entries: Vec::new(),
+            epochs: Vec::new(),
+            rounds: Vec::new(),
+            versions: Vec::new(),
+            appended: Vec::new(),
+            change: JointChange::default(),
+            parents: Vec::new(),
+        };
+        let mut constants = vec![
+            ("root", things.entry(LogMark::default())),
+            ("first epoch", things.epoch(FIRST_EPOCH)),
+            ("first leader", things.replica(FIRST_LEADER)),
+        ];
+        if things.theorem == Theorem::JointConsensus {
+            constants.push(("old members", things.members(None)));
+        }
+        if let Some(registry) = policy.controller() {
+            // Guards speak of all replicas here.
+            policy.replica_ids().for_each(|id| _ = things.replica(id));
+            constants.push(("registry", things.replica(registry)));
+            constants.push(("first version", things.version(0)));
+            constants.push(("members", things.set(policy.members)));
+        }
+        constants.into_iter().for_each(|(name, thing)| things.account.constant(name, thing));
+        things
+    }
+
+    /// Names the entries of a step from the state `before`, with those that it has `heard`, to `is`.
+    pub(super) fn name_logs(
+        &mut self,
         before: Option<Machine<'_>>,
         heard: Option<&Chain>,
         is: Machine<'_>,
-    ) -> Self {
-        let me = account.thing::<proof::Replica>(id);
+    ) {
         let was = before.map(|it| it.durable);
         // Earlier steps have shown that the disk holds a prefix of the log, which may be compacted further.
         let disk = before.map(|it| {
@@ -120,20 +173,20 @@ impl<'a> Things<'a> {
             Some(entry) => entry.command.changes_members(),
             None => was.is_some_and(|was| was.members() != is.durable.snapshot.members),
         };
-        let appended = own.0[1..].iter().map(|mark| (*mark, changes(mark))).collect();
-        let (entries, epochs, rounds) = (Vec::new(), Vec::new(), Vec::new());
-        let parents = Vec::from_iter(parents.collect::<BTreeSet<_>>());
-        let mut things = Self { account, me, id, entries, epochs, rounds, appended, parents };
-        let (root, first) = (things.entry(LogMark::default()), things.epoch(FIRST_EPOCH));
-        let leader = things.replica(FIRST_LEADER);
-        things.account.constant("root", root);
-        things.account.constant("first epoch", first);
-        things.account.constant("first leader", leader);
-        for mark in chains.chain([&new]).flat_map(|it| &it.0) {
-            things.entry(*mark);
+        self.parents = Vec::from_iter(parents.collect::<BTreeSet<_>>());
+        if self.theorem == Theorem::JointConsensus {
+            self.change = JointChange::in_log(is.durable);
         }
-        things.describe_requests(was, is.durable);
-        things
+        let kind = |mark: &LogMark| match self.change.end {
+            Some(end) if end == *mark => Appended::End,
+            _ if changes(mark) => Appended::Change,
+            _ => Appended::Other,
+        };
+        self.appended = own.0[1..].iter().map(|mark| (*mark, kind(mark))).collect();
+        for mark in chains.chain([&new]).flat_map(|it| &it.0) {
+            self.entry(*mark);
+        }
+        self.describe_requests(was, is.durable);
     }
 
     /// The requests and changes in a log to which the replica appends. The snapshot stands for a request that it has answered.
@@ -143,7 +196,7 @@ impl<'a> Things<'a> {
         let mut described = Vec::new();
         for (position, entry) in was.log.iter().chain(new) {
             let thing = self.entry(LogMark { epoch: entry.epoch, position });
-            if entry.command.changes_members() {
+            if entry.command.changes_members() && self.theorem == Theorem::Raft {
                 self.account.show(Side::Before, "changes", &[thing]);
             }
             let Command::Update { client, request, .. } = entry.command else { continue };
@@ -157,12 +210,12 @@ impl<'a> Things<'a> {
             }
         }
         for (mark, thing) in self.entries.clone() {
-            if self.appended.contains(&(mark, true)) {
+            if self.appended.contains(&(mark, Appended::Change)) && self.theorem == Theorem::Raft {
                 self.account.show(Side::Before, "changes", &[thing]);
             }
             match described.iter().find(|it| it.0 == thing) {
                 Some(&(_, client, id)) => {
-                    let request = self.account.thing::<proof::Request>(Named::Request(client, id));
+                    let request = self.account.thing::<sort::Request>(Named::Request(client, id));
                     self.account.map("request", thing, request);
                 }
                 None => self.account.show(Side::Before, "blank", &[thing]),
@@ -192,11 +245,18 @@ impl<'a> Things<'a> {
         if let Some((_, known)) = self.entries.iter().find(|(known, _)| *known == mark) {
             return *known;
         }
-        let thing = self.account.thing::<proof::Entry>(Named::Entry(mark));
+        let thing = self.account.thing::<sort::Entry>(Named::Entry(mark));
         let epoch = self.epoch(mark.epoch.max(FIRST_EPOCH));
-        let none = self.account.thing::<proof::Request>("no request");
+        let none = self.account.thing::<sort::Request>("no request");
         self.account.map("epoch", thing, epoch);
         self.account.map("request", thing, none);
+        if self.theorem == Theorem::JointConsensus {
+            let members = self.members(self.change.members_at(mark).map(|(by, _)| by));
+            self.account.map("members", thing, members);
+            if self.change.is_over(mark) {
+                self.account.show(Side::Before, "is_over", &[thing]);
+            }
+        }
         self.entries.push((mark, thing));
         for at in 0..self.entries.len() {
             let known = self.entries[at];
@@ -229,35 +289,91 @@ impl<'a> Things<'a> {
     }
 
     pub(super) fn epoch(&mut self, epoch: Epoch) -> Thing {
-        let name = |account: &mut Account<'_>| account.thing::<proof::Epoch>(Named::Epoch(epoch));
+        let name = |account: &mut Account<'_>| account.thing::<sort::Epoch>(Named::Epoch(epoch));
         ordered(&mut self.account, &mut self.epochs, ("until", epoch), name)
     }
 
     pub(super) fn round(&mut self, round: u64) -> Thing {
-        let name = |account: &mut Account<'_>| account.thing::<Round>(Named::Round(round));
+        let name = |account: &mut Account<'_>| account.thing::<sort::Round>(Named::Round(round));
         ordered(&mut self.account, &mut self.rounds, ("no_later", round), name)
     }
 
     pub(super) fn replica(&mut self, id: ReplicaId) -> Thing {
-        self.account.thing::<proof::Replica>(id)
+        self.account.thing::<sort::Replica>(id)
     }
 
     pub(super) fn read(&mut self, client: ClientId, request: RequestId) -> Thing {
-        self.account.thing::<proof::Read>(Named::Request(client, request))
+        self.account.thing::<sort::Read>(Named::Request(client, request))
     }
 
-    /// The members among `replicas`, as of the last entry of `durable`.
-    pub(super) fn quorum(&mut self, replicas: ReplicaSet, durable: &Durable) -> Thing {
-        let members = durable.members();
-        let replicas: ReplicaSet = replicas.iter().filter(|id| members.contains(*id)).collect();
-        let quorum = self.account.thing::<Quorum>(Named::Quorum(replicas));
+    pub(super) fn version(&mut self, version: u64) -> Thing {
+        let name =
+            |account: &mut Account<'_>| account.thing::<sort::Version>(Named::Version(version));
+        ordered(&mut self.account, &mut self.versions, ("no_newer", version), name)
+    }
+
+    /// The members that the entry `by` has chosen, or the old ones.
+    fn members(&mut self, by: Option<LogMark>) -> Thing {
+        let members = self.account.thing::<sort::Members>(Named::Members(by));
+        if let Some(epoch) = by.map(|by| self.epoch(by.epoch)) {
+            self.account.show(Side::Before, "chosen", &[members, epoch]);
+        }
+        members
+    }
+
+    pub(super) fn set(&mut self, replicas: ReplicaSet) -> Thing {
+        let set = self.account.thing::<sort::Quorum>(Named::Quorum(replicas));
         for id in replicas.iter() {
             let replica = self.replica(id);
-            self.account.show(Side::Before, "within", &[replica, quorum]);
+            self.account.show(Side::Before, "within", &[replica, set]);
         }
-        if is_majority(replicas, members) {
-            let last = self.entry(durable.log.last_mark());
-            self.account.show(Side::Before, "majority", &[quorum, last]);
+        set
+    }
+
+    /// The set `replicas`, with the kinds of quorum that it is while the log of `durable` ends with `last`.
+    pub(super) fn quorum(
+        &mut self,
+        replicas: ReplicaSet,
+        durable: &Durable,
+        last: LogMark,
+    ) -> Thing {
+        let members = if self.theorem == Theorem::ReplicatedLog {
+            self.policy.members
+        } else {
+            durable.members()
+        };
+        let counted: ReplicaSet = replicas.iter().filter(|id| members.contains(*id)).collect();
+        let quorum =
+            self.set(if self.theorem == Theorem::JointConsensus { replicas } else { counted });
+        let mut kinds = Vec::new();
+        match self.theorem {
+            Theorem::Raft => {
+                kinds.push((is_majority(counted, members), "majority", Some(self.entry(last))))
+            }
+            Theorem::ReplicatedLog => {
+                // The axiom needs that it meets every majority; a write outlasts lost replicas only with all its copies.
+                let meets = counted.len() + majority(members.len()) > members.len();
+                kinds.push((
+                    meets && Some(counted.len()) >= self.policy.copies(),
+                    "acknowledging",
+                    None,
+                ));
+                kinds.push((is_majority(counted, members), "electing", None));
+            }
+            Theorem::JointConsensus => {
+                let new = self.change.members_at(last).map(|(by, members)| (Some(by), members));
+                for (by, members) in new.into_iter().chain([(None, self.change.old)]) {
+                    kinds.push((
+                        is_majority(replicas, members),
+                        "majority",
+                        Some(self.members(by)),
+                    ));
+                }
+            }
+            Theorem::InSyncSet => {}
+        }
+        for (_, kind, of) in kinds.into_iter().filter(|(holds, ..)| *holds) {
+            self.account.show(Side::Before, kind, &Vec::from_iter([quorum].into_iter().chain(of)));
         }
         quorum
     }

@@ -1,54 +1,98 @@
-//! The refinement mapping of [`raft`](super): which actions a step of the machine takes. The theorem says whether they are
-//! allowed.
+//! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
 //!
-//! `things` names entries and replicas, and `shown` says what states and messages mean.
+//! `things` names entries and replicas, `shown` says what states and messages mean, and `registry` does both for in-sync sets.
 
+mod change;
+mod registry;
 mod shown;
 mod things;
 
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, LogMark, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
+    ClientId, LogMark, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
 };
 use holdfast_prove::refinement::{Refinement, Side};
 
-use super::RAFT;
+use super::in_sync::IN_SYNC_SET;
+use super::joint::JOINT_CONSENSUS;
+use super::log::OWN;
+use super::raft::RAFT;
+use super::replicated_log::REPLICATED_LOG;
 use crate::{
-    Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered, Replica, Role,
-    SingleLeader,
+    AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered,
+    Replica, Role, SingleLeader,
 };
-use things::{Chain, Things};
+use things::{Appended, Chain, Things};
 
-const OWN: &[&str] =
-    &["left", "spent", "stands", "leads", "has", "synced", "index", "begun", "waits"];
+/// The theorem whose quorums are those of a configuration.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Theorem {
+    Raft,
+    ReplicatedLog,
+    JointConsensus,
+    InSyncSet,
+}
 
-static REFINEMENT: LazyLock<Result<Refinement, String>> =
-    LazyLock::new(|| Refinement::of(&RAFT, OWN));
+impl Theorem {
+    fn of(policy: &SingleLeader) -> Self {
+        if policy.controller().is_some() {
+            Self::InSyncSet
+        } else if policy.changes_jointly() {
+            Self::JointConsensus
+        } else if policy.ack == AckRule::Majority {
+            // While members stay, its actions are those of `replicated-log` with majorities.
+            Self::Raft
+        } else {
+            Self::ReplicatedLog
+        }
+    }
+
+    fn refinement(self) -> Result<&'static Refinement, String> {
+        static MADE: [OnceLock<Result<Refinement, String>>; 4] = [const { OnceLock::new() }; 4];
+        let theorem = [&RAFT, &REPLICATED_LOG, &JOINT_CONSENSUS, &IN_SYNC_SET][self as usize];
+        let made = MADE[self as usize].get_or_init(|| Refinement::of(theorem, OWN));
+        made.as_ref().map_err(Clone::clone)
+    }
+
+    const fn has_reads(self) -> bool {
+        matches!(self, Self::Raft | Self::ReplicatedLog)
+    }
+}
 
 impl SingleLeader {
-    /// Whether the theorem allows `step`.
-    pub(crate) fn raft_allows(step: &Handled<'_, Self>) -> Result<(), String> {
+    /// Whether the theorem about this configuration allows `step`.
+    pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
         // A replica that is lost for good takes no more steps.
         if step.after.is_gone {
             return Ok(());
         }
-        let account = REFINEMENT.as_ref()?.account(step.is_told);
-        let (was, is) = (Machine::of(step.before), Machine::of(step.after));
-        let is = is.ok_or("its disk has lost what was synced")?;
+        let account = Theorem::of(step.protocol).refinement()?.account(step.is_told);
         let message = match step.input {
             Some(Input::Message { from, message }) if *from != step.me => Some((*from, message)),
             Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => None,
         };
-        let heard = message.and_then(|(_, message)| Chain::in_message(message));
-        let mut things = Things::new(account, step.me, was, heard.as_ref(), is);
-        was.into_iter().chain([is]).for_each(|machine| things.name(machine));
-        match was {
-            Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
-            None => things.account.take("start", &[]),
-        }
+        let mut things = Things::new(account, step.protocol, step.me);
+        let machines = if step.protocol.controller() == Some(step.me) {
+            registry::take(step, &mut things)?;
+            None
+        } else {
+            let (was, is) = (Machine::of(step.before), Machine::of(step.after));
+            let is = is.ok_or("its disk has lost what was synced")?;
+            if is.counts_beyond_its_log() {
+                return Err("it takes for acknowledged or committed what its log lacks".to_owned());
+            }
+            let heard = message.and_then(|(_, message)| Chain::in_message(message));
+            things.name_logs(was, heard.as_ref(), is);
+            was.into_iter().chain([is]).for_each(|machine| things.name(machine));
+            match was {
+                Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
+                None => things.account.take("start", &[]),
+            }
+            Some((was, is))
+        };
         // Messages come first: they name things that states speak of.
         if let Some((from, message)) = message {
             things.show_message(Side::Before, (from, step.me), message);
@@ -56,8 +100,10 @@ impl SingleLeader {
         for (to, message) in step.sent {
             things.show_message(Side::After, (step.me, *to), message);
         }
-        was.into_iter().for_each(|was| things.show_machine(Side::Before, was));
-        things.show_machine(Side::After, is);
+        if let Some((was, is)) = machines {
+            was.into_iter().for_each(|was| things.show_machine(Side::Before, was));
+            things.show_machine(Side::After, is);
+        }
         things.account.judge(things.me)
     }
 }
@@ -98,6 +144,14 @@ impl<'a> Machine<'a> {
         }
     }
 
+    /// Such a position names no entry, so no fact could claim it. It would pass for known once the log has grown.
+    fn counts_beyond_its_log(self) -> bool {
+        let followers =
+            self.leader().into_iter().flat_map(|it| it.followers.values().map(|it| it.matched));
+        let own = [self.replica.map(|it| it.commit_position), self.leader().map(|it| it.synced)];
+        followers.chain(own.into_iter().flatten()).any(|it| it > self.durable.log.last_position())
+    }
+
     /// The entry at its commit index.
     fn committed(self) -> Option<LogMark> {
         things::mark_at(self.durable, self.replica?.commit_position)
@@ -117,17 +171,22 @@ struct Step<'a, 'b> {
 
 impl Step<'_, '_> {
     fn take(&mut self) {
-        let leads = self.election();
-        if leads {
-            self.append();
+        let leads = if self.things.theorem == Theorem::InSyncSet {
+            self.appointment()
         } else {
-            self.receive();
-        }
+            self.election()
+        };
+        let index = if leads { self.append() } else { self.receive() };
         self.disk();
-        self.confirm();
         if leads {
-            self.commit();
-            self.read();
+            self.commit(index);
+            self.propose();
+        }
+        if self.things.theorem.has_reads() {
+            self.confirm();
+            if leads {
+                self.read();
+            }
         }
         self.reply();
         if self.is.leader().is_none() && self.is.votes().is_none() {
@@ -137,6 +196,31 @@ impl Step<'_, '_> {
 
     /// Returns whether the replica leads during this step.
     fn election(&mut self) -> bool {
+        let votes = self.vote();
+        if self.keeps_leading() || self.is.leader().is_none() {
+            return self.keeps_leading();
+        }
+        let (was, things) = (self.was.durable, &mut *self.things);
+        let (epoch, last) =
+            (things.epoch(self.is.durable.epoch), things.entry(was.log.last_mark()));
+        let voter = self.message.filter(|(_, it)| matches!(it, Message::Vote { .. }));
+        let votes = voter.iter().fold(votes.unwrap_or_default(), |all, (from, _)| all.with(*from));
+        let quorum = things.quorum(votes, was, was.log.last_mark());
+        if things.theorem == Theorem::Raft {
+            things.take("count", &[epoch, quorum, last]);
+        }
+        things.take("win", &[epoch, quorum, last]);
+        things.take("lead", &[epoch, last]);
+        true
+    }
+
+    /// Whether it led before, and stays in that epoch.
+    fn keeps_leading(&self) -> bool {
+        self.was.leader().is_some() && self.was.durable.epoch == self.is.durable.epoch
+    }
+
+    /// Changes of the epoch and the vote. Returns the votes that it had as a candidate.
+    fn vote(&mut self) -> Option<ReplicaSet> {
         let (was, is, things) = (self.was.durable, self.is.durable, &mut *self.things);
         let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_mark()));
         let joins = is.epoch > was.epoch;
@@ -157,41 +241,62 @@ impl Step<'_, '_> {
             (None, _) if joins => things.take("join", &[epoch]),
             (None, _) => {}
         }
-        let led = self.was.leader().is_some() && !joins;
-        if led || self.is.leader().is_none() {
-            return led;
-        }
-        let voter = self.message.filter(|(_, it)| matches!(it, Message::Vote { .. }));
-        let votes = voter.iter().fold(votes.unwrap_or_default(), |all, (from, _)| all.with(*from));
-        let quorum = things.quorum(votes, was);
-        things.take("count", &[epoch, quorum, last]);
-        things.take("win", &[epoch, quorum, last]);
-        things.take("lead", &[epoch, last]);
-        true
+        votes
     }
 
-    fn append(&mut self) {
-        let things = &mut *self.things;
-        let (epoch, mut last) =
-            (things.epoch(self.is.durable.epoch), self.was.durable.log.last_mark());
-        for (mark, changes) in things.appended.clone() {
+    /// Returns the commit index afterwards: a joint change ends after a commit.
+    fn append(&mut self) -> Option<LogMark> {
+        let epoch = self.things.epoch(self.is.durable.epoch);
+        let (mut last, mut index) = (self.was.durable.log.last_mark(), self.was.committed());
+        for (mark, kind) in self.things.appended.clone() {
+            if kind == Appended::End {
+                index = self.commit_before_the_end(last, index).or(index);
+            }
+            let things = &mut *self.things;
             let (old, new) = (things.entry(last), things.entry(mark));
-            if changes {
-                let index = things.entry(self.was.committed().unwrap_or_default());
-                things.take("change", &[epoch, old, new, index]);
-            } else {
-                things.take("append", &[epoch, old, new]);
+            let committed = things.entry(index.unwrap_or_default());
+            match (kind, things.theorem) {
+                (Appended::Change, Theorem::Raft) => {
+                    things.take("change", &[epoch, old, new, committed])
+                }
+                (Appended::Change, Theorem::JointConsensus) => {
+                    things.take("change", &[epoch, old, new])
+                }
+                (Appended::End, _) => things.take("end", &[epoch, old, new, committed]),
+                (Appended::Change | Appended::Other, _) => {
+                    things.take("append", &[epoch, old, new])
+                }
             }
             last = mark;
         }
+        index
     }
 
-    fn receive(&mut self) {
+    /// Commits the latest entry beyond `index` that old and new members hold, while the log ends with `last`.
+    fn commit_before_the_end(&mut self, last: LogMark, index: Option<LogMark>) -> Option<LogMark> {
+        let is = self.is.durable;
+        let reached =
+            self.is.committed().map_or(last.position, |it| it.position.min(last.position));
+        let beyond = (index.map_or(0, |it| it.position.0) + 1..=reached.0).map(LogPosition);
+        let is_held = |at: &LogPosition| self.things.change.decides(self.holders(*at), last);
+        let mark = things::mark_at(is, beyond.rev().find(is_held)?)?;
+        let (epoch, entry) = (self.things.epoch(is.epoch), self.things.entry(mark));
+        if self.holders(mark.position).contains(self.step.me) {
+            self.things.take("sync", &[entry]);
+            self.things.take("acknowledge", &[epoch, entry, entry]);
+        }
+        self.commit_up_to(mark, last);
+        Some(mark)
+    }
+
+    /// A follower has no commit index.
+    fn receive(&mut self) -> Option<LogMark> {
         let last = self.is.durable.log.last_mark();
         if !self.things.precedes(last, self.was.durable.log.last_mark()) {
             let (epoch, last) = (self.things.epoch(self.is.durable.epoch), self.things.entry(last));
             self.things.take("receive", &[epoch, last]);
         }
+        None
     }
 
     /// Syncs, losses, and the acknowledgements of followers and of the leader's own disk.
@@ -203,9 +308,11 @@ impl Step<'_, '_> {
         if self.is.replica.is_none() && is == self.is.synced {
             things.take("lose", &[]);
         }
-        let own = shown::own_acknowledgement(self.is);
-        let own = own.or_else(|| self.was.leader().and(Some(self.is.synced.log.last_mark())));
-        let own = own.filter(|it| it.epoch == is.epoch);
+        let counted = self.is.leader().map_or(LogPosition::ZERO, |it| it.synced);
+        let own = things::mark_at(is, counted.max(self.is.synced.log.last_position()));
+        let has_led = self.was.leader().or(self.is.leader()).is_some();
+        let own = own.or(Some(self.is.synced.log.last_mark()));
+        let own = own.filter(|it| has_led && it.epoch == is.epoch);
         if let Some(own) = own.map(|mark| things.entry(mark)) {
             things.take("acknowledge", &[epoch, own, own]);
         }
@@ -229,30 +336,36 @@ impl Step<'_, '_> {
         }
     }
 
-    fn commit(&mut self) {
-        let advances =
-            |it: &LogMark| self.was.committed().is_none_or(|was| was.position < it.position);
-        let Some(mark) = self.is.committed().filter(advances) else { return };
-        let is = self.is.durable;
-        let acknowledges = |from| match self.message {
-            Some((sender, Message::Appended { position, .. })) => {
-                sender == from && *position >= mark.position
-            }
-            _ => false,
-        };
-        let has_matched = |id| self.was.leader().is_some_and(|it| it.matched(id) >= mark.position);
+    fn commit(&mut self, index: Option<LogMark>) {
+        let advances = |it: &LogMark| index.is_none_or(|index| index.position < it.position);
+        // A leader that crashes within the step shows only by its snapshot what it has committed.
+        let (is, base) = (self.is.durable, self.is.durable.log.base());
+        let first = self.was.leader().filter(|_| advances(&base)).map(|it| it.epoch_start);
+        let compacted = first.and_then(|first| things::mark_at(is, first.max(base.position)));
+        if let Some(mark) = self.is.committed().or(compacted).filter(advances) {
+            self.commit_up_to(mark, self.is.durable.log.last_mark());
+        }
+    }
+
+    fn commit_up_to(&mut self, mark: LogMark, last: LogMark) {
+        let (is, holders) = (self.is.durable, self.holders(mark.position));
+        let things = &mut *self.things;
+        let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is, last));
+        let (entry, last) = (things.entry(mark), things.entry(last));
+        things.take("commit", &[epoch, entry, quorum, last]);
+    }
+
+    /// The replicas that hold the log up to `position`, as far as the leader has heard.
+    fn holders(&self, position: LogPosition) -> ReplicaSet {
         let holds = |id: &ReplicaId| {
             if *id == self.step.me {
-                self.is.synced.log.last_position() >= mark.position
-            } else {
-                has_matched(*id) || acknowledges(*id)
+                return self.is.synced.log.last_position() >= position;
             }
+            let acknowledges = matches!(self.message, Some((from, Message::Appended { position: reached, .. }))
+                if from == *id && *reached >= position);
+            acknowledges || self.was.leader().is_some_and(|it| it.matched(*id) >= position)
         };
-        let holders = is.members().iter().filter(holds).collect();
-        let things = &mut *self.things;
-        let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is));
-        let (entry, last) = (things.entry(mark), things.entry(is.log.last_mark()));
-        things.take("commit", &[epoch, entry, quorum, last]);
+        self.step.protocol.replica_ids().filter(holds).collect()
     }
 
     fn read(&mut self) {
@@ -312,7 +425,9 @@ impl Step<'_, '_> {
             let is_asked = matches!(self.step.input, Some(Input::Request { from, request })
                 if (from, request.id) == (client, reply.request) && !request.operation.is_update());
             if is_asked || was.is_some_and(|it| it.reads.iter().any(is_it)) {
-                self.return_read(*client, reply);
+                if self.things.theorem.has_reads() {
+                    self.return_read(*client, reply);
+                }
             } else {
                 let entry = self.things.entry_of(self.is.durable, *client, reply.request);
                 self.things.take("answer", &[entry]);
@@ -332,7 +447,8 @@ impl Step<'_, '_> {
         let confirming = is.members().iter().filter(confirms).collect();
         let things = &mut *self.things;
         let (epoch, read) = (things.epoch(is.epoch), things.read(client, reply.request));
-        let (quorum, last) = (things.quorum(confirming, is), things.entry(is.log.last_mark()));
+        let (quorum, last) =
+            (things.quorum(confirming, is, is.log.last_mark()), things.entry(is.log.last_mark()));
         let store = things.entry_at(is, reply.token.0);
         things.take("return", &[epoch, read, store, quorum, last]);
     }

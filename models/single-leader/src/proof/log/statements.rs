@@ -1,19 +1,22 @@
-//! The statements that every step keeps.
+//! The statements that the theorems share. None speaks of quorums.
 
 use holdfast_prove::prelude::*;
 
-use super::{
-    Entry, Raft, before, blank, changes, contested, epoch, examined, majority, no_later,
-    on_one_path, precedes, request, root, until, within,
-};
+use super::Logs;
+use crate::proof::vocabulary::*;
 
-pub(super) fn all(s: &Raft) -> Statements {
-    let parts = [promises, about_votes, about_logs, about_commits, about_losses, about_reads];
-    parts.into_iter().flat_map(|part| part(s)).collect()
+/// Why the promises hold, however leaders are chosen.
+pub(in crate::proof) fn about_replication(s: &Logs) -> Statements {
+    [about_epochs(s), about_logs(s), about_commits(s), about_losses(s)].concat()
+}
+
+/// Why they hold where replicas vote.
+pub(in crate::proof) fn about_elections(s: &Logs) -> Statements {
+    [about_votes(s), about_candidates(s)].concat()
 }
 
 /// What clients rely on.
-fn promises(s: &Raft) -> Statements {
+pub(in crate::proof) fn promises(s: &Logs) -> Statements {
     vec![
         (
             "an acknowledged write is in the log of the latest leader",
@@ -22,16 +25,19 @@ fn promises(s: &Raft) -> Statements {
                 implies(s.acknowledged(e) & s.leads(n, t), s.has(n, e) | is_deposed)
             }),
         ),
-        ("a read returns what was committed before it arrived", forall(|r| !s.stale(r))),
         (
             "clients are told only what is committed",
-            forall(|(r, e)| {
-                implies(s.acknowledged(e), s.decided(e)) & implies(s.returned(r, e), s.committed(e))
-            }),
+            forall(|e| implies(s.acknowledged(e), s.decided(e))),
         ),
         (
             "committed entries are in one log",
             forall(|(e, f)| implies(s.committed(e) & s.committed(f), on_one_path(e, f))),
+        ),
+        (
+            "later leaders have every committed entry",
+            forall(|(n, t, e)| {
+                implies(s.leads(n, t) & s.committed(e) & before(epoch(e), t), s.has(n, e))
+            }),
         ),
         (
             "an epoch has one leader",
@@ -47,7 +53,7 @@ fn promises(s: &Raft) -> Statements {
     ]
 }
 
-fn about_votes(s: &Raft) -> Statements {
+fn about_votes(s: &Logs) -> Statements {
     vec![
         (
             "a replica votes once in an epoch, or again for the winner",
@@ -59,13 +65,6 @@ fn about_votes(s: &Raft) -> Statements {
         (
             "votes are counted, and go to candidates",
             forall(|(n, t, m)| implies(s.voted(n, t, m), s.spent(n, t) & s.spent(m, t))),
-        ),
-        (
-            "a voter has left older epochs",
-            forall(|(n, t, u)| {
-                implies(s.spent(n, t) & before(u, t), s.left(n, u))
-                    & implies(s.left(n, t), s.spent(n, t))
-            }),
         ),
         (
             "a candidate asks with one log",
@@ -83,9 +82,7 @@ fn about_votes(s: &Raft) -> Statements {
         ),
         (
             "a winner has done nothing as a leader while it is a candidate",
-            forall(|(n, t, e, k)| {
-                implies(s.stands(n, t) & s.won(n, t), !s.logged(t, e) & !s.asks(t, k))
-            }),
+            forall(|(n, t, e)| implies(s.stands(n, t) & s.won(n, t), !s.logged(t, e))),
         ),
         (
             "a candidate keeps its log, which is older than its epoch",
@@ -94,27 +91,55 @@ fn about_votes(s: &Raft) -> Statements {
                 implies(s.stands(n, t) & s.asked(n, t, e), ends & before(epoch(e), t))
             }),
         ),
+        ("a winner has voted", forall(|(n, t)| implies(s.won(n, t), s.spent(n, t)))),
+    ]
+}
+
+fn about_candidates(s: &Logs) -> Statements {
+    vec![
         (
-            "a leader has won, and is in its epoch",
-            forall(|(n, t)| implies(s.leads(n, t), s.won(n, t) & !s.left(n, t))),
+            "a winner had older entries, or they are dead",
+            forall(|(n, t, f, e)| {
+                let is_first = s.began(t, f) | (s.won(n, t) & s.asked(n, t, f));
+                implies(is_first & before(epoch(e), t), precedes(e, f) | s.dead(e))
+            }),
         ),
         (
-            "a winner is elected, and has voted",
-            forall(|(n, t)| implies(s.won(n, t), s.elected(t) & s.spent(n, t))),
+            "a winner had no entry of its own epoch",
+            forall(|(t, e)| implies(s.began(t, e), before(epoch(e), t) | e.is(root()))),
         ),
         (
-            "a majority of its members voted for the winner",
-            forall(|t| {
-                let voted = |n, m| s.spent(n, t) & implies(s.voted(n, t, m), s.won(m, t));
-                let all = |q| forall(|(n, m)| implies(within(n, q), voted(n, m)));
-                let elects = exists(|(e, q)| s.began(t, e) & majority(q, e) & all(q));
-                implies(contested(t) & s.elected(t), elects)
+            "a candidate has what its voters acknowledged, or it is dead",
+            forall(|(n, t, m, f, e)| {
+                let voted = s.voted(n, t, m) & s.asked(m, t, f);
+                let older = s.acked(n, e) & before(epoch(e), t);
+                implies(voted & older, precedes(e, f) | s.dead(e))
             }),
         ),
     ]
 }
 
-fn about_logs(s: &Raft) -> Statements {
+fn about_epochs(s: &Logs) -> Statements {
+    vec![
+        (
+            "a voter has left older epochs",
+            forall(|(n, t, u)| {
+                implies(s.spent(n, t) & before(u, t), s.left(n, u))
+                    & implies(s.left(n, t), s.spent(n, t))
+            }),
+        ),
+        (
+            "a leader has won, and is in its epoch",
+            forall(|(n, t)| implies(s.leads(n, t), s.won(n, t) & !s.left(n, t))),
+        ),
+        (
+            "an epoch is known to have its winner",
+            forall(|(n, t)| implies(s.won(n, t), s.elected(t))),
+        ),
+    ]
+}
+
+fn about_logs(s: &Logs) -> Statements {
     vec![
         ("every disk has the root", s.created(root()) & forall(|n| s.synced(n, root()))),
         (
@@ -164,22 +189,8 @@ fn about_logs(s: &Raft) -> Statements {
     ]
 }
 
-fn about_commits(s: &Raft) -> Statements {
+fn about_commits(s: &Logs) -> Statements {
     vec![
-        (
-            "a majority of its leader's members acknowledged a committed entry",
-            forall(|e| {
-                let acked = |q| forall(|n| implies(within(n, q), s.acked(n, e)));
-                let is_backed = |last| {
-                    forall(|(f, c)| implies(s.backs(f, c) & precedes(c, last), !precedes(e, f)))
-                };
-                let commits = exists(|(last, q)| {
-                    let is_own = s.created(last) & precedes(e, last) & epoch(last).is(epoch(e));
-                    is_own & is_backed(last) & majority(q, last) & acked(q)
-                });
-                implies(examined(e) & s.committed(e), commits)
-            }),
-        ),
         (
             "a committed entry was appended, and is not dead",
             forall(|e| implies(s.committed(e), s.created(e) & !s.dead(e))),
@@ -202,23 +213,11 @@ fn about_commits(s: &Raft) -> Statements {
                 implies(s.committed(e) & s.leads(n, epoch(e)), exists(|f| s.index(n, f)))
             }),
         ),
-        (
-            "every change follows a commit",
-            forall(|c| implies(s.created(c) & changes(c), exists(|e| s.backs(e, c)))),
-        ),
-        (
-            "that commit is of the same leader, and covers all earlier changes",
-            forall(|(e, c, f)| {
-                let covers = implies(changes(f) & precedes(f, c), f.is(c) | precedes(f, e));
-                let is_before = precedes(e, c) & !e.is(c) & epoch(e).is(epoch(c));
-                implies(s.backs(e, c), s.committed(e) & s.created(c) & is_before & covers)
-            }),
-        ),
     ]
 }
 
 /// Why nothing is lost: each later leader has an entry, or it can never be committed.
-fn about_losses(s: &Raft) -> Statements {
+fn about_losses(s: &Logs) -> Statements {
     vec![
         (
             "a leader has older entries, or they are dead",
@@ -239,50 +238,28 @@ fn about_losses(s: &Raft) -> Statements {
             }),
         ),
         (
-            "a winner had older entries, or they are dead",
-            forall(|(n, t, f, e)| {
-                let is_first = s.began(t, f) | (s.won(n, t) & s.asked(n, t, f));
-                implies(is_first & before(epoch(e), t), precedes(e, f) | s.dead(e))
-            }),
-        ),
-        (
-            "a winner had no entry of its own epoch",
-            forall(|(t, e)| implies(s.began(t, e), before(epoch(e), t) | e.is(root()))),
-        ),
-        (
-            "a candidate has what its voters acknowledged, or it is dead",
-            forall(|(n, t, m, f, e)| {
-                let voted = s.voted(n, t, m) & s.asked(m, t, f);
-                let older = s.acked(n, e) & before(epoch(e), t);
-                implies(voted & older, precedes(e, f) | s.dead(e))
-            }),
-        ),
-        (
             "a replica has synced what it acknowledged in its epoch, or it is dead",
             forall(|(n, e, t)| {
                 let joined = implies(before(t, epoch(e)), s.left(n, t));
                 implies(s.acked(n, e), s.created(e) & joined & (s.synced(n, e) | s.dead(e)))
             }),
         ),
+    ]
+}
+
+/// What readers rely on.
+pub(in crate::proof) fn about_results(s: &Logs) -> Statements {
+    vec![
+        ("a read returns what was committed before it arrived", forall(|r| !s.stale(r))),
         (
-            "a majority left the epoch of a dead entry without acknowledging it",
-            forall(|e| {
-                let left =
-                    |q| forall(|n| implies(within(n, q), s.left(n, epoch(e)) & !s.acked(n, e)));
-                let is_complete = |last| {
-                    forall(|f| implies(until(epoch(f), epoch(e)), precedes(f, last) | s.dead(f)))
-                };
-                let elects = exists(|(last, q)| {
-                    let lacks = s.created(last) & until(epoch(last), epoch(e)) & !precedes(e, last);
-                    lacks & is_complete(last) & majority(q, last) & left(q)
-                });
-                implies(examined(e) & s.dead(e), elects)
-            }),
+            "a read returns only what is committed",
+            forall(|(r, e)| implies(s.returned(r, e), s.committed(e))),
         ),
     ]
 }
 
-fn about_reads(s: &Raft) -> Statements {
+/// Why they may, but for the quorums.
+pub(in crate::proof) fn about_reads(s: &Logs) -> Statements {
     vec![
         (
             "a read that waits expects what is committed",
@@ -299,27 +276,16 @@ fn about_reads(s: &Raft) -> Statements {
             }),
         ),
         (
+            "a winner has asked nothing while it is a candidate",
+            forall(|(n, t, k)| implies(s.stands(n, t) & s.won(n, t), !s.asks(t, k))),
+        ),
+        (
             "rounds are asked in order",
             forall(|(t, j, k)| implies(s.asks(t, k) & no_later(j, k), s.asks(t, j))),
         ),
         (
             "reads wait at leaders",
             forall(|(n, r, k)| implies(s.waits(n, r, k), exists(|t| s.leads(n, t)))),
-        ),
-        (
-            "no majority confirms a leader after a later one has committed",
-            forall(|(n, t, r, k, e)| {
-                let left =
-                    |q| forall(|m| implies(within(m, q), s.left(m, t) & !s.confirmed(m, t, k)));
-                let is_near =
-                    |last| forall(|c| implies(changes(c) & precedes(c, last), until(epoch(c), t)));
-                let refuses = exists(|(last, q)| {
-                    let is_later = s.created(last) & before(t, epoch(last));
-                    is_later & is_near(last) & majority(q, last) & left(q)
-                });
-                let waits = s.leads(n, t) & s.waits(n, r, k) & s.expects(n, r, e);
-                implies(waits & before(t, epoch(e)), refuses)
-            }),
         ),
     ]
 }

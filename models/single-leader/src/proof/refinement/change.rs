@@ -1,0 +1,50 @@
+//! The last joint change in a log. The theorem is about one change, so a later one is judged as if it was the first.
+
+use holdfast_contract::vocabulary::{Command, LogMark, ReplicaSet, is_majority};
+
+use crate::Durable;
+
+#[derive(Default)]
+pub(super) struct JointChange {
+    /// The members before it.
+    pub(super) old: ReplicaSet,
+    /// Its entries that choose members, with these.
+    chosen: Vec<(LogMark, ReplicaSet)>,
+    pub(super) end: Option<LogMark>,
+}
+
+impl JointChange {
+    pub(super) fn in_log(durable: &Durable) -> Self {
+        let (mut members, mut epoch) = (durable.snapshot.members, durable.log.base().epoch);
+        let mut change = Self { old: members, ..Self::default() };
+        for (position, entry) in durable.log.iter() {
+            let mark = LogMark { epoch: entry.epoch, position };
+            if entry.command.changes_members() {
+                if change.end.is_some() {
+                    change = Self { old: members, ..Self::default() };
+                }
+                members = entry.command.members_after(members);
+                change.chosen.push((mark, members));
+            } else if entry.command == Command::NewEpoch && entry.epoch == epoch {
+                change.end.get_or_insert(mark);
+            }
+            epoch = entry.epoch;
+        }
+        change
+    }
+
+    /// The entry that chose the members as of `entry`, and these; `None` for the old ones.
+    pub(super) fn members_at(&self, entry: LogMark) -> Option<(LogMark, ReplicaSet)> {
+        self.chosen.iter().copied().rfind(|(by, _)| by.position <= entry.position)
+    }
+
+    pub(super) fn is_over(&self, entry: LogMark) -> bool {
+        self.end.is_some_and(|end| end.position <= entry.position)
+    }
+
+    /// Whether `replicas` have a majority of the old members, and of those as of `entry`.
+    pub(super) fn decides(&self, replicas: ReplicaSet, entry: LogMark) -> bool {
+        let new = self.members_at(entry).map(|(_, members)| members);
+        new.into_iter().chain([self.old]).all(|members| is_majority(replicas, members))
+    }
+}
