@@ -252,3 +252,12 @@ fn a_leader_that_has_left_does_not_refer_clients_to_itself() {
     bench.receive(2, appended(1, 1));
     assert_eq!(bench.write(2).reply, [refused(2, Refusal::NotLeader { leader: None })]);
 }
+
+#[test]
+fn a_replica_that_does_not_exist_is_not_removed() {
+    for replica in [3, u8::MAX] {
+        let reply =
+            Bench::start(MAJORITY, 0).ask(1, 1, Operation::RemoveReplica(ReplicaId(replica))).reply;
+        assert_eq!(reply, [refused(1, Refusal::ChangeImpossible)]);
+    }
+}

@@ -97,7 +97,10 @@ impl Leading<'_> {
                 Operation::RemoveReplica(removed) => {
                     let has_successor =
                         *removed != self.me || self.policy.election != Election::Never;
-                    has_successor && is_enough(members.without(*removed))
+                    // Candidates would ask any other one for its vote.
+                    let exists =
+                        ReplicaSet::first(self.policy.replicas).union(members).contains(*removed);
+                    exists && has_successor && is_enough(members.without(*removed))
                 }
                 Operation::Read { .. }
                 | Operation::Write { .. }
