@@ -10,13 +10,15 @@ use crate::support::binary::check;
 use crate::support::sample::some;
 
 /// Configurations that some theorem covers.
-const COVERED: [&str; 6] = [
+const COVERED: [&str; 8] = [
     "single-leader",
     "single-leader replicas=2 ack=async",
     "single-leader ack=in-sync=2 election=appointed eviction=registered",
     "leaderless",
     "leaderless w=1 r=3",
     "leaderless w=3 r=1",
+    "leaderless write-back=unless-unanimous anti-entropy=ranges",
+    "leaderless replicas=4 n=3 fallback=keeps-hints",
 ];
 
 const FAULTS: [&str; 19] = [

@@ -38,7 +38,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
-//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
 //! | `scenarios/` | the table of scenarios with their verdicts |
 
 mod config;

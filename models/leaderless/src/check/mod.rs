@@ -4,5 +4,4 @@ pub mod properties;
 pub mod promises;
 pub mod witnesses;
 pub(crate) mod predicates;
-pub(crate) mod refinement;
 pub(crate) mod narrate;

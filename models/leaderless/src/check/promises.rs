@@ -75,6 +75,11 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         |policy, _| policy.safeguards == Safeguards::ALL,
     ),
     Promise::new(
+        &[STEPS_ARE_PROVED],
+        "with the settings of the theorems, where no disk forgets and no client names its own quorum",
+        |policy, under| policy.steps_as_proved(under.clients) && under.disks_remember(),
+    ),
+    Promise::new(
         &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
         "where messages are repeated until they arrive, and nothing else goes wrong",
         |policy, under| policy.remembers(under) && under.only_delays(),
@@ -82,7 +87,6 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     .in_the_table(),
     Promise::new(
         &[
-            STEPS_ARE_PROVED,
             HOMES_CONVERGE,
             ROWS_ARE_OF_ONE_WRITER,
             SIBLINGS_ARE_CONCURRENT,

@@ -6,7 +6,6 @@ use super::predicates::{
     is_well_formed, known_homes, may_be_forgotten, outlives, owed, owners, registers,
     replicas_that_know, settled, writer,
 };
-pub use super::refinement::STEPS_ARE_PROVED;
 use crate::machine::agreement::rank;
 use crate::{Leaderless, Register};
 use holdfast_cluster::judging::{durable_of, durables};
@@ -15,6 +14,12 @@ use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
 common_properties! { for Leaderless; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
+
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem for its way of reading.
+pub const STEPS_ARE_PROVED: Property<Leaderless> = Property {
+    name: "steps-are-proved",
+    ..Property::refinement(|view| view.every_step(Leaderless::theorem_allows))
+};
 
 properties! { for Leaderless;
 

@@ -29,7 +29,7 @@ const INVARIANTS: &[Property<Leaderless>] = &[
     SETTLED_CHANGES_ARE_HANDED_OVER,
 ];
 
-/// Properties of handlers, in every configuration. The table judges them; questions leave them out.
+/// Properties of handlers, in every configuration. Questions leave them out.
 const ABOUT_HANDLERS: &[Property<Leaderless>] = &[STEPS_ARE_PROVED];
 
 /// Properties that must hold while homes change.

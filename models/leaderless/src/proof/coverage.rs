@@ -1,12 +1,15 @@
 //! Which configurations the theorems are about, and which properties follow from them.
 
-use holdfast_cluster::{Ask, Client, Environment, NetworkKind, Step};
+use holdfast_cluster::{Ask, Client, Environment, NetworkKind, Session, Step};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
-use crate::check::properties::{NO_ACKNOWLEDGED_UPDATE_IS_LOST, READ_QUORUMS_MEET_WRITE_QUORUMS};
+use crate::check::properties::{
+    ACKNOWLEDGED_UPDATES_ARE_STORED, ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
+    EQUAL_VERSIONS_ARE_EQUAL, NO_ACKNOWLEDGED_UPDATE_IS_LOST, READ_QUORUMS_MEET_WRITE_QUORUMS,
+};
 use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
-use crate::{Leaderless, Versions, WriteBack};
+use crate::{Fallback, Leaderless, WriteBack};
 
 impl Leaderless {
     /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
@@ -17,16 +20,28 @@ impl Leaderless {
         environment: &Environment,
         clients: &[Client],
     ) -> Option<&'static Theorem> {
-        if !self.stores_as_proved() || !disks_remember(environment) || !happens_once(environment) {
+        let is_covered = self.steps_as_proved(clients)
+            && self.write_quorum + self.read_quorum > self.copies
+            && disks_remember(environment)
+            && happens_once(environment);
+        if !is_covered {
             return None;
         }
         // The theorem is about what disks have held. Those of replicas that are lost for good are gone.
         let lost = environment.faults.permanent_crashes;
-        if property == READ_QUORUMS_MEET_WRITE_QUORUMS.name {
+        let about_disks = [
+            READ_QUORUMS_MEET_WRITE_QUORUMS,
+            ACKNOWLEDGED_UPDATES_ARE_STORED,
+            ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
+        ];
+        if about_disks.iter().any(|it| it.name == property) {
             return (lost == 0).then_some(&QUORUM_READS);
         }
         if property == NO_ACKNOWLEDGED_UPDATE_IS_LOST.name {
             return (lost < self.write_quorum).then_some(&QUORUM_READS);
+        }
+        if property == EQUAL_VERSIONS_ARE_EQUAL.name {
+            return Some(&QUORUM_READS);
         }
         let is_plain = only_reads_and_writes(clients);
         let follows_from = |strongest: Guarantee| {
@@ -37,7 +52,7 @@ impl Leaderless {
             let mut weaker = Guarantee::ALL.iter().filter(is_meant);
             is_plain && weaker.any(|weaker| weaker.name() == property)
         };
-        if self.write_back == WriteBack::WriteQuorum && follows_from(Guarantee::Linearizable) {
+        if self.completes_reads() && follows_from(Guarantee::Linearizable) {
             Some(&QUORUM_REGISTER)
         } else if follows_from(Guarantee::Regular) {
             Some(&QUORUM_READS)
@@ -46,20 +61,33 @@ impl Leaderless {
         }
     }
 
-    /// Whether w + r > n, and versions, storing and answering are those of the theorems.
-    fn stores_as_proved(&self) -> bool {
+    /// Whether versions, storing and answering are those of the theorems. Hints, read repair and anti-entropy only store
+    /// what was issued, and timeouts only give up.
+    pub(crate) fn steps_as_proved(&self, clients: &[Client]) -> bool {
         let usual = Self {
             copies: self.copies,
             write_quorum: self.write_quorum,
             read_quorum: self.read_quorum,
             write_back: self.write_back,
-            // For anti-entropy alone, which is off.
+            fallback: self.fallback,
+            hints: self.hints,
+            anti_entropy: self.anti_entropy,
             batch: self.batch,
+            patience: self.patience,
             ..Self::majority(self.replicas)
         };
         *self == usual
-            && self.versions == Versions::Query
-            && self.write_quorum + self.read_quorum > self.copies
+            && matches!(self.fallback, Fallback::Nobody | Fallback::KeepsHints)
+            && clients.iter().all(|client| !matches!(client.session, Session::ReadQuorum(_)))
+    }
+
+    /// Whether a write quorum holds what a read returns. Answers that agree show that only if they are w.
+    pub(super) const fn completes_reads(&self) -> bool {
+        match self.write_back {
+            WriteBack::WriteQuorum => true,
+            WriteBack::UnlessUnanimous => self.read_quorum >= self.write_quorum,
+            WriteBack::Nobody | WriteBack::Asynchronous | WriteBack::Contacted => false,
+        }
     }
 }
 

@@ -16,6 +16,7 @@ mod jumps;
 mod membership;
 mod partial_writes;
 mod quorums;
+mod refinement;
 mod restarts;
 mod siblings;
 mod write_back;
@@ -51,6 +52,7 @@ pub static SECTIONS: &[Section<Leaderless>] = &[
     ballots::SECTION,
     membership::SECTION,
     availability::SECTION,
+    refinement::SECTION,
 ];
 
 /// Known facts about leaderless replication that no scenario decides, and why.

@@ -22,4 +22,6 @@ mod totality;
 mod versions;
 
 #[cfg(feature = "model-checking")]
+mod coverage;
+#[cfg(feature = "model-checking")]
 mod exploration;
