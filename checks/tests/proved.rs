@@ -10,7 +10,7 @@ use crate::support::binary::check;
 use crate::support::sample::some;
 
 /// Configurations that some theorem covers.
-const COVERED: [&str; 8] = [
+const COVERED: [&str; 10] = [
     "single-leader",
     "single-leader replicas=2 ack=async",
     "single-leader ack=in-sync=2 election=appointed eviction=registered",
@@ -19,6 +19,8 @@ const COVERED: [&str; 8] = [
     "leaderless w=3 r=1",
     "leaderless write-back=unless-unanimous anti-entropy=ranges",
     "leaderless replicas=4 n=3 fallback=keeps-hints",
+    "multi-leader",
+    "multi-leader register=lamport-clock delivery=any",
 ];
 
 const FAULTS: [&str; 19] = [

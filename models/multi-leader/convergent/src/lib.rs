@@ -30,7 +30,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
-//! | `proof/` | the theorem, and the configurations that it covers |
+//! | `proof/` | the theorem, the configurations that it covers, and the refinement mapping |
 //! | `scenarios/` | the table of scenarios with their verdicts |
 
 mod config;

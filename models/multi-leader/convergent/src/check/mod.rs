@@ -5,5 +5,4 @@ pub mod promises;
 pub mod witnesses;
 pub(crate) mod predicates;
 pub(crate) mod elements;
-pub(crate) mod refinement;
 pub(crate) mod narrate;

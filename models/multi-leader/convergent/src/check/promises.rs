@@ -71,6 +71,13 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         "where no disk forgets",
         |policy, under| policy.remembers(under) && under.disks_remember(),
     ),
+    Promise::new(
+        &[STEPS_ARE_PROVED],
+        "with the settings of the theorem, where no disk forgets",
+        |policy, under| {
+            policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
+        },
+    ),
     Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, PARTS_FIT_TOGETHER]),
     Promise::new(
         &[
@@ -83,12 +90,8 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         |policy, under| policy.merges(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(
-        &[STEPS_ARE_PROVED, NO_INTERLEAVING_BACKWARDS],
-        "only in the scenarios that claim it",
-        |_, _| false,
-    )
-    .in_the_table(),
+    Promise::new(&[NO_INTERLEAVING_BACKWARDS], "only in the scenarios that claim it", |_, _| false)
+        .in_the_table(),
 ];
 
 impl Convergent {

@@ -10,16 +10,21 @@ use super::predicates::{
     all_cells, applied_writes, are_concurrent, delivered, events, given_out, gives_way_knowingly,
     gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of, writes_over,
 };
-pub use super::refinement::STEPS_ARE_PROVED;
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys};
-use holdfast_cluster::{common_properties, properties};
+use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
 common_properties! { for Convergent;
     MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
     REPLICAS_AGREE_IN_THE_END
 }
+
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem `convergence`.
+pub const STEPS_ARE_PROVED: Property<Convergent> = Property {
+    name: "steps-are-proved",
+    ..Property::refinement(|view| view.every_step(Convergent::theorem_allows))
+};
 
 properties! { for Convergent;
 

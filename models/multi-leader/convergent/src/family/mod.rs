@@ -3,7 +3,7 @@
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::Property;
+use holdfast_cluster::{Client, Environment, Property};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
@@ -69,7 +69,7 @@ const fn of_kind(data: Data) -> OfOneKind {
 const ABOUT_UPDATES: &[Property<Convergent>] =
     &[CAUSES_COME_FIRST, LATER_WRITES_WIN, NO_ADDITION_IS_REMOVED_UNSEEN, STEPS_ARE_PROVED];
 
-/// Properties of handlers, in every configuration. The table judges them; questions leave them out.
+/// Properties of handlers, in every configuration. Questions leave them out.
 const ABOUT_HANDLERS: &[Property<Convergent>] = &[STEPS_ARE_PROVED];
 
 /// Liveness properties.
@@ -99,6 +99,15 @@ impl Protocols for Convergent {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    fn theorem(
+        &self,
+        name: &str,
+        environment: &Environment,
+        clients: &[Client],
+    ) -> Option<&'static Theorem> {
+        self.proved(name, environment, clients)
+    }
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())

@@ -10,9 +10,9 @@ use holdfast_contract::vocabulary::ReplicaId;
 /// Additions at a key, by the replica that accepted them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counter {
-    sums: BTreeMap<ReplicaId, Sum>,
+    pub(crate) sums: BTreeMap<ReplicaId, Sum>,
     /// Escrow rights to take away, by giver and receiver. Each number only grows.
-    given: BTreeMap<(ReplicaId, ReplicaId), u64>,
+    pub(crate) given: BTreeMap<(ReplicaId, ReplicaId), u64>,
 }
 
 /// Sum of one replica's additions and removals, each of which only grows.

@@ -1,119 +1,98 @@
 //! Replicas that have received the same updates hold the same, for any number of replicas and updates and in any order: a
 //! proof for this protocol.
 //!
-//! Shapiro and others (*Conflict-free replicated data types*, 2011). Counters are sets of additions, of which each author's
-//! latest counts, so they are registers with one writer each.
+//! Shapiro and others (*Conflict-free replicated data types*, 2011). An update leaves at most one *item* at its key, and
+//! items merge in one of two ways:
+//!
+//! * Of the items of a *slot*, the greatest wins: a register with one version, or one replica's sum in a counter.
+//! * Other items stay until an update replaces or removes them: siblings, and the elements of sets and texts.
+//!
+//! The order of a text and the total of a counter are not part of the theorem. `actions` has its steps, `statements` what
+//! those keep, and `refinement` judges the machine by the actions.
+
+mod actions;
+mod coverage;
+mod refinement;
+mod released;
+mod state;
+mod statements;
 
 use holdfast_prove::prelude::*;
+
+#[allow(deprecated)]
+pub use released::Copies;
+use state::{Item, Name, Reply, Slot, Value};
 
 sorts! {
     /// A replica.
     Replica,
-    /// An update: a write of a register, or an addition or removal of an element of a set.
+    /// An update, as replicas exchange it.
     Update,
 }
 
 fixed! {
-    /// The second write wins over the first, or is the same.
-    loses(one: Update, other: Update),
-    /// The first update had seen the second, and removes it.
-    removes(one: Update, other: Update),
+    /// The name is one of those that the replica gives.
+    owns(replica: Replica, name: Name),
+    named(update: Update, name: Name),
+    /// The name is in the update's causal context.
+    past(update: Update, name: Name),
+    /// The update needs causal delivery.
+    waits(update: Update),
+    /// The update competes for a slot with the item.
+    writes(update: Update, item: Item),
+    at(item: Item, slot: Slot),
+    /// The second item wins over the first, or is the same.
+    loses(one: Item, other: Item),
+    adds(update: Update, item: Item),
+    /// The update takes away an item of its past, and leaves no tombstone.
+    replaces(update: Update, item: Item),
+    /// The update takes away the item that the named update adds, even if that arrives later.
+    removes(update: Update, name: Name),
+    /// The update does what the client asked for, and has this reply.
+    serves(update: Update, reply: Reply),
+    /// The request asks to take the item away.
+    means(reply: Reply, item: Item),
+    /// The item belongs to the data that the reply is about.
+    about(reply: Reply, item: Item),
+    /// The item has the value. A deletion has none.
+    has(item: Item, value: Value),
+    lists(reply: Reply, value: Value),
+    /// The reply lists all values, not one of several siblings.
+    whole(reply: Reply),
 }
 
-state! {
-    /// What the proof speaks of.
-    pub struct Copies {
-        /// {replica} has received {update}
-        received(replica: Replica, update: Update),
-        /// the register at {replica} shows {update}
-        shows(replica: Replica, update: Update),
-        /// the set at {replica} contains the element of {update}
-        contains(replica: Replica, update: Update),
-        /// {replica} remembers that {update} is removed
-        removed(replica: Replica, update: Update),
-    }
+/// The name of the update that adds `item`.
+fn origin(item: Item) -> Name {
+    item.map("origin")
+}
+
+fn takes_away(update: Update, item: Item) -> Formula {
+    replaces(update, item) | removes(update, origin(item))
 }
 
 /// The theorem.
 pub const CONVERGENCE: Theorem = Theorem {
     name: "convergence",
-    sentence: "Replicas that have received the same updates hold the same, whatever the order in which they arrived.",
+    sentence: "Replicas that have received the same updates hold the same, whatever the order in which they arrived. An acknowledged sibling or element stays until an update that had seen it takes it away.",
     system: |safeguards| {
-        // Without it, the latest arrival wins.
-        let order = safeguards.demand("conflicts-have-one-winner", total_order(loses));
-        Protocol { axioms: vec![order], actions: actions(safeguards), statements }.into()
+        Protocol {
+            axioms: axioms(safeguards),
+            actions: actions::all(safeguards),
+            statements: |s| [statements::promises(s), statements::reasons(s)].concat(),
+        }
+        .into()
     },
 };
 
-fn actions(safeguards: &Safeguards) -> Vec<holdfast_prove::protocol::Action<Copies>> {
-    let s = &Copies::before();
+fn axioms(safeguards: &Safeguards) -> Vec<Formula> {
     vec![
-        action("start: nothing was received", |()| Step { when: TRUE, then: Copies::empty() }),
-        action("receive: {0} receives {1}", |(n, u)| {
-            let wins = forall(|old| implies(s.shows(n, old), loses(old, u)));
-            let is_removed = safeguards.demand("removals-remembered", !s.removed(n, u));
-            Step {
-                when: TRUE,
-                then: Copies {
-                    received: s.received.with((n, u)),
-                    shows: s
-                        .shows
-                        .and(|(m, old)| !m.is(n) | !loses(old, u) | old.is(u))
-                        .or(|(m, new)| m.is(n) & new.is(u) & wins.clone()),
-                    contains: s
-                        .contains
-                        .or(|(m, new)| m.is(n) & new.is(u) & is_removed.clone())
-                        .and(|(m, old)| !m.is(n) | !removes(u, old)),
-                    removed: s.removed.or(|(m, old)| m.is(n) & removes(u, old)),
-                },
-            }
-        }),
-    ]
-}
-
-fn statements(s: &Copies) -> Statements {
-    let same = |n, m| {
-        forall(|u| {
-            implies(s.received(n, u), s.received(m, u))
-                & implies(s.received(m, u), s.received(n, u))
-        })
-    };
-    vec![
-        (
-            "replicas with the same writes show the same value",
-            forall(|(n, m, u, v)| implies(same(n, m) & s.shows(n, u) & s.shows(m, v), u.is(v))),
-        ),
-        (
-            "replicas with the same updates have the same elements",
-            forall(|(n, m, u)| implies(same(n, m) & s.contains(n, u), s.contains(m, u))),
-        ),
-        (
-            "a register shows the winner of what it received",
-            forall(|(n, u, v)| {
-                implies(s.shows(n, u), s.received(n, u) & implies(s.received(n, v), loses(v, u)))
-            }),
-        ),
-        (
-            "a register that was written shows a write",
-            forall(|n| {
-                let is_written = exists(|u| s.received(n, u));
-                implies(is_written, exists(|u| s.shows(n, u)))
-            }),
-        ),
-        (
-            "a set contains what it received and no update removed",
-            forall(|(n, u)| {
-                let is_there = s.received(n, u) & !s.removed(n, u);
-                implies(s.contains(n, u), is_there.clone()) & implies(is_there, s.contains(n, u))
-            }),
-        ),
-        (
-            "removals that were received are remembered",
-            forall(|(n, u, v)| implies(s.received(n, u) & removes(u, v), s.removed(n, v))),
-        ),
-        (
-            "what is removed was removed by an update that was received",
-            forall(|(n, v)| implies(s.removed(n, v), exists(|u| s.received(n, u) & removes(u, v)))),
-        ),
+        // Without it, the latest arrival wins.
+        safeguards.demand("conflicts-have-one-winner", total_order(loses)),
+        forall(|(n, m, x)| implies(owns(n, x) & owns(m, x), n.is(m))),
+        forall(|(u, x, y)| implies(named(u, x) & named(u, y), x.is(y))),
+        forall(|(u, i, j)| implies(writes(u, i) & writes(u, j), i.is(j))),
+        forall(|(i, s, t)| implies(at(i, s) & at(i, t), s.is(t))),
+        forall(|(u, i)| implies(adds(u, i), named(u, origin(i)))),
+        forall(|(u, i)| implies(replaces(u, i), waits(u) & past(u, origin(i)))),
     ]
 }

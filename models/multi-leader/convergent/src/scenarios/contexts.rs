@@ -37,16 +37,16 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         Convergent::keeping_all(2), CALM, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_VERSIONS_ARE_KEPT,
             A_READ_FINDS_SIBLINGS;
-        holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
-            LATER_WRITES_WIN, NO_WRITE_GIVES_WAY_UNSEEN, NO_WRITE_GIVES_WAY_UNSHOWN,
-            SIBLINGS_ARE_CONCURRENT;
+        holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
+            QUIET_MEANS_AGREED, LATER_WRITES_WIN, NO_WRITE_GIVES_WAY_UNSEEN,
+            NO_WRITE_GIVES_WAY_UNSHOWN, SIBLINGS_ARE_CONCURRENT;
 
     "versions-are-replaced-all-or-none" [B40]
         "Does a write replace only versions that its client saw, if the context covers all versions or none?"
         without(Safeguard::VersionsToldApart, Convergent::keeping_all(2)), CALM, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_WRITE_GIVES_WAY_UNSHOWN;
-        violated SIBLINGS_ARE_CONCURRENT 11;
+        violated STEPS_ARE_PROVED 11, SIBLINGS_ARE_CONCURRENT 11;
 
     "client-ahead-is-refused"
         "Does a replica refuse a client that has seen writes the replica lacks?"
@@ -72,7 +72,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         "Can a retried \"take\" remove a value after its client was told that there was none?"
         Convergent::keeping_all(2), CALM, &[client_with_context(TAKES), client_with_context(PUTS)];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_HAS_EVERYTHING;
-        holds NO_WRITE_GIVES_WAY_UNSHOWN, DISKS_HOLD_WHAT_IS_APPLIED, LINEARIZABLE;
+        holds STEPS_ARE_PROVED, NO_WRITE_GIVES_WAY_UNSHOWN, DISKS_HOLD_WHAT_IS_APPLIED,
+            LINEARIZABLE;
 
     "merged-on-both-sides" [B43]
         "Does one value remain if two clients merge the same siblings at the same time?"
@@ -92,7 +93,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         "Does a client erase the character that it saw if it sends a position and its causal context?"
         Convergent::keeping_all(2), ONCE, &[client_with_context(ERASES), client(TYPES)];
         reached EVERYBODY_HAS_EVERYTHING;
-        holds NOTHING_IS_ERASED_UNSEEN;
+        holds STEPS_ARE_PROVED, NOTHING_IS_ERASED_UNSEEN;
 
     "typed-on-after-an-unseen-erasure"
         "Does text land where its author typed it if another client erased a neighbour meanwhile?"

@@ -22,8 +22,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         counting(CounterRule::PerReplica), CALM,
         &[client(&[add("n", 1, 0), add("n", -2, 1)]), client(&[add("n", 4, 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
-        holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
-            QUIET_MEANS_COUNTED;
+        holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
+            COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_COUNTED;
 
     "sums-travel-as-states" [B27]
         "Does a counter include every addition if replicas exchange states with a sum for each replica?"
@@ -56,7 +56,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         "Is an addition counted once if its client retries at the same replica?"
         counting(CounterRule::PerReplica), ONCE.with_retries(1), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST;
-        holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_COUNTED, NOTHING_KNOWN_IS_DONE_AGAIN;
+        holds STEPS_ARE_PROVED, COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_COUNTED,
+            NOTHING_KNOWN_IS_DONE_AGAIN;
 
     "request-repeated" [B25]
         "Is an addition counted once if its client retries and replicas do not recognise requests?"

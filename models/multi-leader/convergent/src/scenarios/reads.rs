@@ -45,7 +45,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
             read("s", 0), write("s", "c", 0), read("s", 0),
         ])];
         reached A_REPLICA_REFUSES, A_READ_FINDS_A_VALUE;
-        holds LONE_CLIENTS_FIND_WHAT_THEY_LEFT, KEYS_HOLD_ONE_KIND;
+        holds STEPS_ARE_PROVED, LONE_CLIENTS_FIND_WHAT_THEY_LEFT, KEYS_HOLD_ONE_KIND;
 
     "one-text-one-client"
         "Does a replica answer its only client's text edits like a single store?"
@@ -55,7 +55,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
             erase("t", 1, 0), read("t", 0), include("t", "d", 0), read("t", 0),
         ])];
         reached A_REPLICA_REFUSES, A_READ_FINDS_A_VALUE;
-        holds LONE_CLIENTS_FIND_WHAT_THEY_LEFT, KEYS_HOLD_ONE_KIND;
+        holds STEPS_ARE_PROVED, LONE_CLIENTS_FIND_WHAT_THEY_LEFT, KEYS_HOLD_ONE_KIND;
 
     "set-read-elsewhere"
         "Does a client find its own set changes at another replica?"
@@ -68,7 +68,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
         Convergent::keeping_all(2), ONCE,
         &[client(&[write("x", "a", 0)]), client(&[add("x", 1, 1)])];
         reached EVERYBODY_HAS_EVERYTHING;
-        holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
+        holds STEPS_ARE_PROVED, EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated KEYS_HOLD_ONE_KIND 5;
 
     "taken-once"

@@ -85,7 +85,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
         "Is a stock counted correctly if escrow rights move while a process and a machine crash?"
         limited(Limit::Escrow), CALM.with_crashes(1).with_unclean_crashes(1), CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
-        holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
+        holds STEPS_ARE_PROVED, STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-nobody-has" [B31]
         "Is a stock overdrawn if replicas give away escrow rights that they do not have?"

@@ -99,8 +99,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
         "Do characters stand where they were inserted if two clients type and one erases?"
         texts(TextRule::LaterFirst, 2), ONCE, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET, AN_ELEMENT_IS_ERASED;
-        holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
-            INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS;
+        holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
+            ELEMENTS_STAND_IN_ONE_ORDER, INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS;
 
     "three-people-type" [B45]
         "Do characters stand where they were inserted if three clients type at three replicas?"

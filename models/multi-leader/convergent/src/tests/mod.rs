@@ -16,3 +16,6 @@ mod sets;
 mod texts;
 mod totality;
 mod updates;
+
+#[cfg(feature = "model-checking")]
+mod coverage;
