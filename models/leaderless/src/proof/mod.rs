@@ -48,17 +48,24 @@ fixed! {
     repeats(request: Request, version: Version),
 }
 
+const LEFT_OUT: &[&str] = &[
+    "disks that are lost or put back",
+    "changes of homes",
+    "requests that run twice",
+    "a client's own quorum",
+];
+
 /// The theorem about reads that write back what they found.
 pub const QUORUM_REGISTER: Theorem = Theorem {
     name: "quorum-register",
     sentence: "With w + r > n and reads that write back, a read returns the latest acknowledged write or a newer one, and later reads never go back.",
     system: |safeguards| {
-        Protocol {
+        System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(safeguards),
             statements: |s| [promises(s), repeated(s), reasons(s)].concat(),
-        }
-        .into()
+        })
+        .leaving_out(LEFT_OUT)
     },
 };
 
@@ -67,12 +74,12 @@ pub const QUORUM_READS: Theorem = Theorem {
     name: "quorum-reads",
     sentence: "With w + r > n, a read returns a write that is no older than any that was acknowledged when it began.",
     system: |safeguards| {
-        Protocol {
+        System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(&Safeguards::without("reads-write-back")),
             statements: |s| [promises(s), reasons(s)].concat(),
-        }
-        .into()
+        })
+        .leaving_out(LEFT_OUT)
     },
 };
 

@@ -20,10 +20,10 @@ mod log;
 pub(crate) mod raft;
 mod refinement;
 mod replicated_log;
-mod superseded;
+mod released;
 mod vocabulary;
 
-pub use replicated_log::REPLICATED_LOG;
 #[allow(deprecated)]
-pub use superseded::{AckQuorum, Replicas, VoteQuorum};
+pub use released::{AckQuorum, Replicas, VoteQuorum};
+pub use replicated_log::REPLICATED_LOG;
 pub use vocabulary::{Entry, Epoch, Read, Replica, Request};

@@ -70,17 +70,24 @@ fn takes_away(update: Update, item: Item) -> Formula {
     replaces(update, item) | removes(update, origin(item))
 }
 
+const LEFT_OUT: &[&str] = &[
+    "disks that are lost or put back",
+    "that updates arrive",
+    "totals of counters",
+    "the order of texts",
+];
+
 /// The theorem.
 pub const CONVERGENCE: Theorem = Theorem {
     name: "convergence",
     sentence: "Replicas that have received the same updates hold the same, whatever the order in which they arrived. An acknowledged sibling or element stays until an update that had seen it takes it away.",
     system: |safeguards| {
-        Protocol {
+        System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(safeguards),
             statements: |s| [statements::promises(s), statements::reasons(s)].concat(),
-        }
-        .into()
+        })
+        .leaving_out(LEFT_OUT)
     },
 };
 

@@ -8,9 +8,9 @@
 
 pub mod abstraction;
 mod refinement;
-mod superseded;
+mod released;
 mod theorem;
 
 #[allow(deprecated)]
-pub use superseded::Locks;
+pub use released::Locks;
 pub use theorem::{Key, Replica, TWO_PHASE_LOCKING, Transaction};

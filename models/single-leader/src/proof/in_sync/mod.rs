@@ -13,7 +13,7 @@ use holdfast_prove::prelude::*;
 use super::log::actions::{Action, epochs, first_state, replication};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
 #[allow(deprecated)]
-pub use super::superseded::InSync;
+pub use super::released::InSync;
 use super::vocabulary::*;
 
 fixed! {

@@ -11,7 +11,7 @@ use holdfast_prove::prelude::*;
 use super::log::actions::{Action, Append, epochs, first_state, replication, votes};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
 #[allow(deprecated)]
-pub use super::superseded::{Joint, Majority};
+pub use super::released::{Joint, Majority};
 pub use super::vocabulary::Members;
 use super::vocabulary::*;
 
