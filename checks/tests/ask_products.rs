@@ -212,3 +212,80 @@ fn a_read_that_is_undone_is_not_said_to_miss_an_acknowledged_write() {
     assert!(told.contains("a failover undoes a write that was read"), "{told}");
     assert!(told.contains("An operator takes the primary for failed"), "{told}");
 }
+
+#[test]
+fn what_alter_system_has_set_is_read_in_the_data_directory() {
+    let data = tempfile::tempdir().expect("a temporary folder");
+    let text =
+        format!("data_directory = '{}'\nsynchronous_standby_names = 'a'", data.path().display());
+    let ask = |more| with_files("postgresql", &[("postgresql.conf", text.as_bytes())], more);
+    let write = |name, text| std::fs::write(data.path().join(name), text).expect("a new file");
+    let (code, told) = ask(&[]);
+    assert!(code == 3 && told.contains("postgresql.auto.conf, which cannot be read"), "{told}");
+    let (code, told) = ask(&["fsync = off"]);
+    assert!(code == 1 && !told.contains("--accept-unknown"), "{told}");
+    for (altered, code) in [("# Do not edit", 0), ("fsync = 'off'", 1), ("fsync = 'on'", 0)] {
+        write("postgresql.auto.conf", altered);
+        assert_eq!(ask(&[]).0, code, "{altered}");
+    }
+    write("postmaster.opts", "postgres \"-c\" \"config_file=/another/postgresql.conf\"");
+    assert_eq!(ask(&[]).0, 3);
+}
+
+#[test]
+fn a_safe_file_or_connection_does_not_hide_a_weak_one() {
+    let (weak, safe): (&[u8], &[u8]) = (b"port = 1", b"synchronous_standby_names = 'a'");
+    let (code, told) = with_files(
+        "pg",
+        &[("a.conf", weak), ("conf.d/a.conf", safe)],
+        &["--config", "conf.d/a.conf"],
+    );
+    assert!(code == 1 && told.contains("the weakest of 2"), "{told}");
+    let files = [("a.conf", &b"synchronous_standby_names = ''"[..]), ("b.conf", safe)];
+    assert_eq!(with_files("pg", &files, &["--config", "b.conf"]).0, 3);
+    assert_eq!(
+        with_files("pg", &[("a.conf", b"include_dir 'conf.d'"), ("conf.d/a.cnf", safe)], &[]).0,
+        1
+    );
+    let urls = b"A_URL=mongodb://a/b?w=1\nB_URL=mongodb://a/b?w=majority";
+    let (code, told) = with_files("mongodb", &[("a.env", urls)], &[]);
+    assert!(code == 1 && told.contains("connection in line 1 of a.env"), "{told}");
+    let urls = br#"["mongodb://a/b?w=1", "mongodb://a/b?w=majority"]"#;
+    assert_eq!(with_files("mongodb", &[("a.json", urls)], &[]).0, 1);
+}
+
+#[test]
+fn kafka_loses_messages_with_a_set_that_has_shrunk_and_is_not_told_to_flush() {
+    let ask = |more: &[&str]| {
+        let question = ["ask", "kafka-3.6", "--property", "no-acknowledged-update-is-lost"];
+        check(&[&question, more].concat()).out.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let told = ask(&["min.insync.replicas=2", "--no-advice"]);
+    assert!(
+        told.contains("the in-sync set shrinks to the leader") && !told.contains('{'),
+        "{told}"
+    );
+    let kafka = find("kafka").expect("it is known");
+    let changes = kafka.changes(&Chosen::new(kafka, []).in_release("3.6"));
+    let written: Vec<_> = changes.iter().map(|change| &*change.written).collect();
+    assert!(
+        matches!(written[..], ["min.insync.replicas=2", upgrade] if upgrade.starts_with("upgrade")),
+        "{written:?}"
+    );
+}
+
+#[test]
+fn a_recipe_is_in_the_words_of_its_release() {
+    let mysql = find("mysql").expect("it is known");
+    let recipe = chosen(mysql, &[mysql.safest, &[("sync-binlog", "1")]].concat())
+        .in_release("5.7")
+        .recipe()
+        .expect("a recipe")
+        .to_string();
+    assert!(
+        recipe.contains("semisync_slave.so") && recipe.contains("MASTER_AUTO_POSITION"),
+        "{recipe}"
+    );
+    assert!(recipe.contains("sync_binlog = 1"), "its default was another one: {recipe}");
+    assert!(!recipe.contains("_source") && !recipe.contains("REPLICA"), "{recipe}");
+}

@@ -129,10 +129,18 @@ impl<'a> Search<'a> {
         let mut some: Vec<_> = changes.iter().collect();
         // A cure leaves no doubt that a change can remove.
         let doubts = after(&some).doubts().len();
-        let keeps = |some: &[&Change]| {
+        // Several changes may lead to the same configuration of the model.
+        let mut kept = Vec::new();
+        let mut is_kept = |configuration: Configuration| {
+            let is_kept = kept.contains(&configuration) || self.keeps(&configuration);
+            kept.extend(is_kept.then_some(configuration));
+            is_kept
+        };
+        let mut keeps = |some: &[&Change]| {
             let changed = after(some);
             changed.doubts().len() <= doubts
-                && configured(&changed).is_ok_and(|configuration| self.keeps(&configuration))
+                && !changed.syncs_periodically()
+                && configured(&changed).is_ok_and(&mut is_kept)
         };
         if let Some(change) = changes.iter().find(|change| keeps(&[*change])) {
             some = vec![change];

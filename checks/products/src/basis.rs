@@ -1,9 +1,11 @@
 //! What an answer rests on: the release, the replicas, the failover, and the conditions of a *yes*.
 
 use super::Chosen;
-use super::setting::numbers;
+use super::change::SINCE;
+use super::setting::{LONGEST, numbers};
 
-/// The oldest and the newest release that a translation covers, by the name of the product or of a relative.
+/// The oldest and the newest release that a translation covers, by the name of the product or of a relative. The oldest
+/// has the mechanism that is modelled: CouchDB 2 has `delayed_commits`, and RabbitMQ 3.7 has no quorum queues.
 const RELEASES: &[(&str, &str, &str)] = &[
     ("postgresql", "10", "18"),
     ("patroni", "2", "4"),
@@ -26,7 +28,7 @@ const RELEASES: &[(&str, &str, &str)] = &[
     ("tikv", "4", "8"),
     ("cassandra", "3", "5"),
     ("riak", "2", "3"),
-    ("couchdb", "2", "3"),
+    ("couchdb", "3", "3"),
     ("elasticsearch", "7", "9"),
     ("opensearch", "1", "3"),
     ("drbd", "8.4", "9"),
@@ -106,7 +108,14 @@ impl Chosen<'_> {
         });
         let uncovered = uncovered
             .map(|(from, to)| format!("release {} (covered: {from} to {to}.x)", self.release));
+        let is_given = |name: &str| self.has(name) && self.get(name) != self.usual(name);
+        let missing = SINCE.iter().filter(|(name, since)| is_given(name) && self.is_before(since));
+        let missing =
+            missing.map(|(name, since)| format!("{name}, which came with release {since}"));
         let open = match self.product.name {
+            "postgresql" if has_bare_signs(self.get("synchronous-standby-names")) => {
+                Some("a standby name that the server refuses without double quotes")
+            }
             "postgresql"
                 if self.get("synchronous-standby-names").contains('*')
                     && !self.is_said("standbys") =>
@@ -114,12 +123,63 @@ impl Chosen<'_> {
                 Some("how many standbys '*' stands for (--standbys N)")
             }
             "redis" if self.is_on("cluster-enabled") => Some("Redis Cluster, which has no model"),
-            "cassandra" if self.get("commitlog-sync") == "periodic" => {
-                Some("commitlog_sync: periodic, with which a power failure loses the latest writes")
+            "kafka" if self.is_before("4.0") && self.is_on("eligible-leader-replicas") => {
+                Some("eligible.leader.replicas.version, which came with release 4.0")
+            }
+            "etcd" if matches!(own[..], [3, 5, 0..=2]) => {
+                Some("etcd 3.5.0 to 3.5.2, whose members can miss committed writes after a crash")
             }
             _ => None,
         };
-        uncovered.into_iter().chain(open.map(str::to_owned)).collect()
+        uncovered.into_iter().chain(missing).chain(open.map(str::to_owned)).collect()
+    }
+
+    /// The default of the setting `name` in the release.
+    pub(crate) fn usual(&self, name: &str) -> &'static str {
+        let setting = self.setting(name);
+        setting.usual_in(&self.release).unwrap_or(setting.usual)
+    }
+
+    /// Whether power failures lose acknowledged writes, whatever the other settings are.
+    #[must_use]
+    pub fn syncs_periodically(&self) -> bool {
+        self.product.name == "cassandra" && self.get("commitlog-sync") == "periodic"
+    }
+
+    /// All conditions under which acknowledged writes are kept: the [proviso](Self::proviso), and what no file of a server
+    /// shows.
+    #[must_use]
+    pub fn conditions(&self) -> Option<String> {
+        let unseen = match self.product.name {
+            "kafka" => {
+                let needs_eligible = self.get("flush-each-message") != "1";
+                match (
+                    self.is_said("acks"),
+                    needs_eligible && !self.is_said("eligible-leader-replicas"),
+                ) {
+                    (true, false) => None,
+                    (false, false) => Some("with acks=all"),
+                    (true, true) => Some("in a cluster created with 4.1 or later"),
+                    (false, true) => Some("with acks=all, in a cluster created with 4.1 or later"),
+                }
+            }
+            "mysql" | "mariadb" if self.is_on("rpl-semi-sync-source-enabled") => {
+                let is_endless = self.get("rpl-semi-sync-source-timeout") == LONGEST;
+                match (self.product.name, is_endless) {
+                    ("mysql", true) => Some("if the plugins are loaded"),
+                    ("mysql", false) => Some("if the plugins are loaded and no wait times out"),
+                    (_, true) => None,
+                    (_, false) => Some("if no wait times out"),
+                }
+            }
+            "drbd" if self.get("quorum") == "off" => Some("with a fence-peer handler that works"),
+            _ => None,
+        };
+        let translation = (self.product.translate)(self);
+        let is_alone = translation.is_ok_and(|it| it.pairs().any(|pair| pair == ("replicas", "1")));
+        let alone = is_alone.then_some("while the only disk lasts");
+        let all: Vec<_> = self.proviso().into_iter().chain(unseen).chain(alone).collect();
+        (!all.is_empty()).then(|| all.join(", "))
     }
 
     /// The condition under which acknowledged writes are kept, as the end of that sentence.
@@ -148,4 +208,10 @@ impl Chosen<'_> {
             _ => None,
         }
     }
+}
+
+/// Whether a list of standbys has signs outside double quotes that no identifier has, such as the dash of `node-1`.
+fn has_bare_signs(names: &str) -> bool {
+    let mut bare = names.split('"').step_by(2).flat_map(str::chars);
+    bare.any(|letter| letter.is_ascii_punctuation() && !"_$*,()".contains(letter))
 }

@@ -3,12 +3,8 @@
 use super::{Chosen, Product};
 
 /// Settings that older releases do not have, with the first release that does.
-const SINCE: &[(&str, &str)] = &[
-    ("waitaof", "7.2"),
-    ("group-replication-consistency", "8.0.14"),
-    ("eligible-leader-replicas", "4.0"),
-    ("sync-interval", "2.10"),
-];
+pub(crate) const SINCE: &[(&str, &str)] =
+    &[("waitaof", "7.2"), ("group-replication-consistency", "8.0.14"), ("sync-interval", "2.10")];
 
 /// A change of settings that strengthens a configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +34,7 @@ impl Product {
 impl Chosen<'_> {
     /// A change of the setting `name`, written as in the product's configuration.
     pub(crate) fn change(&self, name: &'static str, value: &str, cost: &str) -> Change {
-        let written = self.setting(name).written(value);
+        let written = self.spelt(&self.setting(name).written(value));
         Change { settings: vec![(name, value.to_owned())], written, cost: cost.to_owned() }
     }
 

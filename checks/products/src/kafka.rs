@@ -79,16 +79,17 @@ pub(crate) const KAFKA: Product = Product {
     stronger: |chosen| {
         let is_alone = chosen.count("replication-factor").is_ok_and(|count| count < 2);
         let replicate = is_alone.then(|| chosen.change("replication-factor", "3", "three brokers store each message"));
-        // Kafka's authors advise replication instead of flushing: it is the cure only where no replica is eligible.
-        let flush = chosen.is_before("4.0").then(|| chosen.change(FLUSH, "1", "each message waits for the disks"));
+        // Kafka's authors advise replication instead of flushing, so no change flushes.
+        let upgrade = if chosen.is_before("4.0") { "upgrade to 4.0 or later, then " } else { "" };
+        let feature = format!("{upgrade}enable the feature eligible.leader.replicas.version=1");
         let usual = [
             chosen.change(UNCLEAN, "false", "a partition waits for a replica that was in sync"),
-            chosen.change(ELIGIBLE, "1", "a broker that lost power catches up before it leads"),
             chosen.habit("reads", "leader", "fetch from the leader", "followers take no load off it"),
             chosen.change("acks", "all", "each message waits for all replicas in sync"),
             chosen.change(IN_SYNC, "2", "messages are refused while only one replica is in sync"),
+            chosen.habit(ELIGIBLE, "1", &feature, "a broker that lost power catches up before it leads"),
         ];
-        usual.into_iter().chain(replicate).chain(flush).collect()
+        usual.into_iter().chain(replicate).collect()
     },
     translate: |chosen| {
         let in_sync = chosen.count(IN_SYNC)?;
@@ -119,8 +120,8 @@ pub(crate) const KAFKA: Product = Product {
             .with(chosen, "reads", &[("read", read)])
             .noting(
                 !flushes && !stays_out && in_sync > 1,
-                "Kafka fences a broker that restarts: it leads again only if the in-sync set had shrunk to it. The \
-                 model leaves out that step.",
+                "Kafka fences a broker that restarts, unless the in-sync set has shrunk to it. The story has that step from \
+                 KIP-966; the model's trace (--traces) does without.",
             ))
     },
 };

@@ -105,8 +105,13 @@ pub(crate) const CASSANDRA: Product = Product {
         ]
     },
     translate: |chosen| {
-        let family = Translation::to("leaderless");
-        if chosen.get(TRANSACTIONS) == "all" {
+        let agrees = chosen.get(TRANSACTIONS) == "all";
+        // After a power failure, a node has what it synced last, and does not know that it had more.
+        let copies = if agrees { "2" } else { homes(chosen.get(WRITE)) };
+        let failures = [("forgets", copies), ("unnoticed", "true")];
+        let failures: &[_] = if chosen.syncs_periodically() { &failures } else { &[] };
+        let family = Translation::to("leaderless").with(chosen, "commitlog-sync", failures);
+        if agrees {
             return Ok(family.with(chosen, TRANSACTIONS, &[("agreement", "everything")]));
         }
         let mixed = chosen.get(TRANSACTIONS) == "mixed";

@@ -19,6 +19,7 @@ mod postgresql;
 mod recipe;
 mod redis;
 mod setting;
+mod story;
 mod translation;
 mod words;
 

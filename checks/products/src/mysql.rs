@@ -182,6 +182,29 @@ pub(crate) const MARIADB: Product = Product {
     ..MYSQL
 };
 
+/// Words of MySQL 8.0.26 and MariaDB 10.5, with those of earlier releases.
+const RENAMED: &[(&str, &str)] = &[
+    ("CHANGE REPLICATION SOURCE", "CHANGE MASTER"),
+    ("REPLICA", "SLAVE"),
+    ("SOURCE_", "MASTER_"),
+    ("Source_", "Master_"),
+    ("_source", "_master"),
+    ("_replica", "_slave"),
+];
+
+impl Chosen<'_> {
+    /// Settings and statements in the words of the release.
+    pub(crate) fn spelt(&self, text: &str) -> String {
+        let is_old = match self.product.name {
+            "mysql" => self.is_before("8.0.26"),
+            "mariadb" => self.is_before("10.5"),
+            _ => false,
+        };
+        let renamed = RENAMED.iter().filter(|_| is_old);
+        renamed.fold(text.to_owned(), |text, (new, old)| text.replace(new, old))
+    }
+}
+
 fn translate(chosen: &Chosen<'_>) -> Result<Translation, String> {
     let semi = chosen.is_on(ENABLED);
     let timeout = match chosen.get(TIMEOUT) {

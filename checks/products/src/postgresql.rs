@@ -182,6 +182,10 @@ fn listed(value: &str) -> Result<(u8, Vec<String>), String> {
             (count.parse().map_err(|_| wrong("how many standbys is no number"))?, list)
         }
     };
+    let is_one_word = |name: &str| name.starts_with('"') || !name.contains(char::is_whitespace);
+    if !list.split(',').map(str::trim).all(is_one_word) {
+        return Err(wrong("names with commas between them"));
+    }
     let names = list.split(',').map(|name| name.trim().trim_matches('"').to_owned());
     let names: Vec<_> = names.collect();
     if names.iter().any(String::is_empty) {

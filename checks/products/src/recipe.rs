@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use super::Chosen;
+use super::{Chosen, Setting};
 
 /// Where or when a line of a recipe applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +26,12 @@ pub enum Part {
     Promote,
     /// The return of the other servers.
     Rejoin,
+    /// The configuration file of the processes that promote a follower. `HOST PORT` is the first leader.
+    Monitor,
 }
+
+/// The length of a list that fits into the line of its sentence.
+const SHORT: usize = 55;
 
 /// Steps, each with a sentence and the lines to type.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,7 +51,11 @@ impl Recipe {
 
     /// A recipe that begins with the chosen settings, between the lines that they need `before` and `after` them.
     fn of(chosen: &Chosen<'_>, before: &[&str], after: &[&str]) -> Self {
-        let own = chosen.lines();
+        let settings = chosen.product.settings.iter().filter(|setting| !setting.line.is_empty());
+        let (usual, own): (Vec<&Setting>, Vec<_>) =
+            settings.partition(|setting| chosen.get(setting.name) == chosen.usual(setting.name));
+        let own: Vec<_> =
+            own.iter().map(|setting| setting.written(chosen.get(setting.name))).collect();
         // With this line, a replica that logs what it applies waits for replicas of its own, for ever.
         let is_of_the_leader =
             |line: &&str| line.starts_with("rpl_semi_sync_") && line.ends_with("_enabled = ON");
@@ -62,7 +71,14 @@ impl Recipe {
             &leader,
         );
         recipe.0.retain(|(.., lines)| !lines.is_empty());
-        recipe
+        let names: Vec<_> =
+            usual.iter().filter_map(|setting| setting.line.split(' ').next()).collect();
+        if names.is_empty() {
+            return recipe;
+        }
+        let separator = if names.join(", ").len() < SHORT { " " } else { "\n      " };
+        let names = names.join(&format!(",{separator}"));
+        recipe.step(Part::Server, &format!("Leave at the default:{separator}{names}"), &[])
     }
 }
 
@@ -82,7 +98,13 @@ impl Chosen<'_> {
     pub fn recipe(&self) -> Option<Recipe> {
         match self.product.name {
             "postgresql" => Some(postgresql(self)),
-            "mysql" | "mariadb" => Some(mysql(self)),
+            "mysql" | "mariadb" => {
+                let mut recipe = mysql(self);
+                for (_, sentence, lines) in &mut recipe.0 {
+                    lines.iter_mut().chain([sentence]).for_each(|text| *text = self.spelt(text));
+                }
+                Some(recipe)
+            }
             "redis" => Some(redis(self)),
             _ => None,
         }
@@ -129,6 +151,9 @@ fn mysql(chosen: &Chosen<'_>) -> Recipe {
         let plugins =
             ["plugin_load_add = semisync_source.so", "plugin_load_add = semisync_replica.so"];
         let mut more = vec!["gtid_mode = ON", "enforce_gtid_consistency = ON"];
+        if chosen.is_before("8") {
+            more.extend(["log_bin = binlog", "log_slave_updates = ON"]);
+        }
         more.extend(is_semi.then_some("rpl_semi_sync_replica_enabled = ON"));
         Recipe::of(chosen, if is_semi { &plugins } else { &[] }, &more).step(
             Part::Follower,
@@ -149,7 +174,17 @@ fn mysql(chosen: &Chosen<'_>) -> Recipe {
 }
 
 fn redis(chosen: &Chosen<'_>) -> Recipe {
-    let recipe = Recipe::of(chosen, &[], &[]);
+    let recipe = Recipe::of(chosen, &[], &[])
+        .step(
+            Part::Follower,
+            "On each replica, in a redis.conf that it may rewrite:",
+            &["replicaof HOST PORT"],
+        )
+        .step(
+            Part::Monitor,
+            "On three Sentinels, in sentinel.conf:",
+            &["sentinel monitor main HOST PORT 2"],
+        );
     let wait = match (chosen.get("waitaof"), chosen.get("wait")) {
         ("0", "0") => None,
         ("0", count) => Some(format!("WAIT {count} 0")),
@@ -159,5 +194,9 @@ fn redis(chosen: &Chosen<'_>) -> Recipe {
     let recipe = wait.iter().fold(recipe, |recipe, wait| recipe.step(Part::Client, after, &[wait]));
     recipe
         .step(Part::Promote, "At a failover, Sentinel sends to a replica:", &["REPLICAOF NO ONE"])
-        .step(Part::Rejoin, "Start the old primary again: writes may wait until it follows.", &[])
+        .step(
+            Part::Rejoin,
+            "Start the old primary again: writes may wait until Sentinel makes it follow.",
+            &[],
+        )
 }

@@ -2,7 +2,7 @@
 
 use super::file::Format;
 use super::postgresql::{READS, reads};
-use super::setting::{count, fact, setting};
+use super::setting::{Setting, count, fact, setting};
 use super::words::Words;
 use super::{Product, TEXT, Translation};
 
@@ -35,14 +35,15 @@ pub(crate) const REDIS: Product = Product {
             &["always", "everysec", "no"],
             "When the log reaches the disk",
         ),
-        fact("wait", "0", TEXT, "For how many replicas each write waits with WAIT").read_as(count),
+        fact("wait", "0", TEXT, "For how many replicas each write waits with WAIT")
+            .read_as(awaited),
         fact(
             "waitaof",
             "0",
             TEXT,
             "For the disks of how many replicas each write waits with WAITAOF, since 7.2",
         )
-        .read_as(count),
+        .read_as(awaited),
         setting(
             REWRITE,
             "no-appendfsync-on-rewrite {}",
@@ -132,3 +133,16 @@ pub(crate) const REDIS: Product = Product {
         })
     },
 };
+
+/// A number of replicas, alone or among the arguments of `WAIT` or `WAITAOF`.
+fn awaited(setting: &Setting, value: &str) -> Result<String, String> {
+    match (setting.name, &value.split_whitespace().collect::<Vec<_>>()[..]) {
+        (_, [replicas]) | ("wait", [replicas, "0"]) | ("waitaof", ["1", replicas, "0"]) => {
+            count(setting, replicas)
+        }
+        _ => {
+            Err("a number of replicas, WAIT N 0 or WAITAOF 1 N 0: a timeout is not modelled"
+                .to_owned())
+        }
+    }
+}

@@ -63,8 +63,13 @@ impl Setting {
     #[must_use]
     pub fn usual_in(&self, release: &str) -> Option<&'static str> {
         let (since, usual) = self.older?;
-        let release = numbers(release);
-        (!release.is_empty() && release < numbers(since)).then_some(usual)
+        let (mut release, since) = (numbers(release), numbers(since));
+        if release.is_empty() {
+            return None;
+        }
+        // Release 5 is 5.0 at least.
+        release.resize(since.len(), 0);
+        (release < since).then_some(usual)
     }
 
     /// The same setting, with values that `read` understands.

@@ -144,7 +144,11 @@ impl Translation {
     /// The settings of the protocol as words of a command line.
     #[must_use]
     pub fn words(&self) -> Vec<String> {
-        self.pairs().flat_map(|(name, value)| [format!("--{name}"), value.to_owned()]).collect()
+        // A switch has no value.
+        let words = |(name, value): (_, &str)| {
+            [Some(format!("--{name}")), (value != "true").then(|| value.to_owned())]
+        };
+        self.pairs().flat_map(words).flatten().collect()
     }
 }
 

@@ -100,11 +100,22 @@ pub(super) fn is_own_address(product: &Product, text: &str) -> bool {
     is_address(text) && crate::find(scheme).is_some_and(|it| it.file.0 == product.file.0)
 }
 
+/// The connection string in a pair. One on a line of its own was split at its colon.
+fn address(product: &Product, Pair { name, value, .. }: &Pair) -> Option<String> {
+    [value.clone(), format!("{name}:{value}")]
+        .into_iter()
+        .find(|text| is_own_address(product, text))
+}
+
+/// The scope of the connection string in a pair. It has no part of the string, which may hold a password.
+pub(super) fn connection(product: &Product, pair: &Pair) -> Option<String> {
+    address(product, pair).map(|_| format!("connection in line {}", pair.line))
+}
+
 /// The settings inside a value: those of a connection string, and Galera's provider options.
-pub(super) fn inside(product: &Product, Pair { line, name, value }: &Pair) -> Option<Vec<Item>> {
-    let whole = format!("{name}:{value}");
-    let address = [value, &whole].into_iter().find(|text| is_own_address(product, text));
-    let options = match address {
+pub(super) fn inside(product: &Product, pair: &Pair) -> Option<Vec<Item>> {
+    let (Pair { line, name, value }, address) = (pair, address(product, pair));
+    let options = match &address {
         Some(address) => address.split_once('?').map_or("", |(_, options)| options),
         None if crate::is_same(name, "wsrep_provider_options") => value,
         None => return None,

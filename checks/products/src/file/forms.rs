@@ -1,6 +1,8 @@
 //! The forms in which settings arrive. Each becomes the same items, before a product sees them.
 
-use super::{Format, Item, Pair, commands, lines, listings, manifests, tree};
+use std::collections::BTreeMap;
+
+use super::{Format, Item, Origin, Pair, commands, lines, listings, manifests, modelled, tree};
 use crate::Product;
 
 /// The items in `text`, whose form is told from its content.
@@ -17,7 +19,7 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
         ));
     }
     if let Some(items) = listings::items(product, text) {
-        return Ok(items);
+        return Ok(without_contradictions(product, items, |_| true));
     }
     let first = said().next().unwrap_or_default();
     if said().all(|line| commands::variable(line).is_some()) {
@@ -30,32 +32,117 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
     let is_deployed = said()
         .any(|line| ["services:", "kind:", "apiVersion:"].iter().any(|it| line.starts_with(it)));
     if is_deployed {
-        return manifests::items(product, &tree::leaves(text)?, |pair| nested(product, vec![pair]));
+        let mut files = Vec::new();
+        let leaves = tree::leaves(text)?;
+        let items = manifests::items(product, &leaves, |pair| nested(product, pair, &mut files))?;
+        // A server's flags override its environment.
+        return Ok(
+            [without_contradictions(product, items, str::is_empty), several(&files)].concat()
+        );
     }
     let is_tree = first == "---" || first.ends_with(':') && !first.contains(' ');
     if product.file.1 == Format::Yaml && !commands::is_address(first) || is_tree {
-        return nested(product, tree::pairs(text)?);
+        return of_a_tree(product, text);
     }
-    Ok(lines::items(text, product.file.1))
+    let items = lines::items(product, text);
+    // Each connection of a DRBD resource may have a protocol of its own.
+    Ok(without_contradictions(product, items, |_| product.name == "drbd"))
 }
 
-/// The items of a tree. A value of several lines is a file of its own.
-fn nested(product: &Product, pairs: Vec<Pair>) -> Result<Vec<Item>, String> {
-    // In a file of one node, Patroni takes the settings of the cluster from `bootstrap.dcs` alone.
-    let is_of_a_node = product.name == "patroni" && pairs.iter().any(|pair| pair.name == "scope");
-    let mut all = Vec::new();
+/// The items in a text that the user has pasted. A single line may be written as in any file.
+///
+/// # Errors
+/// As [`items`].
+pub(super) fn pasted(product: &Product, text: &str) -> Result<Vec<Item>, String> {
+    let text = text.trim();
+    if text.starts_with('{') {
+        return of_a_tree(product, text);
+    }
+    if text.contains(['\n', '\r']) {
+        return items(product, &text.replace("\r\n", "\n").replace('\r', "\n"));
+    }
+    Ok(match commands::variable(text).filter(|(name, _)| product.setting(name).is_none()) {
+        Some((name, value)) => commands::environment(product, 1, name, &value),
+        None if commands::is_own_address(product, text) => vec![Item::pair(1, "", text)],
+        None => lines::statements(product, 1, text.trim_end_matches([';', ','])),
+    })
+}
+
+/// The items of a YAML or JSON document.
+fn of_a_tree(product: &Product, text: &str) -> Result<Vec<Item>, String> {
+    let (mut pairs, mut files, mut all) = (tree::pairs(text)?, Vec::new(), Vec::new());
+    let is_patroni = product.name == "patroni";
+    // In the file of a node, Patroni takes the settings of the cluster from `bootstrap.dcs` alone.
+    let is_local = |pair: &Pair| {
+        ["scope", "name", "restapi", "bootstrap"]
+            .contains(&pair.name.split('.').next().unwrap_or_default())
+    };
+    let is_of_a_node = is_patroni && pairs.iter().any(is_local);
+    // The node's own parameters override those, wherever they stand.
+    pairs.sort_by_key(|pair| is_patroni && !pair.name.starts_with("bootstrap."));
+    let has_documents = text.contains("\n---");
     for pair in pairs {
         if is_of_a_node && pair.name.starts_with("synchronous_") {
             all.push(Item::Unread(pair.line, pair.name));
-        } else if pair.value.trim().contains('\n') && !pair.name.is_empty() {
-            let inner =
-                items(product, &pair.value).unwrap_or_else(|_| vec![Item::Unread(1, pair.name)]);
-            all.extend(inner.into_iter().map(|item| item.below(pair.line - 1)));
         } else {
-            all.push(Item::Pair(pair));
+            all.extend(nested(product, pair, &mut files));
         }
     }
-    Ok(all)
+    let all = without_contradictions(product, all, |_| !is_patroni || has_documents);
+    Ok([all, several(&files)].concat())
+}
+
+/// The items of a value in a tree. One of several lines is a file of its own, and joins `files` if it has a modelled setting.
+fn nested(product: &Product, pair: Pair, files: &mut Vec<Pair>) -> Vec<Item> {
+    if !pair.value.trim().contains('\n') || pair.name.is_empty() {
+        return vec![Item::Pair(pair)];
+    }
+    let inner =
+        items(product, &pair.value).unwrap_or_else(|_| vec![Item::Unread(1, pair.name.clone())]);
+    let inner: Vec<_> = inner.into_iter().map(|item| item.below(pair.line - 1)).collect();
+    if inner.iter().any(|item| matches!(item, Item::Pair(it) if setting(product, it).is_some())) {
+        files.push(pair);
+    }
+    inner
+}
+
+/// Several files in one text may be those of a primary and of its replicas.
+fn several(files: &[Pair]) -> Vec<Item> {
+    let [first, second, ..] = files else { return Vec::new() };
+    vec![Item::Unread(
+        second.line,
+        format!("which server reads {} and which {}", first.name, second.name),
+    )]
+}
+
+/// The name of the modelled setting in a pair, and its value.
+fn setting(product: &Product, pair: &Pair) -> Option<(&'static str, String)> {
+    let setting = product.setting(modelled(product, &pair.name, Origin::File)?)?;
+    Some((setting.name, (setting.read)(setting, &pair.value).ok()?))
+}
+
+/// The same items, where a second value of a setting is not understood in each scope that `is_unordered`.
+fn without_contradictions(
+    product: &Product,
+    mut items: Vec<Item>,
+    is_unordered: impl Fn(&str) -> bool,
+) -> Vec<Item> {
+    let (mut scope, mut values, mut unread) = ("", BTreeMap::new(), Vec::new());
+    for item in &items {
+        match item {
+            Item::Scope(name) => scope = name,
+            Item::Pair(pair) if is_unordered(scope) => {
+                let Some((name, value)) = setting(product, pair) else { continue };
+                if *values.entry((scope, name)).or_insert_with(|| value.clone()) != value {
+                    unread
+                        .push(Item::Unread(pair.line, format!("a second value of {}", pair.name)));
+                }
+            }
+            Item::Pair(_) | Item::Release(_) | Item::Unread(..) => {}
+        }
+    }
+    items.append(&mut unread);
+    items
 }
 
 /// Whether a line opens a block such as `resource "type" "name" {`. A resource of DRBD has one name.

@@ -1,14 +1,19 @@
 //! Files with a setting a line.
 
 use super::{Format, Item};
+use crate::Product;
 
-/// The headings in `my.cnf` below which a server looks, with or without a version.
-const OF_A_SERVER: &[&str] =
-    &["mysqld", "mariadbd", "mariadb", "server", "galera", "client-server"];
+/// The headings in `my.cnf` below which every server looks.
+const OF_EVERY_SERVER: &[&str] = &["mysqld", "server", "client-server"];
+/// Those that MySQL skips.
+const OF_MARIADB: &[&str] = &["mariadbd", "mariadb", "galera"];
 
 /// The words before a setting in a statement, such as `SET GLOBAL x = 1` or `ALTER SYSTEM SET x TO 1`.
 const VERBS: &[&str] =
     &["set", "global", "persist", "persist_only", "session", "local", "alter", "system", "config"];
+
+/// The words before the options of a replica.
+const CHANGE: &str = "CHANGE MASTER TO ";
 
 /// The name and the value in one line that was pasted, if there is a value. A statement that sets it counts, too.
 #[must_use]
@@ -25,60 +30,142 @@ pub fn pasted(line: &str) -> Option<(&str, String)> {
         && let Some((to, text)) = rest.trim_start().split_once(char::is_whitespace)
         && to.eq_ignore_ascii_case("to")
     {
-        return Some((name, value(text.trim_start())));
+        return Some((name, value(text.trim_start()).0));
     }
     let (name, value) = pair(statement)?;
     (name.len() < statement.len()).then_some((name, value))
 }
 
+/// Which servers read the lines below a heading.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Readers {
+    All,
+    /// Those of one release or with one suffix, such as `[mysqld-5.7]` and `[mysqld2]`.
+    Some,
+    None,
+}
+
 /// The names and values in `text`.
-pub(super) fn items(text: &str, format: Format) -> Vec<Item> {
-    let mut items = Vec::new();
-    let mut is_read = true;
-    for (index, line) in text.lines().enumerate() {
-        let line = line.trim();
-        if let Some(heading) = line.strip_prefix('[') {
-            is_read = format != Format::Sections
-                || is_of_a_server(heading.split(']').next().unwrap_or(heading));
+pub(super) fn items(product: &Product, text: &str) -> Vec<Item> {
+    let (format, mut items) = (product.file.1, Vec::new());
+    let (mut heading, mut read_by) = ("", Readers::All);
+    for (line, number) in text.lines().map(str::trim).zip(1..) {
+        if let Some(rest) = line.strip_prefix('[') {
+            heading = rest.split(']').next().unwrap_or(rest).trim();
+            read_by =
+                if format == Format::Sections { readers(product, heading) } else { Readers::All };
             continue;
         }
-        for part in parts(line, format) {
-            let verb = part.split(' ').next().unwrap_or_default().to_lowercase();
-            let is_sql = ["alter", "set", "config"].contains(&verb.as_str());
-            if part.starts_with("--") && part[2..].starts_with(' ')
-                || part.to_lowercase().starts_with("select pg_reload_conf()")
-            {
+        if read_by == Readers::None && !line.starts_with('!') {
+            continue;
+        }
+        for item in
+            parts(product, line).into_iter().flat_map(|part| statements(product, number, part))
+        {
+            let Item::Pair(pair) = &item else {
+                items.push(item);
                 continue;
+            };
+            let is_modelled = || {
+                product
+                    .setting(pair.name.trim_start_matches("loose").trim_start_matches(['_', '-']))
+                    .is_some()
+            };
+            if read_by == Readers::Some && is_modelled() {
+                let name = &pair.name;
+                items.push(Item::Unread(
+                    number,
+                    format!("whether the server reads {name} below [{heading}]"),
+                ));
             }
-            let pair = is_sql.then(|| pasted(part)).flatten().or_else(|| pair(part));
-            items.extend(pair.filter(|(name, _)| is_read || name.starts_with('!')).map(
-                |(name, value)| match name {
-                    "resource" => Item::Scope(format!("resource {value}")),
-                    "common" => Item::Scope(String::new()),
-                    _ => Item::pair(index + 1, name, &value),
-                },
-            ));
+            items.push(match &*pair.name {
+                "resource" => Item::Scope(format!("resource {}", pair.value)),
+                "common" => Item::Scope(String::new()),
+                _ => item,
+            });
         }
     }
     items
 }
 
-fn is_of_a_server(heading: &str) -> bool {
-    let heading = heading.trim().to_lowercase();
-    OF_A_SERVER.iter().any(|known| {
-        let version = heading.strip_prefix(known);
-        version.is_some_and(|rest| {
-            rest.trim_start_matches(['-', '.'])
-                .chars()
-                .all(|letter| letter.is_ascii_digit() || letter == '.')
-        })
-    })
+fn readers(product: &Product, heading: &str) -> Readers {
+    let heading = heading.to_lowercase();
+    let is_mysql = ["mysql", "group-replication"].contains(&product.name);
+    let headings = || OF_EVERY_SERVER.iter().chain(OF_MARIADB);
+    // These are of other programs: [mysqld_safe], [mysqldump], [mariadb-client].
+    let is_suffix = |rest: &str| {
+        rest.starts_with('.')
+            || rest.trim_start_matches(['-', '_']).starts_with(|it: char| it.is_ascii_digit())
+    };
+    if OF_EVERY_SERVER.contains(&&*heading) || !is_mysql && OF_MARIADB.contains(&&*heading) {
+        Readers::All
+    } else if headings()
+        .filter_map(|known| heading.strip_prefix(known))
+        .any(|rest| rest.is_empty() || is_suffix(rest))
+    {
+        Readers::Some
+    } else {
+        Readers::None
+    }
+}
+
+/// The items of an assignment, or of the SQL statements in one line.
+pub(super) fn statements(product: &Product, number: usize, line: &str) -> Vec<Item> {
+    let verb = line.split(' ').next().unwrap_or_default().to_lowercase();
+    let is_sql = VERBS.contains(&verb.as_str()) || ["select", "change"].contains(&verb.as_str());
+    let start =
+        line.split_at_checked(CHANGE.len()).filter(|(start, _)| start.eq_ignore_ascii_case(CHANGE));
+    let line = start.map_or(line, |(_, options)| options);
+    let mut items = Vec::new();
+    for part in if is_sql { clauses(line) } else { vec![line] } {
+        let lower = part.to_lowercase();
+        if part.starts_with("-- ") || part.starts_with('#') {
+            break;
+        }
+        if lower.trim_end_matches(';') == "select pg_reload_conf()" {
+            continue;
+        }
+        let Some((name, value)) = is_sql.then(|| pasted(part)).flatten().or_else(|| pair(part))
+        else {
+            continue;
+        };
+        if is_sql && lower.split([' ', '=']).next_back() == Some("default") {
+            items.push(Item::Unread(number, format!("DEFAULT of {name}")));
+            continue;
+        }
+        // Only `my.cnf` and flags switch on by a name alone.
+        let is_empty =
+            name == part && product.file.1 != Format::Sections && !name.starts_with("--");
+        items.push(Item::pair(number, name, if is_empty { "" } else { &value }));
+        let quoted = part.find(['\'', '"']).map(|at| self::value(&part[at..]));
+        let rest = quoted.filter(|(text, _)| *text == value).map_or("", |(_, rest)| rest);
+        // Redis has values of several words, but none with an equals sign after a quoted one.
+        if rest.split('#').next().is_some_and(|rest| rest.contains('=')) {
+            items.push(Item::Unread(number, format!("what follows the value of {name}")));
+        }
+    }
+    items
+}
+
+/// A line of SQL, split at commas and semicolons outside quotes.
+fn clauses(line: &str) -> Vec<&str> {
+    let mut quote = None;
+    let is_end = |letter: char| {
+        if quote == Some(letter) {
+            quote = None;
+        } else if quote.is_none() && matches!(letter, '\'' | '"') {
+            quote = Some(letter);
+        }
+        quote.is_none() && matches!(letter, ',' | ';')
+    };
+    line.split(is_end).map(str::trim).collect()
 }
 
 /// The statements of a line.
-fn parts(line: &str, format: Format) -> Vec<&str> {
-    if format == Format::Words && !line.starts_with('#') {
-        // Braces in quotes and comments, as in Redis's proc-title-template, are text.
+fn parts<'a>(product: &Product, line: &'a str) -> Vec<&'a str> {
+    // Redis has no blocks.
+    if product.file.1 == Format::Words && product.name != "redis" && !line.starts_with('#') {
+        // Braces in quotes and comments are text.
         let line = line.split(" #").next().unwrap_or(line);
         if line.contains("\"{") {
             return vec![line];
@@ -101,24 +188,24 @@ fn pair(statement: &str) -> Option<(&str, String)> {
     let rest = rest.trim_start();
     let rest = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start();
     let value =
-        if rest.is_empty() && end == statement.len() { "on".to_owned() } else { value(rest) };
+        if rest.is_empty() && end == statement.len() { "on".to_owned() } else { value(rest).0 };
     Some((name, value))
 }
 
-/// A value without its quotes and the comment after it.
-fn value(text: &str) -> String {
+/// A value without its quotes and the comment after it, and what follows its closing quote.
+fn value(text: &str) -> (String, &str) {
     let Some(quote) = text.chars().next().filter(|letter| matches!(letter, '\'' | '"')) else {
         let end = text.find('#').unwrap_or(text.len());
-        return text[..end].trim_end().to_owned();
+        return (text[..end].trim_end().to_owned(), "");
     };
     let mut value = String::new();
-    let mut letters = text[1..].chars().peekable();
+    let mut letters = text[1..].chars();
     while let Some(letter) = letters.next() {
-        let is_escaped = letter == '\\' || letter == quote && letters.peek() == Some(&quote);
+        let is_escaped = letter == '\\' || letter == quote && letters.as_str().starts_with(quote);
         if letter == quote && !is_escaped {
             break;
         }
         value.push(if is_escaped { letters.next().unwrap_or(letter) } else { letter });
     }
-    value
+    (value, letters.as_str())
 }

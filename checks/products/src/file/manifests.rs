@@ -36,10 +36,15 @@ const MOUNTED: &[&str] = &[
 pub(super) fn items(
     product: &Product,
     leaves: &[Leaf],
-    nested: impl Fn(Pair) -> Result<Vec<Item>, String>,
+    mut nested: impl FnMut(Pair) -> Vec<Item>,
 ) -> Result<Vec<Item>, String> {
     let mut items = Vec::new();
-    let has_map = leaves.iter().any(|leaf| leaf.path == ["kind"] && leaf.value == "ConfigMap");
+    let is_map = |leaf: &&Leaf| leaf.path == ["kind"] && leaf.value == "ConfigMap";
+    let maps: Vec<_> = leaves.iter().filter(is_map).map(|leaf| leaf.document).collect();
+    let is_read = |map: &str| {
+        let is_name = |leaf: &Leaf| leaf.path == ["metadata", "name"] && leaf.value == map;
+        leaves.iter().any(|leaf| is_name(leaf) && maps.contains(&leaf.document))
+    };
     for document in leaves.chunk_by(|one, other| one.document == other.document) {
         let find = |path: &[&str]| document.iter().find(|leaf| leaf.path == path);
         let name = find(&["metadata", "name"]).map_or("", |leaf| &leaf.value);
@@ -47,17 +52,7 @@ pub(super) fn items(
         match find(&["kind"]).map(|leaf| (leaf.line, leaf.value.as_str())) {
             None => items.extend(servers(product, document, "services", "service")),
             Some((_, kind)) if WORKLOADS.contains(&kind) => {
-                let is_unread = |leaf: &&Leaf| {
-                    leaf.has("emptyDir")
-                        || leaf.has("initContainers")
-                        || leaf.has("configMap") && !has_map
-                };
-                items.extend(
-                    document
-                        .iter()
-                        .find(is_unread)
-                        .map(|leaf| Item::Unread(leaf.line, leaf.name(0))),
-                );
+                items.extend(unread(document, is_read).map(|it| Item::Unread(it.line, it.name(0))));
                 items.extend(servers(
                     product,
                     document,
@@ -74,7 +69,7 @@ pub(super) fn items(
                             name,
                             &pair.value,
                         )),
-                        None => items.extend(nested(pair)?),
+                        None => items.extend(nested(pair)),
                     }
                 }
             }
@@ -96,6 +91,19 @@ pub(super) fn items(
         }
     }
     Ok(items)
+}
+
+/// The first part of a workload that may hold settings or lose data. `is_read` tells the ConfigMaps that were given.
+fn unread(document: &[Leaf], is_read: impl Fn(&str) -> bool) -> Option<&Leaf> {
+    let has_files = document.iter().any(|leaf| leaf.has("secret") || leaf.has("hostPath"));
+    let is_of_settings =
+        |path: &str| ["conf", ".cnf", "/etc/mysql", "initdb"].iter().any(|it| path.contains(it));
+    document.iter().find(|leaf| {
+        leaf.has("emptyDir")
+            || leaf.has("initContainers")
+            || leaf.name(0).ends_with("configMap.name") && !is_read(&leaf.value)
+            || has_files && leaf.has("mountPath") && is_of_settings(&leaf.value)
+    })
 }
 
 /// The values below `path`, named from there.
@@ -137,12 +145,18 @@ fn servers(product: &Product, leaves: &[Leaf], list: &str, kind: &str) -> Vec<It
             }
             items.extend(own);
         } else {
-            let is_address = |item: &Item| matches!(item, Item::Pair(pair) if commands::is_own_address(product, &pair.value));
             items.push(Item::Scope(String::new()));
-            items.extend(own.into_iter().filter(is_address));
+            items.extend(own.into_iter().filter(|item| is_of_a_client(product, item)));
         }
     }
     items
+}
+
+/// Whether an item of another program is a connection string, or a variable such as `PRODUCER_ACKS`.
+fn is_of_a_client(product: &Product, item: &Item) -> bool {
+    let Item::Pair(Pair { name, value, .. }) = item else { return false };
+    let mut ends = name.match_indices('_').map(|(at, _)| &name[at + 1..]);
+    commands::is_own_address(product, value) || ends.any(|end| product.setting(end).is_some())
 }
 
 /// The environment of a server, and then its flags. Other files that it may read are named.
@@ -165,7 +179,9 @@ fn server(product: &Product, leaves: &[Leaf]) -> Vec<Item> {
             ["env_file" | "envFrom" | "extends" | "configs" | "tmpfs" | "build", ..] => {
                 items.push(Item::Unread(*line, leaf.name(0)))
             }
-            ["volumes", ..] if MOUNTED.iter().any(|part| value.contains(part)) => {
+            ["volumes", ..]
+                if value == "tmpfs" || MOUNTED.iter().any(|part| value.contains(part)) =>
+            {
                 items.push(Item::Unread(*line, format!("the mounted {value}")));
             }
             _ => {}

@@ -102,9 +102,22 @@ pub enum Statement {
     Scope(String),
     /// The release that an image or a listing names.
     Release(String),
+    /// The folder in which PostgreSQL keeps what `ALTER SYSTEM` has set.
+    DataDirectory(String),
+}
+
+/// Where a text comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Origin {
+    /// A file, or the output of a server.
+    File,
+    /// The user, who also knows facts that no configuration has.
+    User,
 }
 
 /// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if `text` is none.
+#[doc(hidden)]
+#[deprecated = "use `typed`"]
 #[must_use]
 pub fn document(text: &str) -> Option<Vec<String>> {
     let pairs = tree::pairs(text).ok().filter(|_| text.trim_start().starts_with('{'))?;
@@ -124,7 +137,9 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
     for statement in statements(product, text)? {
         match statement {
             Statement::Modelled(found) => content.found.push(found),
-            Statement::Harmless | Statement::NotUnderstood(..) => content.others += 1,
+            Statement::Harmless | Statement::NotUnderstood(..) | Statement::DataDirectory(_) => {
+                content.others += 1
+            }
             Statement::Include { path, .. } => content.includes.push(path),
             Statement::Scope(_) | Statement::Release(_) => {}
         }
@@ -138,40 +153,59 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
 /// As [`read`].
 pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     let text = text.trim_start_matches('\u{feff}');
-    classified(product, forms::items(product, text)?)
+    classified(product, forms::items(product, text)?, Origin::File, "")
+}
+
+/// All statements in a text that the user has pasted: a line, or any form that a file may have.
+///
+/// # Errors
+/// As [`read`].
+pub fn typed(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
+    classified(product, forms::pasted(product, text)?, Origin::User, "")
 }
 
 /// The statements in a pasted connection string, environment variable or list of options. `None` if `line` is none.
-///
-/// # Errors
-/// If a value is invalid.
+#[doc(hidden)]
+#[deprecated = "use `typed`"]
 pub fn compound(product: &Product, line: &str) -> Option<Result<Vec<Statement>, String>> {
-    let items = match commands::variable(line).filter(|(name, _)| product.setting(name).is_none()) {
-        Some((name, value)) => commands::environment(product, 1, name, &value),
-        None if commands::is_own_address(product, line) => vec![Item::pair(1, "", line)],
-        None => {
-            let (name, value) = pasted(line)?;
-            let pair = Pair { line: 1, name: name.to_owned(), value };
-            if name == "forceSync" {
-                vec![Item::Pair(pair)]
-            } else {
-                commands::inside(product, &pair)?
-            }
-        }
-    };
-    Some(classified(product, items))
+    let is_plain =
+        |item: &Item| matches!(item, Item::Pair(pair) if commands::inside(product, pair).is_none());
+    let is_variable =
+        commands::variable(line).is_some_and(|(name, _)| product.setting(name).is_none());
+    (is_variable || !forms::pasted(product, line).ok()?.iter().all(is_plain))
+        .then(|| typed(product, line))
 }
 
-fn classified(product: &Product, items: Vec<Item>) -> Result<Vec<Statement>, String> {
-    let mut statements = Vec::new();
+/// What is known of each item. They begin in `scope`.
+fn classified(
+    product: &Product,
+    items: Vec<Item>,
+    origin: Origin,
+    scope: &str,
+) -> Result<Vec<Statement>, String> {
+    let (mut statements, mut scope) = (Vec::new(), scope.to_owned());
+    let mut connections = std::collections::BTreeMap::new();
     for item in items {
         match item {
             Item::Pair(pair) => match commands::inside(product, &pair) {
-                Some(inner) if inner.is_empty() => statements.push(Statement::Harmless),
-                Some(inner) => statements.extend(classified(product, inner)?),
-                None => statements.extend(statement(product, pair)?),
+                Some(mut inner) => {
+                    // The options of a connection say nothing about other connections.
+                    if let Some(mut connection) = commands::connection(product, &pair) {
+                        let count =
+                            connections.entry(pair.line).and_modify(|it| *it += 1).or_insert(1);
+                        connection.extend((*count > 1).then(|| format!(" (number {count})")));
+                        inner.insert(0, Item::Scope(connection));
+                        inner.push(Item::Scope(scope.clone()));
+                    }
+                    statements.extend(inner.is_empty().then_some(Statement::Harmless));
+                    statements.extend(classified(product, inner, origin, &scope)?);
+                }
+                None => statements.extend(statement(product, pair, origin)?),
             },
-            Item::Scope(name) => statements.push(Statement::Scope(name)),
+            Item::Scope(name) => {
+                scope.clone_from(&name);
+                statements.push(Statement::Scope(name));
+            }
             Item::Release(release) => statements.push(Statement::Release(release)),
             Item::Unread(line, what) => statements.push(Statement::NotUnderstood(line, what)),
         }
@@ -183,6 +217,7 @@ fn classified(product: &Product, items: Vec<Item>) -> Result<Vec<Statement>, Str
 fn statement(
     product: &Product,
     Pair { line, name, value }: Pair,
+    origin: Origin,
 ) -> Result<Vec<Statement>, String> {
     let name = name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(&name);
     if ["include", "include_dir", "include_if_exists", "includedir"]
@@ -193,11 +228,14 @@ fn statement(
             is_optional: name == "include_if_exists",
         }]);
     }
-    if product.is_harmless(name, &value) {
+    if product.name == "postgresql" && crate::is_same(name, "data_directory") {
+        return Ok(vec![Statement::DataDirectory(value)]);
+    }
+    if product.is_harmless(name, &value) && !hides_a_setting(product, &value) {
         return Ok(vec![Statement::Harmless]);
     }
     let is_template = value.contains("${") || value.contains("{{") || value.contains("$(");
-    let Some(known) = modelled(product, name).filter(|_| !is_template) else {
+    let Some(known) = modelled(product, name, origin).filter(|_| !is_template) else {
         return Ok(vec![Statement::NotUnderstood(line, name.to_owned())]);
     };
     // ZooKeeper stops syncing for this one word.
@@ -207,11 +245,23 @@ fn statement(
             .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
         Ok(Statement::Modelled(Found { line, setting, value }))
     };
-    product.called(known).map(found).collect()
+    // `CONSISTENCY SERIAL` is a level of reads alone.
+    let mut all: Vec<Result<_, String>> = product.called(known).map(found).collect();
+    if all.iter().any(Result::is_ok) {
+        all.retain(Result::is_ok);
+    }
+    all.into_iter().collect()
+}
+
+/// Whether a value goes on with a modelled setting, as `100 fsync=off` does.
+fn hides_a_setting(product: &Product, value: &str) -> bool {
+    let words = value.split(|letter: char| letter.is_whitespace() || ",;:='\"".contains(letter));
+    let mut names = words.skip(usize::from(!value.contains('=')));
+    names.any(|name| product.setting(name.strip_prefix("-c").unwrap_or(name)).is_some())
 }
 
 /// The end of `name` that names a setting. In a tree, the last name counts, or the last ones.
-fn modelled<'a>(product: &Product, name: &'a str) -> Option<&'a str> {
+fn modelled<'a>(product: &Product, name: &'a str, origin: Origin) -> Option<&'a str> {
     let ends = name.match_indices('.').map(|(at, _)| &name[at + 1..]);
     let counts = |end: &&str| {
         let above = &name[..name.len() - end.len()];
@@ -219,7 +269,10 @@ fn modelled<'a>(product: &Product, name: &'a str) -> Option<&'a str> {
         let is_at_its_level = match (product.name, setting.name) {
             ("patroni", "synchronous-commit" | "fsync") => {
                 above.ends_with("postgresql.parameters.")
+                    || above.is_empty() && origin == Origin::User
             }
+            // MariaDB has the names with "master" alone, and skips others behind `loose_`.
+            ("mariadb", _) if end.contains("source") => origin == Origin::User,
             ("patroni", _) => ["", "bootstrap.dcs."].contains(&above),
             // Other topics have factors of their own, such as config.storage.replication.factor.
             ("kafka", "replication-factor") => above.is_empty(),
@@ -227,7 +280,7 @@ fn modelled<'a>(product: &Product, name: &'a str) -> Option<&'a str> {
         };
         is_at_its_level
             && !above.starts_with('$')
-            && (!setting.line.is_empty() || setting.name == "arbiter")
+            && (!setting.line.is_empty() || setting.name == "arbiter" || origin == Origin::User)
     };
     std::iter::once(name).chain(ends).find(counts)
 }

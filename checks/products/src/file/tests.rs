@@ -1,6 +1,6 @@
 //! Configuration files as people save them.
 
-use super::{document, pasted, read};
+use super::{Statement, pasted, read, statements, typed};
 use crate::{find, release};
 
 /// The settings that `product` finds in `text`, as its own configuration writes them.
@@ -99,11 +99,75 @@ fn a_pasted_line_has_a_name_and_a_value() {
     assert_eq!(["fsync", "# fsync = off", ""].map(pasted), [None, None, None]);
 }
 
+/// The modelled settings in pasted text, and whether all of it is understood.
+fn in_pasted(product: &str, text: &str) -> (Vec<String>, bool) {
+    let all = typed(find(product).expect(product), text).expect(text);
+    let written = all.iter().filter_map(|statement| match statement {
+        Statement::Modelled(found) => Some(found.setting.written(&found.value)),
+        _ => None,
+    });
+    (written.collect(), !all.iter().any(|it| matches!(it, Statement::NotUnderstood(..))))
+}
+
 #[test]
-fn a_pasted_document_has_a_setting_in_each_line() {
-    let concern = document("{ writeConcern: { w: \"majority\", j: true }, wtimeout: 5000 }");
-    assert_eq!(concern.expect("it is one"), ["w: majority", "j: true", "wtimeout: 5000"]);
-    assert_eq!([document("w: 1"), document("{ w: 1")], [None, None]);
+fn pasted_text_is_read_to_its_end() {
+    for (product, text, settings) in [
+        ("mongodb", "{ writeConcern: { w: 1, j: true, wtimeout: 5 } }", &["w: 1", "j: true"][..]),
+        ("postgresql", "port = 1\nfsync = off", &["fsync = off"]),
+        (
+            "postgresql",
+            "ALTER SYSTEM SET port = '1'; ALTER SYSTEM SET fsync TO off; -- fast",
+            &["fsync = off"],
+        ),
+        ("mysql", "SET GLOBAL max_connections = 9, sync_binlog = 0;", &["sync_binlog = 0"]),
+        ("redis", "WAITAOF 1 2 0", &["waitaof: 2"]),
+        ("mariadb", "CHANGE MASTER TO MASTER_USE_GTID=no;", &["master use gtid: no"]),
+        ("postgresql", "synchronous_standby_names", &["synchronous_standby_names = ''"]),
+        ("patroni", "synchronous_commit: off", &["synchronous_commit: off"]),
+    ] {
+        let (found, is_understood) = in_pasted(product, text);
+        assert!(found == settings && is_understood, "{text}: {found:?}");
+    }
+}
+
+#[test]
+fn what_could_be_read_in_two_ways_is_not_understood() {
+    let maps = "kind: ConfigMap\ndata:\n  a.conf: |\n    port = 1\n    fsync = on\n  b.conf: |\n    port = 1\n    synchronous_standby_names = a\n";
+    for (product, text) in [
+        ("postgresql", "port = 1 fsync=off"),
+        ("postgresql", "synchronous_standby_names = 'a' fsync = off"),
+        ("postgresql", "ALTER SYSTEM SET synchronous_standby_names TO DEFAULT;"),
+        ("postgresql", " fsync | off\n fsync | on"),
+        ("postgresql", maps),
+        ("postgresql", "user=a options=-csynchronous_commit=off"),
+        ("postgresql", "services:\n  db: {image: postgres, volumes: [{type: tmpfs}]}"),
+        ("kafka", "services:\n  app: {environment: {SPRING_KAFKA_PRODUCER_ACKS: 1}}"),
+        (
+            "postgresql",
+            "kind: Pod\nspec:\n  volumes:\n  - configMap: {name: other}\n---\nkind: ConfigMap\nmetadata: {name: a}",
+        ),
+        ("mysql", "[mariadb]\nsync_relay_log = 1"),
+        ("mysql", "[mysqld-5.7]\nsync_relay_log = 1"),
+        ("mariadb", "[mysqld.one]\nsync_binlog = 0"),
+        ("mariadb", "[mysqld]\nloose_rpl_semi_sync_source_enabled = 1"),
+        (
+            "elasticsearch",
+            "{a: {translog: {durability: async}}, b: {translog: {durability: request}}}",
+        ),
+        ("drbd", "resource r {\n net { protocol A; }\n net { protocol C; }\n}"),
+        ("etcd", "data-dir: /dev/shm/etcd"),
+    ] {
+        let all = statements(find(product).expect(product), text).expect(text);
+        assert!(all.iter().any(|it| matches!(it, Statement::NotUnderstood(..))), "{text}: {all:?}");
+    }
+}
+
+#[test]
+fn a_nearer_setting_replaces_a_shared_one() {
+    let merged = "x: &a\n  command: -c synchronous_standby_names=a\nservices:\n  db:\n    image: postgres\n    command: []\n    <<: *a";
+    assert_eq!(found("postgresql", merged), [""; 0]);
+    let patroni = "postgresql: {parameters: {fsync: off}}\nbootstrap: {dcs: {postgresql: {parameters: {fsync: on}}}}";
+    assert_eq!(found("patroni", patroni), ["fsync: on", "fsync: off"]);
 }
 
 #[test]
@@ -114,7 +178,7 @@ fn older_releases_have_their_own_defaults() {
     };
     assert_eq!(usual("mongodb-4.4", "w"), Some("1"));
     assert_eq!(usual("MongoDB5.0", "w"), None);
-    assert_eq!(usual("mongodb", "w"), None);
+    assert_eq!([usual("mongodb", "w"), usual("mongodb-5", "w")], [None, None]);
     assert_eq!(usual("kafka_4.0", "eligible-leader-replicas"), Some("0"));
     assert!(find("42").is_none());
 }
@@ -157,6 +221,8 @@ fn every_form_gives_the_same_settings() {
     ] {
         for text in forms {
             assert_eq!(found(name, text), settings, "{text}");
+            let (pasted, is_understood) = in_pasted(name, text);
+            assert!(pasted == settings && is_understood, "pasted {text}: {pasted:?}");
             assert_eq!(read(find(name).expect(name), text).expect(text).others, 0, "{text}");
         }
     }
@@ -172,11 +238,8 @@ fn what_may_hide_settings_is_not_understood_or_refused() {
         "command: -c fsync=${SYNC}",
     ] {
         let text = format!("services:\n  db:\n    image: postgres\n    {rest}");
-        let all = super::statements(postgresql, &text).expect(rest);
-        assert!(
-            all.iter().any(|it| matches!(it, super::Statement::NotUnderstood(4, _))),
-            "{all:?}"
-        );
+        let all = statements(postgresql, &text).expect(rest);
+        assert!(all.iter().any(|it| matches!(it, Statement::NotUnderstood(4, _))), "{all:?}");
     }
     for (text, form) in
         [("resource \"a\" \"b\" {\n}", "Terraform"), ("kind: Cluster", "operator's Cluster")]

@@ -66,7 +66,10 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
                 continue;
             }
             Event::MappingEnd | Event::SequenceEnd => {
-                let Open { anchor, leaves, name, .. } = open.pop().unwrap_or_default();
+                let Open { anchor, leaves: own, mut merged, names, name, .. } =
+                    open.pop().unwrap_or_default();
+                merged.retain(|leaf| leaf.path.first().is_none_or(|name| !names.contains(name)));
+                let leaves = [merged, own].concat();
                 // `emptyDir: {}` says something.
                 let is_named = open.last().is_some_and(|it| it.name.as_deref() == Some("emptyDir"));
                 (
@@ -111,6 +114,9 @@ struct Open {
     /// The name of the next value, in a mapping.
     name: Option<String>,
     leaves: Vec<Leaf>,
+    /// What `<<` brings. A name of the mapping's own replaces all that is below it there.
+    merged: Vec<Leaf>,
+    names: std::collections::BTreeSet<String>,
 }
 
 #[cfg(feature = "yaml")]
@@ -121,17 +127,17 @@ impl Open {
             self.count.as_mut().map(|count| format!("#{}", std::mem::replace(count, *count + 1)));
         match index.or_else(|| self.name.take()) {
             None => self.name = Some(read.pop().map(|leaf| leaf.value).unwrap_or_default()),
-            // Merged values come first, so that the mapping's own count.
             Some(name) if name == "<<" => {
                 for leaf in &mut read {
                     let is_entry = leaf.path.first().is_some_and(|it| it.starts_with('#'));
                     leaf.path.drain(..usize::from(is_entry));
                 }
-                self.leaves.splice(..0, read);
+                self.merged.append(&mut read);
             }
             Some(name) => {
                 read.iter_mut().for_each(|leaf| leaf.path.insert(0, name.clone()));
                 self.leaves.append(&mut read);
+                self.names.insert(name);
             }
         }
     }

@@ -6,7 +6,7 @@ use holdfast_products::{Chosen, Translation};
 use serde_json::{Value, json};
 
 use super::product::Asked;
-use super::settings_files::Given;
+use super::said::Given;
 use crate::error::Failure;
 
 /// The deployment that an answer is about, and its evidence.

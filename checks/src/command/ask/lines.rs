@@ -1,35 +1,7 @@
-//! Settings of a product in lines that a user pasted.
+//! Lines that a user pasted, from the words of a command line.
 
-use holdfast_products::file::{document, pasted};
+use holdfast_products::file::pasted;
 use holdfast_products::{Product, is_same};
-
-use crate::error::Failure;
-
-/// The settings in a pasted line that change what the product promises. A few names mean two of them.
-///
-/// # Errors
-/// If the value is valid for none of them, or the name is a slip of the pen.
-pub(super) fn settings(product: &Product, line: &str) -> Result<Vec<(String, String)>, Failure> {
-    let (name, value) = pasted(line).unwrap_or((line, String::new()));
-    let Some(setting) = product.setting(name) else {
-        let meant = product.settings.iter().find(|known| is_alike(known.name, name));
-        return meant.map_or(Ok(Vec::new()), |meant| {
-            let said = format!(
-                "{name} is no setting of {}: did you mean {}?",
-                product.words.name, meant.name
-            );
-            Err(Failure::Usage(said))
-        });
-    };
-    let read = product.called(name).filter_map(|setting| {
-        Some((setting.name.to_owned(), (setting.read)(setting, &value).ok()?))
-    });
-    let found: Vec<_> = read.collect();
-    match (setting.read)(setting, &value) {
-        Err(valid) if found.is_empty() => Err(Failure::Usage(format!("{line}: valid is {valid}"))),
-        Ok(_) | Err(_) => Ok(found),
-    }
-}
 
 /// Whether a name is another one with a slip of the pen. Many settings have similar names.
 pub(super) fn is_alike(one: &str, other: &str) -> bool {
@@ -41,14 +13,14 @@ pub(super) fn is_alike(one: &str, other: &str) -> bool {
 pub(super) fn lines<'a>(product: &Product, words: impl Iterator<Item = &'a String>) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in words {
-        if let Some(document) = document(word) {
-            lines.extend(document);
-            continue;
-        }
+        let is_a_line = pasted(word).is_some_and(|(name, _)| product.setting(name).is_some());
         match lines.last_mut() {
             Some(line)
                 if begins_a_name(product, line)
-                    || !line.contains("://")
+                    || !is_a_line
+                        && !line.contains("://")
+                        && !line.contains('\n')
+                        && !line.starts_with(['{', '#'])
                         && pasted(line).is_none_or(|(_, value)| {
                             value.is_empty() && !line.ends_with(['\'', '"'])
                         }) =>
@@ -86,6 +58,14 @@ mod tests {
     use holdfast_products::PRODUCTS;
 
     use super::*;
+    use crate::command::ask::said::Said;
+
+    #[test]
+    fn a_line_without_a_value_does_not_take_the_next_one() {
+        let postgresql = holdfast_products::find("postgresql").expect("it is known");
+        let words = ["archive_command =", "fsync=off"].map(str::to_owned);
+        assert_eq!(lines(postgresql, words.iter()), words);
+    }
 
     /// Answers and the page of databases show settings this way, and people copy them from there.
     #[test]
@@ -96,9 +76,10 @@ mod tests {
                     let shown = setting.written(value);
                     let apart: Vec<_> = shown.split_whitespace().map(str::to_owned).collect();
                     for words in [vec![shown.clone()], apart] {
-                        let lines = lines(product, words.iter());
-                        let found = lines.iter().map(|line| settings(product, line));
-                        let found: Vec<_> = found.flat_map(|found| found.expect(&shown)).collect();
+                        let mut said = Said::default();
+                        said.read_pasted(product, &lines(product, words.iter())).expect(&shown);
+                        let found = said.settings.into_iter().map(|it| (it.name, it.value));
+                        let found: Vec<_> = found.collect();
                         let meant = (setting.name.to_owned(), (*value).to_owned());
                         assert!(found.contains(&meant), "{}: {shown}: {found:?}", product.name);
                     }

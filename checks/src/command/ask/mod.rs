@@ -10,7 +10,7 @@ mod page;
 mod print;
 pub mod product;
 mod promise;
-mod settings_files;
+mod said;
 mod ways;
 mod words;
 
@@ -49,6 +49,8 @@ const ONLY_SMALL: &str = "With --only-small, no known way to break a promise was
 /// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
+/// The same for a product, whose cure may take several changes.
+const TIME_FOR_A_RECIPE: Duration = Duration::from_secs(30);
 
 /// The limit of a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
@@ -255,7 +257,7 @@ impl Ask {
             unknown,
             asked: &asked,
             cure,
-            time_for_a_cure: self.time_for_a_cure(begun.elapsed()),
+            time_for_a_cure: self.time_for_a_cure(words, begun.elapsed()),
             resources: &resources,
             subjects: configuration.subjects(),
             idle,
@@ -265,8 +267,12 @@ impl Ask {
     }
 
     /// The time for finding what to change, if deciding has `used` so much. Both share the limit of `--time`.
-    fn time_for_a_cure(&self, used: Duration) -> Duration {
-        let usual = if self.options.only_small { TIME_FOR_A_QUICK_CURE } else { TIME_FOR_A_CURE };
+    fn time_for_a_cure(&self, words: &Words, used: Duration) -> Duration {
+        let usual = match words.product {
+            _ if self.options.only_small => TIME_FOR_A_QUICK_CURE,
+            Some(_) => TIME_FOR_A_RECIPE,
+            None => TIME_FOR_A_CURE,
+        };
         self.limits.time.map_or(usual, |time| time.saturating_sub(used).min(usual))
     }
 

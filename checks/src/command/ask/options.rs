@@ -29,7 +29,7 @@ pub(super) struct Options {
     /// Asks in the smallest worlds only: what holds there may be violated elsewhere.
     #[arg(long)]
     pub(super) only_small: bool,
-    /// Does not look for what to change, which takes up to ten seconds after a no.
+    /// Does not look for what to change, which takes up to ten seconds after a no, or thirty for a product.
     #[arg(long)]
     pub(super) no_advice: bool,
     /// Tells every counterexample, not only the nearest.

@@ -39,15 +39,18 @@ $ check ask postgresql --config postgresql.conf
 ```
 
 Each setting is modelled, known not to matter, or not understood. Beside one that is not understood, a *yes* is *not decided* (exit code 3), \
-unless you add `--accept-unknown`. The same goes for a release that is not covered.
+unless you add `--accept-unknown`. The same goes for a release that is not covered. A *no* needs no flag.
 
 | Form | |
 |---|---|
-| configuration files, ALTER SYSTEM, SET GLOBAL | read, with includes below the folder of the file, and a postgresql.auto.conf beside it |
+| configuration files, ALTER SYSTEM, SET GLOBAL | read, with includes below the folder of the file |
+| postgresql.auto.conf | read beside the file, or else in its data_directory; not understood if it cannot be read there |
+| pasted lines | read as files are, and count after them |
 | Compose files, manifests, files of environment variables | variables, flags, images and ConfigMaps are read; mounted files are not understood |
 | connection strings | read, pasted or in a file |
 | SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs, kafka-topics | read |
-| several servers, topics or resources | the answer is about the weakest, and names it |
+| several servers, topics, resources or connection strings | the answer is about the weakest, and names it; files of one name in several folders are those of several servers |
+| two files or documents that contradict each other | not understood |
 | Terraform, resources of operators other than KafkaTopic | refused |
 
 The three promises in the table are **read**: they are decided for a model that follows the manual. Only the last column was **seen** on servers. \
@@ -84,7 +87,8 @@ PostgreSQL 15.18 with its usual settings
 
 Where the table says *yes*, `--rounds 100` tries that many failovers, and looks for what was acknowledged. For PostgreSQL, MySQL, MariaDB \
 and Redis, it runs the recipe that `check ask` prints, and names what it adds. There, followers also restart before a promotion, and all servers are \
-killed at once. No machine loses power, and no Sentinel runs.
+killed at once. Three Sentinels promote Redis replicas, which take a slow full sync in every second round: `WAIT` loses a write then, and \
+`WAITAOF` does not. No machine loses power.
 ";
 
 pub(super) fn command() -> Command {
@@ -215,7 +219,7 @@ fn promises(
             (None, _)
                 if names.iter().all(|name| decision.holds(name)) && chosen.doubts().is_empty() =>
             {
-                let proviso = chosen.proviso().filter(|_| cells.is_empty());
+                let proviso = chosen.conditions().filter(|_| cells.is_empty());
                 proviso.map_or_else(|| "yes".to_owned(), |proviso| format!("yes, {proviso}"))
             }
             (None, _) => OPEN.to_owned(),
@@ -234,12 +238,12 @@ fn broken(
 ) -> String {
     let Some(trace) = &answer.judged.trace else { return "no".to_owned() };
     let statement = &answer.judged.statement;
-    let why = trace.violation.as_ref().and_then(cause).map(str::to_owned);
+    let words = Words::of_product(product, chosen);
+    let why = trace.violation.as_ref().and_then(cause).map(|why| words.rephrased(why));
     let what = if statement.name == UNDONE { "what was read" } else { "acknowledged writes" };
     let why = why.unwrap_or_else(|| statement.name.replace('-', " ")).replace("them", what);
     let known = ways.iter().position(|way| way.why == why);
     let at = known.unwrap_or_else(|| {
-        let words = Words::of_product(product, chosen);
         let end = words.told(happened(statement, Some(trace)).trim_end_matches('.'));
         let settings = chosen.written().join(", ");
         let settings = if settings.is_empty() {

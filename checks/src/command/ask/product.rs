@@ -6,13 +6,13 @@ use std::path::PathBuf;
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use holdfast_products::file::{Statement, compound, pasted};
+use holdfast_products::file::pasted;
 use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
 
-use super::lines::{is_alike, lines, settings};
-use super::settings_files::{Given, Said};
+use super::lines::{is_alike, lines};
+use super::said::{COMMAND_LINE, Given, Said};
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
 use crate::report::{Tone, styled};
@@ -178,10 +178,10 @@ pub(super) struct Asked {
 pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<Asked, Failure> {
     let mut said = Said::default();
     said.read_all(product, &matches.get_many(CONFIG).into_iter().flatten().collect::<Vec<_>>())?;
-    let mut typed = Vec::new();
-    for line in lines(product, matches.get_many::<String>(LINES).into_iter().flatten()) {
-        typed.extend(in_a_line(product, line, &mut said)?);
-    }
+    said.read_pasted(
+        product,
+        &lines(product, matches.get_many::<String>(LINES).into_iter().flatten()),
+    )?;
     for setting in product.settings {
         if matches.value_source(setting.name) == Some(ValueSource::CommandLine)
             && let Some(value) = matches.get_one::<String>(setting.name)
@@ -189,62 +189,27 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
             let value = (setting.read)(setting, value).map_err(|valid| {
                 Failure::Usage(format!("--{} {value}: valid is {valid}", setting.name))
             })?;
-            typed.push((setting.name.to_owned(), value));
+            let (name, place) = (setting.name.to_owned(), COMMAND_LINE.to_owned());
+            said.settings.push(Given { name, value, scope: String::new(), place });
         }
     }
-    let scopes = scopes(product, &said, &typed, matches.get_one(RELEASE));
-    let Said { settings: mut modelled, read, not_understood, .. } = said;
-    let given = |(name, value)| Given {
-        name,
-        value,
-        scope: String::new(),
-        place: "command line".to_owned(),
-    };
-    modelled.extend(typed.into_iter().map(given));
+    let scopes = scopes(product, &said, matches.get_one(RELEASE));
+    let Said { settings: modelled, read, not_understood, .. } = said;
     Ok(Asked { scopes, modelled, read, not_understood, is_accepted: matches.get_flag(ACCEPT) })
 }
 
-/// The modelled settings in a pasted line. The others are noted in `said`, without values: one may be a password.
-fn in_a_line(
-    product: &Product,
-    line: String,
-    said: &mut Said,
-) -> Result<Vec<(String, String)>, Failure> {
-    if let Some(statements) = compound(product, &line) {
-        let mut found = Vec::new();
-        for statement in
-            statements.map_err(|wrong| Failure::Usage(wrong.replace("line 1: ", "")))?
-        {
-            match statement {
-                Statement::Modelled(it) => found.push((it.setting.name.to_owned(), it.value)),
-                Statement::NotUnderstood(_, name) => said.not_understood.push(name),
-                Statement::Harmless => {}
-                other => said.not_understood.push(format!("{other:?}")),
-            }
-        }
-        return Ok(found);
-    }
-    if let Some((name, _)) = pasted(&line).filter(|(name, value)| product.is_harmless(name, value))
-    {
-        said.read.push(format!("{name}: known not to matter."));
-        return Ok(Vec::new());
-    }
-    let found = settings(product, &line)?;
-    if found.is_empty() {
-        let name = pasted(&line).map(|(name, _)| name.to_owned());
-        said.not_understood.push(name.unwrap_or(line));
-    }
-    Ok(found)
-}
-
-/// The settings of each topic or resource on each server. Narrower scopes override wider ones, and `typed` settings all.
+/// The settings of each topic, resource or connection on each server. In files, narrower scopes override wider ones. The
+/// command line overrides all.
 fn scopes(
     product: &'static Product,
     said: &Said,
-    typed: &[(String, String)],
     release: Option<&String>,
 ) -> Vec<(String, Chosen<'static>)> {
-    let is_of_data = |scope: &&str| scope.starts_with("topic ") || scope.starts_with("resource ");
+    let is_of_data = |scope: &&str| {
+        ["topic ", "resource ", "connection "].iter().any(|it| scope.starts_with(it))
+    };
+    let (typed, saved): (Vec<_>, Vec<_>) =
+        said.settings.iter().partition(|it| it.place == COMMAND_LINE);
     let (mut data, mut servers): (Vec<_>, Vec<_>) =
         said.scopes.iter().map(String::as_str).partition(is_of_data);
     for scopes in [&mut data, &mut servers] {
@@ -256,10 +221,9 @@ fn scopes(
         levels.retain(|scope| !scope.is_empty());
         let name = levels.join(", ");
         levels.insert(0, "");
-        let own = levels
-            .iter()
-            .flat_map(|scope| said.settings.iter().filter(move |it| it.scope == *scope));
-        let own = own.map(|it| (it.name.clone(), it.value.clone())).chain(typed.iter().cloned());
+        let own = levels.iter().flat_map(|scope| saved.iter().filter(move |it| it.scope == *scope));
+        let own = own.chain(typed.iter().filter(|it| levels.contains(&it.scope.as_str())));
+        let own = own.map(|it| (it.name.clone(), it.value.clone()));
         let named = said.releases.iter().rfind(|(scope, _)| levels.contains(&scope.as_str()));
         let release = release.or(named.map(|(_, release)| release));
         (name, Chosen::new(product, own).in_release(release.map_or("", String::as_str)))
@@ -276,16 +240,16 @@ pub(in crate::command) fn pasted_settings(
     product: &'static Product,
     words: &[String],
 ) -> Result<Chosen<'static>, Failure> {
-    let mut said = Vec::new();
+    let mut said = Said::default();
     for line in lines(product, words.iter()) {
-        let found = settings(product, &line)?;
-        if found.is_empty() {
+        let before = said.settings.len();
+        said.read_pasted(product, std::slice::from_ref(&line))?;
+        if said.settings.len() == before || !said.not_understood.is_empty() {
             let said = format!("{line}: {} has no such setting here", product.name);
             return Err(Failure::Usage(said));
         }
-        said.extend(found);
     }
-    Ok(Chosen::new(product, said))
+    Ok(Chosen::new(product, said.settings.into_iter().map(|it| (it.name, it.value))))
 }
 
 /// The parsed flags of the protocol, including those after `--`.

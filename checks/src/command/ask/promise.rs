@@ -25,7 +25,7 @@ pub(super) fn usual(configuration: &Configuration) -> Vec<&'static str> {
 pub(super) fn says(words: &Words, family: &str, statement: &Statement, is_kept: bool) -> String {
     let promise = Promise::ALL.into_iter().find(|one| one.property(family) == statement.name);
     if let Some((product, promise)) = words.product.zip(promise) {
-        let proviso = words.proviso.filter(|_| is_kept && promise == Promise::Kept);
+        let proviso = words.proviso.as_ref().filter(|_| is_kept && promise == Promise::Kept);
         return product.says(promise, is_kept)
             + &proviso.map_or_else(String::new, |it| format!(", {it}"));
     }

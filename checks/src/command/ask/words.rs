@@ -23,7 +23,9 @@ pub(super) struct Words {
     /// The role that promotes a follower, where followers do not elect.
     promoter: Option<&'static str>,
     /// The condition under which the product keeps acknowledged writes.
-    pub(super) proviso: Option<&'static str>,
+    pub(super) proviso: Option<String>,
+    /// Phrases of the model, each with the product's.
+    phrases: &'static [(&'static str, &'static str)],
 }
 
 /// The cause of a violation. A read that only contradicts an earlier read misses no acknowledged write.
@@ -56,6 +58,7 @@ impl Words {
             product: None,
             promoter: None,
             proviso: None,
+            phrases: &[],
         }
     }
 
@@ -68,13 +71,19 @@ impl Words {
             follower: product.words.follower.to_owned(),
             product: Some(product),
             promoter: chosen.promoter(),
-            proviso: chosen.proviso(),
+            proviso: chosen.conditions(),
+            phrases: chosen.phrases(),
         }
+    }
+
+    /// `sentence` with the product's phrases.
+    pub(super) fn rephrased(&self, sentence: &str) -> String {
+        self.phrases.iter().fold(sentence.to_owned(), |told, (model, own)| told.replace(model, own))
     }
 
     /// `sentence` in these words.
     pub(super) fn told(&self, sentence: &str) -> String {
-        let mut told = sentence.to_owned();
+        let mut told = self.rephrased(sentence);
         if !self.leader.is_empty() {
             told = told.replace("leader", &self.leader);
         }
@@ -96,15 +105,15 @@ impl Words {
         let clients =
             story.participants.iter().filter(|(who, _)| matches!(who, Address::Client(_)));
         let is_alone = clients.count() == 1;
-        told.map(|sentence| {
+        let steps = told.map(|sentence| {
             let sentence = self.told(&sentence);
             if is_alone {
                 sentence.replace("Client 0", "A client").replace("client 0", "the client")
             } else {
                 sentence
             }
-        })
-        .collect()
+        });
+        self.product.iter().fold(steps.collect(), |steps, product| product.completed(steps))
     }
 
     /// One step. `None` if another one shows it.
@@ -127,8 +136,17 @@ impl Words {
                         format!("{from} answers {}: {}", to.to_lowercase(), arrow.label)
                     }
                     (Address::Replica(_), Address::Replica(_)) => {
-                        let from = from.to_lowercase();
-                        format!("{to} hears from {from}: {}{becomes}", arrow.label)
+                        let (from, label) = (from.to_lowercase(), &arrow.label);
+                        // The model compares logs by votes.
+                        match self.promoter.map(capitalised) {
+                            Some(promoter) if label.starts_with("vote for me") => {
+                                format!("{promoter} compares {} with {from}", to.to_lowercase())
+                            }
+                            Some(_) if label.starts_with("yes, in epoch") => {
+                                format!("{to} is not behind {from}{becomes}")
+                            }
+                            Some(_) | None => format!("{to} hears from {from}: {label}{becomes}"),
+                        }
                     }
                 }
             }
@@ -166,6 +184,7 @@ mod tests {
             product: None,
             promoter: None,
             proviso: None,
+            phrases: &[],
         };
         assert_eq!(
             words.told("Replica 0 hears from replica 1"),

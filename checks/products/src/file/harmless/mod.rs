@@ -55,7 +55,9 @@ impl Product {
             Some((known, only)) => fits(known, &name).then(|| is_value(only)),
             None => None,
         });
+        // A folder in memory keeps nothing.
         !is_modelled
+            && !value.starts_with("/dev/shm")
             && narrow.max().unwrap_or_else(|| entries(self.name).any(|known| fits(known, &name)))
     }
 }

@@ -210,7 +210,13 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
         0 => String::new(),
         more => format!(", and {more} more (--all)"),
     };
-    let then = if report.unknown.matters() {
+    let has_yes = report
+        .asked
+        .iter()
+        .any(|name| report.decision.holds(name) && !report.misses_lost_writes(name));
+    let then = if report.unknown.matters() && !has_yes {
+        "The answer is about the other settings"
+    } else if report.unknown.matters() {
         "They may change the answer. If you know that they do not: --accept-unknown"
     } else {
         "You have accepted that they do not matter"
