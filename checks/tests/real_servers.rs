@@ -108,36 +108,90 @@ fn without_a_server_one_line_says_what_to_install() {
     }
 }
 
-/// Runs the command that `check ask` prints below its recipe, with so many rounds.
-fn printed_cures_survive(rounds: &str) {
-    let standbys = ["postgresql", "--standbys", "2", "synchronous_standby_names = 'ANY 1 (a, b)'"];
-    for question in [&["postgresql"][..], &standbys, &["mariadb"], &["mysql"], &["redis"]] {
-        let asked = check(&[&["ask"], question].concat()).out;
-        let (_, cure) = asked.split_once("The recipe:\n").unwrap_or_else(|| panic!("{asked}"));
-        let (recipe, rest) = cure.split_once("To try it on servers:\n").expect("a command");
-        let line = rest.lines().next().and_then(|line| line.trim().strip_prefix("check "));
-        let line = line.expect("a command").replace("--rounds 50", &format!("--rounds {rounds}"));
-        let mut shell = std::process::Command::new("sh");
-        let ran =
-            ran(shell.args(["-c", &format!("exec \"$0\" {line}"), env!("CARGO_BIN_EXE_check")]));
-        if ran.err.contains(" is installed here: ") {
-            println!("NOT TRIED: {}", ran.err);
-            continue;
-        }
-        assert!(ran.out.contains(recipe), "the lab runs another recipe than\n{recipe}{}", ran.out);
-        assert_eq!(ran.code, 0, "{line}: {}{}", ran.out, ran.err);
+/// Questions whose answers have a recipe.
+const CURED: [&[&str]; 5] = [
+    &["postgresql"],
+    &["postgresql", "--standbys", "2", "synchronous_standby_names = 'ANY 1 (a, b)'"],
+    &["mariadb"],
+    &["mysql"],
+    &["redis"],
+];
+
+/// Runs the command that `check ask` prints below its recipe, with so many rounds. The error says what is not installed.
+fn printed_cure_survives(question: &[&str], rounds: &str) -> Result<(), String> {
+    let asked = check(&[&["ask"], question].concat()).out;
+    let (_, cure) = asked.split_once("The recipe:\n").unwrap_or_else(|| panic!("{asked}"));
+    let (recipe, rest) = cure.split_once("To try it on servers:\n").expect("a command");
+    let line = rest.lines().next().and_then(|line| line.trim().strip_prefix("check "));
+    let line = line.expect("a command").replace("--rounds 50", &format!("--rounds {rounds}"));
+    let mut shell = std::process::Command::new("sh");
+    let ran = ran(shell.args(["-c", &format!("exec \"$0\" {line}"), env!("CARGO_BIN_EXE_check")]));
+    if ran.err.contains(" is installed here: ") {
+        return Err(ran.err);
     }
+    assert!(ran.out.contains(recipe), "the lab runs another recipe than\n{recipe}{}", ran.out);
+    assert_eq!(ran.code, 0, "{line}: {}{}", ran.out, ran.err);
+    let last = ran.out.lines().find(|line| line.starts_with(&format!("{rounds} failovers")));
+    println!("{}: {}", ran.out.lines().next().unwrap_or_default(), last.expect("all rounds"));
+    Ok(())
 }
 
 /// Three rounds have each kind of fault.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn printed_cures_survive_each_fault() {
-    printed_cures_survive("3");
+    for question in CURED {
+        if let Err(missing) = printed_cure_survives(question, "3") {
+            println!("NOT TRIED: {missing}");
+        }
+    }
 }
 
+/// Unlike the others, this test fails without a server: `.ci/weekly` installs them. `CURED` selects one product.
 #[test]
-#[ignore = "takes a quarter of an hour"]
+#[ignore = "takes half an hour"]
 fn printed_cures_survive_fifty_rounds() {
-    printed_cures_survive("50");
+    let only = std::env::var("CURED").ok();
+    let questions = CURED.iter().filter(|words| only.as_ref().is_none_or(|only| words[0] == only));
+    let results: Vec<_> = questions.map(|words| printed_cure_survives(words, "50")).collect();
+    assert!(!results.is_empty() && results.iter().all(Result::is_ok), "{results:?}");
+}
+
+/// The faults of the lab are those that a weaker recipe does not survive.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn redis_with_wait_loses_a_write_after_a_full_sync() {
+    let ran = check(&[
+        "reenact",
+        "redis",
+        "appendonly yes",
+        "appendfsync always",
+        "wait: 2",
+        "--rounds",
+        "5",
+    ]);
+    if ran.err.contains(" is installed here: ") {
+        println!("NOT TRIED: {}", ran.err);
+        return;
+    }
+    assert!(ran.code == 1 && ran.out.contains("Lost in round"), "{}{}", ran.out, ran.err);
+}
+
+/// Debian's own files, where they are installed and readable: nothing in them is left that is not understood.
+#[test]
+fn stock_files_are_decided() {
+    let clusters = fs::read_dir("/etc/postgresql").into_iter().flatten().flatten();
+    let postgresql =
+        clusters.map(|version| ("postgresql", version.path().join("main/postgresql.conf")));
+    let others = [("redis", "/etc/redis/redis.conf"), ("mariadb", "/etc/mysql/mariadb.cnf")];
+    for (product, file) in postgresql.chain(others.map(|(product, file)| (product, file.into()))) {
+        let file = file.to_string_lossy();
+        let asked = check(&["ask", product, "--config", &file, "--no-advice"]);
+        let told = asked.out.replace('\n', " ");
+        if fs::File::open(&*file).is_err() || told.contains("auto.conf, which cannot be read") {
+            println!("NOT TRIED: {file}");
+            continue;
+        }
+        assert!(asked.code == 1 && !told.contains("Not understood"), "{told}{}", asked.err);
+    }
 }

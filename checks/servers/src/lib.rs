@@ -27,6 +27,7 @@ mod redis;
 mod relay;
 mod rounds;
 pub mod seen;
+mod sentinel;
 mod stage;
 mod variant;
 mod zookeeper;
@@ -98,8 +99,14 @@ trait Servers {
     }
     /// Makes a server a follower of `leader`.
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure>;
-    /// Lets a follower log writes without applying them, until it restarts.
-    fn delay(&mut self, _id: usize) {}
+    /// Slows down what a follower does with a write after it has acknowledged it, until it restarts.
+    fn delay(&mut self, _id: usize) -> Result<(), Failure> {
+        Ok(())
+    }
+    /// Starts the processes that promote a follower, where the recipe has any.
+    fn watch(&mut self) -> Result<(), Failure> {
+        Ok(())
+    }
     /// The settings and steps of the lab that are in no recipe.
     fn additions(&self) -> String {
         String::new()
@@ -192,7 +199,11 @@ fn survive(
         return Err(Failure::Usage(said));
     }
     let names = product.replicas(chosen, counterexample::replicas(product, chosen)?);
+    if names.len() < 2 {
+        return Err(Failure::Usage("a single server has no failover".to_owned()));
+    }
     let mut servers = start(engine, chosen, &names)?;
+    servers.watch()?;
     introduce(&*servers, chosen, &names, out)?;
     let confirmed = translation.pairs().any(|pair| pair == ("read", "read-index"));
     let recipe = chosen.recipe();

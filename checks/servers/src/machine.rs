@@ -117,6 +117,19 @@ impl Machine {
         Ok(folder)
     }
 
+    /// Writes a file into the folder of a server, with its account: the server may rewrite it.
+    pub(super) fn server_file(
+        &self,
+        id: usize,
+        name: &str,
+        text: &str,
+    ) -> Result<PathBuf, Failure> {
+        let file = self.server_folder(id)?.join(name);
+        let mut write = self.command("sh".as_ref());
+        self.run(write.args(["-c", "printf %s \"$0\" > \"$1\"", text]).arg(&file))?;
+        Ok(file)
+    }
+
     /// Waits until a server that was started accepts connections at `port`.
     pub(super) fn await_port(&mut self, id: usize, port: u16, name: &str) -> Result<(), Failure> {
         let is_there = || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok();

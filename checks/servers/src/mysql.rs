@@ -254,9 +254,8 @@ impl Servers for MySql {
         Ok(best.map_or(wanted, |(.., id)| id))
     }
 
-    fn delay(&mut self, id: usize) {
-        // ignored: a replica that does not answer applies nothing either.
-        let _ = self.query(id, "STOP REPLICA SQL_THREAD");
+    fn delay(&mut self, id: usize) -> Result<(), Failure> {
+        self.query(id, "STOP REPLICA SQL_THREAD").map(drop)
     }
 
     fn additions(&self) -> String {
@@ -267,10 +266,8 @@ impl Servers for MySql {
     }
 
     fn listing(&self) -> String {
-        // Only MariaDB's variables are all classified. The init file is the lab's own.
-        let all =
-            "SHOW VARIABLES WHERE Variable_name <> 'init_file' AND VERSION() LIKE '%MariaDB%'";
-        self.query(0, all).unwrap_or_default()
+        // The init file is the lab's own.
+        self.query(0, "SHOW VARIABLES WHERE Variable_name <> 'init_file'").unwrap_or_default()
     }
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {

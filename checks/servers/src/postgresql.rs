@@ -252,11 +252,11 @@ impl Servers for PostgreSql {
         Ok(positions.into_iter().max().map_or(wanted, |(.., id)| id))
     }
 
-    fn delay(&mut self, id: usize) {
+    fn delay(&mut self, id: usize) -> Result<(), Failure> {
         if !self.recipe.lines(Part::Server).any(|line| line.ends_with("remote_apply")) {
-            // ignored: a standby that does not answer applies nothing either.
-            let _ = self.query(id, "SELECT pg_wal_replay_pause()");
+            self.query(id, "SELECT pg_wal_replay_pause()")?;
         }
+        Ok(())
     }
 
     fn additions(&self) -> String {

@@ -9,6 +9,7 @@ use holdfast_products::{Chosen, Part, Recipe};
 
 use super::machine::{Machine, free_port, installed, until};
 use super::relay::Relay;
+use super::sentinel::{Sentinels, TIMEOUTS};
 use super::{Servers, key, recipe, text};
 use holdfast_family::error::Failure;
 
@@ -43,6 +44,9 @@ impl Variant {
     }
 }
 
+/// The microseconds that a slow replica takes to write one key into a new log, as if it had gigabytes.
+const SLOW: u32 = 4_000_000;
+
 /// A primary with its replicas.
 #[derive(Debug)]
 pub(super) struct Redis {
@@ -52,8 +56,9 @@ pub(super) struct Redis {
     ports: Vec<u16>,
     /// The connection of each replica to its primary.
     relays: BTreeMap<usize, Relay>,
-    /// The settings of each server.
-    settings: Vec<String>,
+    /// In rounds of failovers: the relay in front of each server, by which Sentinels and replicas know it.
+    fronts: Vec<Relay>,
+    sentinels: Option<Sentinels>,
     recipe: Recipe,
 }
 
@@ -66,17 +71,18 @@ impl Redis {
     ) -> Result<Self, Failure> {
         let (server, client) = variant.programs()?;
         let recipe = recipe(chosen);
-        let settings = recipe.lines(Part::Server).flat_map(|line| {
-            let (name, value) = line.split_once(' ').unwrap_or((line, ""));
-            [format!("--{name}"), value.to_owned()]
-        });
-        let settings = settings.collect();
-        let (relays, ports) = (BTreeMap::new(), Vec::new());
+        let settings = recipe.lines(Part::Server).collect::<Vec<_>>().join("\n");
+        let (relays, fronts, ports) = (BTreeMap::new(), Vec::new(), Vec::new());
         let machine = Machine::new("redis")?;
-        let mut all = Self { machine, server, client, ports, relays, settings, recipe };
+        let mut all =
+            Self { machine, server, client, ports, relays, fronts, sentinels: None, recipe };
         for id in 0..=replicas {
-            all.ports.push(free_port()?);
-            all.run(id)?;
+            let port = free_port()?;
+            let text =
+                format!("bind 127.0.0.1\nport {port}\nrepl-diskless-sync-delay 0\n{settings}\n");
+            all.machine.server_file(id, "redis.conf", &text)?;
+            all.ports.push(port);
+            all.run(id, 0)?;
         }
         if chosen.get("waitaof") != "0" && all.query(0, &["COMMAND", "INFO", "WAITAOF"]).is_empty()
         {
@@ -96,24 +102,51 @@ impl Redis {
     fn follow(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         let relay = Relay::to(self.ports[leader]);
         let relay = relay.map_err(Failure::while_doing("starting a relay"))?;
-        self.query(id, &["REPLICAOF", "127.0.0.1", &relay.port.to_string()]);
+        let port = relay.port;
         self.relays.insert(id, relay);
-        if until(|| self.query(id, &["INFO", "replication"]).contains("master_link_status:up")) {
+        self.reconfigure(id, &format!("REPLICAOF 127.0.0.1 {port}"));
+        self.await_copy(id, port)
+    }
+
+    /// Sends a command whose effect outlasts a restart.
+    fn reconfigure(&self, id: usize, command: &str) {
+        self.query(id, &command.split(' ').collect::<Vec<_>>());
+        self.query(id, &["CONFIG", "REWRITE"]);
+    }
+
+    /// Waits until a server follows the primary at `port`, and has a copy.
+    fn await_copy(&self, id: usize, port: u16) -> Result<(), Failure> {
+        let signs = [format!("master_port:{port}"), "master_link_status:up".to_owned()];
+        let follows = || {
+            let told = self.query(id, &["INFO", "replication"]);
+            signs.iter().all(|sign| told.lines().any(|line| line == sign))
+        };
+        if until(follows) {
             return Ok(());
         }
         Err(Failure::Usage(format!("replica {id} does not follow the primary")))
     }
 
-    /// Starts the process of a server, and waits until it answers.
-    fn run(&mut self, id: usize) -> Result<(), Failure> {
+    /// The primary that the Sentinels name, once it runs as one.
+    fn promoted(&self, sentinels: &Sentinels) -> Result<usize, Failure> {
+        let mut promoted = None;
+        until(|| {
+            let port = sentinels.primary(&self.machine);
+            promoted = self.fronts.iter().position(|front| Some(front.port) == port).filter(|id| {
+                self.machine.is_started(*id) && self.query(*id, &["ROLE"]).starts_with("master")
+            });
+            promoted.is_some()
+        });
+        promoted.ok_or_else(|| Failure::Usage("Sentinel promotes no replica".to_owned()))
+    }
+
+    /// Starts the process of a server that takes so many microseconds to save a key, and waits until it answers.
+    fn run(&mut self, id: usize, delay: u32) -> Result<(), Failure> {
         let folder = self.machine.server_folder(id)?;
         let mut server = self.machine.command(&self.server);
-        server.args(["--bind", "127.0.0.1", "--port", &self.ports[id].to_string()]);
-        server.arg("--dir").arg(&folder).args(["--repl-diskless-sync-delay", "0"]);
-        if let Some(relay) = self.relays.get(&id) {
-            server.args(["--replicaof", &format!("127.0.0.1 {}", relay.port)]);
-        }
-        self.machine.start(id, server.args(&self.settings))?;
+        server.arg(folder.join("redis.conf")).arg("--dir").arg(&folder);
+        self.machine.start(id, server.args(["--rdb-key-save-delay", &delay.to_string()]))?;
+        self.fronts.get(id).into_iter().for_each(Relay::open);
         let mut client = self.question(id, &["PING"]);
         let answers = |said: &Output| said.stdout.starts_with(b"PONG");
         let name = self.server.display().to_string();
@@ -181,8 +214,8 @@ impl Servers for Redis {
         })
     }
 
-    fn hold(&mut self, _: usize) {
-        self.relays.values().for_each(Relay::hold);
+    fn hold(&mut self, leader: usize) {
+        self.relays.values().chain(self.fronts.get(leader)).for_each(Relay::hold);
     }
 
     fn replicate(&mut self, to: usize) {
@@ -200,21 +233,63 @@ impl Servers for Redis {
 
     fn kill(&mut self, id: usize) {
         self.machine.kill(id);
+        self.fronts.get(id).into_iter().for_each(Relay::end);
     }
 
     fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)
+        self.run(id, 0)
+    }
+
+    fn watch(&mut self) -> Result<(), Failure> {
+        // Without a key, saving takes no time.
+        self.query(0, &["SET", "other", "1"]);
+        for (id, port) in self.ports.iter().enumerate() {
+            let front = Relay::to(*port).map_err(Failure::while_doing("starting a relay"))?;
+            self.reconfigure(id, &format!("CONFIG SET replica-announce-port {}", front.port));
+            self.fronts.push(front);
+        }
+        let (port, replicas) = (self.fronts[0].port, self.ports.len() - 1);
+        for id in 1..=replicas {
+            self.reconfigure(id, &format!("REPLICAOF 127.0.0.1 {port}"));
+            self.await_copy(id, port)?;
+        }
+        self.relays.clear();
+        let programs = (&*self.server, &*self.client);
+        let started = Sentinels::start(&mut self.machine, programs, &self.recipe, (port, replicas));
+        self.sentinels = Some(started?);
+        Ok(())
+    }
+
+    /// A replica that restarts takes a full sync. It acknowledges writes while it still writes the log for that copy.
+    fn delay(&mut self, id: usize) -> Result<(), Failure> {
+        let Some(sentinels) = &self.sentinels else { return Ok(()) };
+        let port = self.fronts[self.promoted(sentinels)?].port;
+        self.kill(id);
+        self.run(id, SLOW)?;
+        self.await_copy(id, port)
+    }
+
+    fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
+        self.sentinels.as_ref().map_or(Ok(wanted), |sentinels| self.promoted(sentinels))
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
         let command: String = self.recipe.lines(Part::Promote).collect();
-        self.query(id, &command.split(' ').collect::<Vec<_>>());
-        self.relays.remove(&id);
+        // In a counterexample, the trace chooses the replica.
+        if self.sentinels.is_none() {
+            self.reconfigure(id, &command);
+            self.relays.remove(&id);
+        }
         Ok(command)
     }
 
     fn additions(&self) -> String {
-        "repl-diskless-sync-delay 0; relays between the servers. It runs no Sentinel, and sends REPLICAOF itself".to_owned()
+        format!(
+            "repl-diskless-sync-delay 0; a relay before each server, with replica-announce-port; {}, shorter periods of \
+             INFO and hello messages. In odd rounds, replicas take a full sync with rdb-key-save-delay {SLOW}, as if \
+             they had much data. No Sentinel fails",
+            TIMEOUTS.join(", ")
+        )
     }
 
     fn listing(&self) -> String {
@@ -223,9 +298,12 @@ impl Servers for Redis {
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         if !self.machine.is_running(id) {
-            self.run(id)?;
+            self.run(id, 0)?;
         }
-        self.follow(id, leader)
+        match self.fronts.get(leader) {
+            Some(front) => self.await_copy(id, front.port),
+            None => self.follow(id, leader),
+        }
     }
 
     fn value(&self, name: &str) -> Option<String> {

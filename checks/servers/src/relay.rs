@@ -113,6 +113,11 @@ impl Relay {
     pub(super) fn hold(&self) {
         self.valve.hold();
     }
+
+    /// Ends connections that are held back, and loses what was on its way.
+    pub(super) fn end(&self) {
+        self.valve.end();
+    }
 }
 
 impl Drop for Relay {
@@ -159,7 +164,7 @@ mod tests {
         let (mut leader, _) = server.accept()?;
         relay.hold();
         leader.write_all(b"held back")?;
-        relay.valve.end();
+        relay.end();
         assert_eq!(follower.read(&mut [0; 16])?, 0);
         Ok(())
     }

@@ -21,7 +21,7 @@ fn register() -> Key {
 
 /// In each round, a client writes, the leader is killed and a follower is promoted. In every third round, the last
 /// write does not reach the followers. Where reads are `confirmed` by a majority, the old leader of every second round
-/// lives on alone, and is asked after a write at the new one. Where servers `restart`, followers apply late and restart
+/// lives on alone, and is asked after a write at the new one. Where servers `restart`, followers are slow and restart
 /// before the promotion in one round of four, and all servers are killed at once in another. The last leader has to
 /// accept a write.
 pub(super) fn survive(
@@ -36,7 +36,7 @@ pub(super) fn survive(
         let restarts = restart && !round.is_multiple_of(2);
         let followers: Vec<_> = (0..names.len()).filter(|id| *id != run.leader).collect();
         if restarts {
-            followers.iter().for_each(|id| run.stage.servers.delay(*id));
+            followers.iter().try_for_each(|id| run.stage.servers.delay(*id))?;
         }
         run.write_some(round)?;
         if restarts {
