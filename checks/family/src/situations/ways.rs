@@ -63,6 +63,7 @@ pub fn tried<P: Protocols>(
             question.protocol.can_be_judged_by(property.name)
                 && is_fair(property, &environment, question)
         };
+        // Such a removal is refused, so the way would count as tried in vain.
         let is_absent = |ask| matches!(ask, Ask::RemoveReplica(id) if id >= question.replicas);
         let can_change = (!question.members.is_empty() || !changes_members(&clients))
             && !clients.iter().flat_map(super::asks).any(is_absent);

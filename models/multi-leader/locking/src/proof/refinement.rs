@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Author, Key, Outcome, ReplicaId, Value};
+use holdfast_contract::vocabulary::{Author, ClientId, Key, Outcome, ReplicaId, Reply, Value};
 use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 
 use super::theorem::{self as sort, OWN, TWO_PHASE_LOCKING};
@@ -157,30 +157,27 @@ impl<'a> Turn<'a> {
     fn take_actions(&mut self) {
         let phases = [Self::begin, Self::decide, Self::end, Self::lock, Self::report];
         for phase in phases {
-            self.transactions
-                .clone()
-                .into_iter()
-                .for_each(|(of, (thing, _))| phase(self, of, thing));
+            for (of, (thing, _)) in self.transactions.clone() {
+                phase(self, of, thing);
+            }
         }
-        let reads = |client, request| {
-            matches!(self.step.input, Some(Input::Request { from, request: asked })
-            if (*from, asked.id) == (client, request) && !asked.operation.is_update())
-        };
-        let replies = self.step.replies.iter().filter(|(client, reply)| {
-            let known = self
-                .was
-                .synced
-                .answered
-                .get(client)
-                .is_some_and(|it| it.request == reply.request && it.outcome == reply.outcome);
-            let has_result = !matches!(reply.outcome, Outcome::Refused(_) | Outcome::Indeterminate);
-            has_result && !known && !reads(*client, reply.request)
-        });
-        for author in Vec::from_iter(
-            replies.map(|(client, it)| Author { client: *client, request: it.request }),
-        ) {
-            self.answer(author);
+        for (client, reply) in self.step.replies {
+            if self.has_new_result(*client, reply) {
+                self.answer(Author { client: *client, request: reply.request });
+            }
         }
+    }
+
+    /// Whether `reply` tells the result of an update, and not from the client table.
+    fn has_new_result(&self, client: ClientId, reply: &Reply) -> bool {
+        let is_read = matches!(self.step.input, Some(Input::Request { from, request })
+            if (*from, request.id) == (client, reply.request) && !request.operation.is_update());
+        let last = self.was.synced.answered.get(&client);
+        let is_known =
+            last.is_some_and(|it| it.request == reply.request && it.outcome == reply.outcome);
+        !matches!(reply.outcome, Outcome::Refused(_) | Outcome::Indeterminate)
+            && !is_known
+            && !is_read
     }
 
     /// Up to its vote. A replica that is alone gets that far at once.
