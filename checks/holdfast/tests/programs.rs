@@ -27,7 +27,7 @@ impl Own for Chain {
     const NAME: &'static str = "chain";
 
     fn sections() -> &'static [Section<Self>] {
-        scenarios::SECTIONS
+        &[scenarios::READS, scenarios::REPETITION, scenarios::CRASHES]
     }
 }
 

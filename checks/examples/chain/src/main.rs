@@ -16,7 +16,7 @@ impl Own for Chain {
     const SHOWN: &'static [Shown<Self>] = &[proof::SHOWN];
 
     fn sections() -> &'static [Section<Self>] {
-        scenarios::SECTIONS
+        &[scenarios::READS, scenarios::REPETITION, scenarios::CRASHES, refinement::REFINEMENT]
     }
 }
 

@@ -3,9 +3,6 @@
 use holdfast::prelude::*;
 
 use crate::protocol::{Chain, Disk, Reads};
-use crate::refinement::REFINES_THE_PROOF;
-
-pub static SECTIONS: &[Section<Chain>] = &[READS, REPETITION, CRASHES];
 
 const CHAIN: Chain = Chain { replicas: 3, reads: Reads::TailOnly, disk: Disk::Synced };
 const PAIR: Chain = Chain { replicas: 2, ..CHAIN };
@@ -13,13 +10,13 @@ const PAIR: Chain = Chain { replicas: 2, ..CHAIN };
 const LINEARIZABLE: Property<Chain> = Property::guarantee(Guarantee::Linearizable);
 const READ_YOUR_WRITES: Property<Chain> = Property::guarantee(Guarantee::ReadYourWrites);
 
-const READS: Section<Chain> = scenarios! { "Reads";
+pub const READS: Section<Chain> = scenarios! { "Reads";
     "reads-at-the-tail"
         "Is chain replication linearizable if only the tail answers reads?"
         CHAIN, Environment::CALM,
         &[client(&[write("x", "1", 0)]), client(&[read("x", 2), read("x", 2)])];
         reached Property::EVERY_CLIENT_IS_DONE, Property::A_READ_FINDS_A_VALUE;
-        holds LINEARIZABLE, REFINES_THE_PROOF;
+        holds LINEARIZABLE;
 
     // The head has a write that has not reached the tail.
     "reads-anywhere"
@@ -35,7 +32,7 @@ const ONE_IS_LOST: Environment =
     Environment { faults: FaultBudget { losses: 1, ..FaultBudget::NONE }, ..Environment::CALM }
         .retrying();
 
-const REPETITION: Section<Chain> = scenarios! { "Repetition";
+pub const REPETITION: Section<Chain> = scenarios! { "Repetition";
     "old-copies"
         "Does a late copy of a write replace a newer write?"
         PAIR, Environment::CALM,
@@ -59,17 +56,17 @@ const TWO_CRASHES: Environment = Environment {
 const TWO_WRITES: &[Client] =
     &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0), read("x", 1)])];
 
-const CRASHES: Section<Chain> = scenarios! { "Crashes";
+pub const CRASHES: Section<Chain> = scenarios! { "Crashes";
     "disks-synced"
         "Does a client read its own write if replicas lose power after they have synced it?"
         PAIR, TWO_CRASHES, TWO_WRITES;
         reached Property::EVERY_CLIENT_IS_DONE;
-        holds READ_YOUR_WRITES, REFINES_THE_PROOF;
+        holds READ_YOUR_WRITES;
 
     // The tail loses a write that it has acknowledged.
     "disks-cached"
         "Does a client read its own write if replicas lose power before they have synced it?"
         Chain { disk: Disk::Cached, ..PAIR }, TWO_CRASHES, TWO_WRITES;
         reached Property::EVERY_CLIENT_IS_DONE;
-        violated READ_YOUR_WRITES 9, REFINES_THE_PROOF 2;
+        violated READ_YOUR_WRITES 9;
 };
