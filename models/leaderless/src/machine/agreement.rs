@@ -23,7 +23,7 @@ impl Turn<'_> {
     /// 1. Raise the time of `clock` above itself, the key's promised ballot and its version, and persist. The ballot is
     ///    (that time, `incarnation`, the request, this replica). Ballots compare without their requests.
     /// 2. The request is `Preparing`. Send `Prepare` to the other homes; a coordinator that is a home promises, too.
-    ///    Arm `Resend` and `Deadline`.
+    ///    Arm `Resend` and `Deadline`, and go on with 6.3.
     pub(crate) fn prepare(&mut self, author: Author, operation: Operation, key: &Key) {
         let ballot = self.next_ballot(author, key);
         let mut promises = BTreeMap::new();
@@ -89,7 +89,7 @@ impl Turn<'_> {
     /// 2. Execute the operation on found, as 2.3 does. The proposal is the new value with the ballot as its version;
     ///    or, if nothing is written, found's value and request under the ballot.
     /// 3. The request is `Accepting`. Send `Propose` to the other homes; a coordinator that is a home holds it, and
-    ///    counts, unless it has promised more.
+    ///    counts, unless it has promised more. Go on with 6.5.
     pub(crate) fn on_promise(
         &mut self,
         from: ReplicaId,

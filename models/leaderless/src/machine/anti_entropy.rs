@@ -117,8 +117,8 @@ impl Turn<'_> {
     /// Another home holds other versions in this range: each sends the other the newer ones.
     ///
     /// # Rule 5.3: On message `Summary`, unless it is in doubt
-    /// 1. Send `Repair` for each own key whose versions are not in it, and `Fetch` for each key whose versions it does
-    ///    not hold.
+    /// 1. Send `Repair` for each own key in the range of which the sender is a home, and whose versions are not in it;
+    ///    and `Fetch` for each key whose versions it does not hold.
     pub(crate) fn on_summary(
         &mut self,
         from: ReplicaId,

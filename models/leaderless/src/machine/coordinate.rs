@@ -17,7 +17,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.1: On request
     /// 1. In doubt, refuse with `Behind`. Drop a request that is in `pending`, or older than the client's in
-    ///    `answered`; repeat the answer to that one.
+    ///    `answered`; repeat the answer to that one. Each answer, also a refusal, is kept there unless that of a later
+    ///    request is.
     /// 2. Refuse an operation that does not concern exactly one register: `ChangeImpossible` for a change of members,
     ///    otherwise `Unsupported`.
     /// 3. Add it to `pending` as `Asking`, with its own register as an answer if it is a home. Send `Ask` to the other

@@ -29,9 +29,7 @@ impl Turn<'_> {
     /// Asks the replicas that have not answered, if this one is in doubt.
     ///
     /// # Rule 3.1: Recover
-    /// 1. At the start, persist `doubt` = a new nonce, and `incarnation` = max(`incarnation` + 1, the nonce). It stays
-    ///    through restarts.
-    /// 2. Send `Disregard` to all other replicas. Once all have answered, send them `Recover`, for one range of keys
+    /// 1. Send `Disregard` to all other replicas. Once all have answered, send them `Recover`, for one range of keys
     ///    after another. Arm `Resend`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };

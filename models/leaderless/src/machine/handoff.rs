@@ -27,7 +27,7 @@ impl Turn<'_> {
     /// # Other settings
     /// - `fallback keeps-hints`: requests also arm `Fallback` (4.3). Stand-ins are the replicas after the homes in the
     ///   preference list.
-    /// - `fallback counts-for-writes`: the same, and 2.6 counts a home for which a hint is kept.
+    /// - `fallback counts-for-writes`: as `keeps-hints`, and 2.6 counts a home for which a hint is kept.
     /// - `fallback counts-for-reads`: as `keeps-hints`, and 4.3 sends `Ask` to the stand-ins. They answer with their
     ///   hints, and count in 2.3.
     pub(crate) fn on_fallback(&mut self) {

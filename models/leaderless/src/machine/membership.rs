@@ -67,9 +67,11 @@ impl Turn<'_> {
     /// Handles an operator's change of homes, or a repetition of one that is not settled yet.
     ///
     /// # Rule 7.1: Change the homes
-    /// 1. Only replica 0 does; others refuse with `NotLeader`. It refuses with `ChangeUnderWay` while another change is
-    ///    `unsettled`.
-    /// 2. Set `unsettled` to the old homes, adopt the new ones (7.6) with the next number, and send `Gather` to both
+    /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, or no home would be left.
+    ///    Replicas other than 0 refuse with `NotLeader`.
+    /// 2. If the homes are as asked, answer `Done`; or, while they are `unsettled`, gather again. Stop in both cases.
+    ///    Refuse another change with `ChangeUnderWay` while one is `unsettled`.
+    /// 3. Set `unsettled` to the old homes, adopt the new ones (7.6) with the next number, and send `Gather` to both
     ///    sets.
     ///
     /// # Other settings

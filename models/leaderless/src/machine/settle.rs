@@ -74,7 +74,7 @@ impl Turn<'_> {
     ///
     /// # Rule 7.3: On message `Gathered`, for the present range
     /// 1. With a majority of the old homes, merge their registers up to the least `last`. Send them as `Settle` to the
-    ///    new homes that lack any.
+    ///    new homes that are not known to hold them, and go on with 7.5.
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,

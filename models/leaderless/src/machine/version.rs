@@ -11,14 +11,14 @@ impl Turn<'_> {
     /// A version for an update of `key` by `author`, which has seen `found`.
     ///
     /// # Other settings
-    /// - `versions single-writer`: `time` is the request's number, and `tick` 0. With this and the next rules, `Write`
-    ///   and `Delete` store at once, without `Ask`.
+    /// - `versions single-writer`: `time` is the request's number, and `tick` 0. With any `versions` but `query`,
+    ///   `Write` and `Delete` store at once, without `Ask`.
     /// - `versions wall-clock`: `time` is the coordinator's clock, and `tick` 0.
-    /// - `versions commit-wait=U`: the same, and 2.6 arms `CommitWait` instead of answering, until the clock is beyond
-    ///   `time` + U.
+    /// - `versions commit-wait=U`: as `wall-clock`, and 2.6 arms `CommitWait` instead of answering, until the clock is
+    ///   beyond `time` + U.
     /// - `versions hybrid-clock`: (`time`, `tick`) is (the clock, 0) if that is above `clock`, otherwise `clock` with
     ///   the next tick. `clock` is persisted, and rises to every version that the replica sees.
-    /// - `versions hybrid-clock-with-token`: the same, and tokens carry `clock`, as `time` × 2¹⁶ + `tick`.
+    /// - `versions hybrid-clock-with-token`: as `hybrid-clock`, and tokens carry `clock`, as `time` × 2¹⁶ + `tick`.
     /// - `versions siblings`: `time` is the next dot of this replica for the key, beyond `issued` and all that it or
     ///   the client has seen. `issued` is persisted. `seen` is that dot with the client's context, and found's. A read
     ///   shows all values, and adds found's `seen` to the client's context: that of the request, or else `shown`.

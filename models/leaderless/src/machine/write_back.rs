@@ -11,7 +11,8 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `write-back nobody`: a read is answered at once.
-    /// - `write-back asynchronous`: the same, and homes that answered with something else get `Repair`.
+    /// - `write-back asynchronous`: a read is answered at once, and homes that answered with something else get
+    ///   `Repair`.
     /// - `write-back contacted`: a read stores found at exactly those homes, and waits for all of them.
     /// - `write-back unless-unanimous`: a read stores found only if some home answered with something else.
     pub(crate) fn answer(

@@ -89,7 +89,7 @@ impl Leading<'_> {
     ///
     /// # Other settings
     /// - `read follower`: every replica answers at once from `exposed`.
-    /// - `read token`: the same, but it refuses with `Behind` if the request's token is beyond `exposed`.
+    /// - `read token`: as `follower`, but it refuses with `Behind` if the request's token is beyond `exposed`.
     fn await_confirmation(&mut self, client: ClientId, request: RequestId, operation: Operation) {
         if let Some(last) = self.leader.served.get(&client).filter(|last| last.request >= request) {
             if last.request == request {

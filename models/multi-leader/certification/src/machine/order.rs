@@ -39,7 +39,7 @@ impl Turn<'_> {
     ///
     /// # Rule 2.4: On message `Submit`
     /// 1. Give the log the request `Certify`, in the name of its client. Each replica that applies it refuses it with
-    ///    `Conflict` if a key in `compared` was written after the snapshot.
+    ///    `Conflict` if a key in `compared` was written after the snapshot, or a condition in `unchanged` fails.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }

@@ -143,7 +143,7 @@ impl Turn<'_> {
     ///    order of stamps (3.4).
     /// 2. An addition to a set stays unless one side has it in `delivered`, as before the merge, and not in the set.
     /// 3. Add its `delivered` to `delivered` and `seen`. Take the later `time`, the later request of each client, and
-    ///    the union of `removed`. Persist if anything has changed.
+    ///    the union of `removed`. Drop waiting events that are delivered now. Persist if anything has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;

@@ -30,7 +30,7 @@ impl Turn<'_> {
     ///
     /// # Rule 4.1: Recover
     /// 1. At the start, persist `doubt` = a new nonce, if there are other replicas and the rules merge states
-    ///    idempotently and without gaps. It stays through restarts.
+    ///    idempotently and without gaps. It stays through restarts: every start in doubt takes step 2.
     /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };

@@ -42,7 +42,7 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `set additions`: nothing is kept in `removed`, and 5.1 takes the union.
-    /// - `set elements`: the same, and `Exclude` removes all additions.
+    /// - `set elements`: as `additions`, and `Exclude` removes all additions.
     /// - `set tombstones`: `removed` keeps every removed addition, and 5.1 decides by it.
     fn decide_exclusion(&self, key: &Key, element: &Value) -> Decision {
         let additions = self.cell(key).set.additions_of(element);

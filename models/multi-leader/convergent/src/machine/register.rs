@@ -77,8 +77,9 @@ impl Register {
     /// Applies a write, perhaps a duplicate.
     ///
     /// # Rule 3.1: Registers
-    /// 1. `Write`, `Delete`, `Take` and a `CompareAndSet` that matches make the change `Write`; or `Replace`, with the
-    ///    siblings that the client's context lacks as `beside`.
+    /// 1. `Write`, `Delete`, `Take` and a `CompareAndSet` that matches make the change `Write`. The first two make
+    ///    `Replace` if the client's context lacks siblings: those are `beside`. A `Take` with a context changes nothing
+    ///    if it finds nothing.
     /// 2. A version knows the dots in its past that are not in `beside`. To apply one: skip it if a sibling is it or
     ///    knows it. Otherwise drop the siblings that it knows, and add it.
     ///
@@ -87,7 +88,7 @@ impl Register {
     ///   highest (stamp, dot). An event's time is the clock, `time` + 1, or the greater of the two; with the last two,
     ///   every event raises `time`.
     /// - `register wall-clock-ties-by-arrival`, `register lamport-clock-ties-by-arrival`,
-    ///   `register hybrid-clock-ties-by-arrival`: the same, but of equal times the later arrival is kept.
+    ///   `register hybrid-clock-ties-by-arrival`: as with that clock, but of equal times the later arrival is kept.
     /// - `register last-arrived`, `register highest-replica`: one version is kept: the last to arrive, or that with the
     ///   highest dot.
     /// - `register keep-winner`: one version is kept: that which has the other in its past, or else that with the

@@ -22,8 +22,8 @@ impl Turn<'_> {
     /// Handles a client's read of what this replica has applied.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. In doubt, refuse with `Behind`. Answer from the key's cell: its counter if that is used, else its text, else
-    ///    its set, else its register.
+    /// 1. In doubt, refuse with `Behind`. `Transact` is `Unsupported`. Answer from the key's cell: its counter if that
+    ///    is used, else its text, else its set, else its register.
     /// 2. A register shows the value of the sibling with the highest dot that is no deletion. A client that sends a
     ///    context gets all siblings, and for a register or text the context `delivered`.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
@@ -44,13 +44,15 @@ impl Turn<'_> {
     /// 1. In doubt, refuse with `Behind`. Drop a request that is older than the client's in `answered`; repeat the
     ///    answer to that one.
     /// 2. Refuse with `Behind` if the client's context is not within `seen`, and with `AnotherKind` if the key shows
-    ///    another type of data. `Clear`, `Transact`, `Certify` and `Custom` are `Unsupported`.
+    ///    another type of data. `Clear`, `Transact`, `Certify` and `Custom` are `Unsupported`, a change of members
+    ///    `ChangeImpossible`. These refusals are persisted in `answered`, except `Unsupported`.
     /// 3. Decide the change and the outcome, by 3.1 to 3.4. If nothing changes, persist the outcome in `answered`,
     ///    answer, and stop.
-    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or `time`
-    ///    + 1 for an insertion.
-    /// 5. Apply it (2.2), persist, send it to all others as `Events`, and answer. The client's context gains the dot;
-    ///    it becomes `delivered` if it covers the whole key.
+    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or
+    ///    `time` + 1 for an insertion.
+    /// 5. Apply it (2.2), persist, send it to all others as `Events`, and answer.
+    /// 6. For a register or text, the client's context gains the dot, and becomes `delivered` if it covers the whole
+    ///    key. Otherwise that of a register keeps only the dots of siblings.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&client)
@@ -271,11 +273,11 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `counter additions`: the change is `Add`, which is added to its maker's sum.
-    /// - `counter larger-total`, `counter sum-of-totals`: the same, and 5.1 keeps the counter with the larger total, or
-    ///   adds the two.
+    /// - `counter larger-total`, `counter sum-of-totals`: as `additions`, and 5.1 keeps the counter with the larger
+    ///   total, or adds the two.
     /// - `limit checked`: a negative amount is refused with `Unavailable` if the total would fall below 0.
-    /// - `limit escrow`: the same if this replica's rights would: its own sum, plus what it was given, less what it
-    ///   gave. It then sends `Want` (5.2) to each replica with rights.
+    /// - `limit escrow`: as `checked`, with this replica's rights in place of the total: its own sum, plus what it was
+    ///   given, less what it gave. It then sends `Want` (5.2) to each replica with rights.
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);

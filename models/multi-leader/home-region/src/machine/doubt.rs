@@ -22,7 +22,8 @@ impl Turn<'_> {
     /// Asks the regions that have not answered, if this one is in doubt.
     ///
     /// # Rule 3.1: Recover
-    /// 1. At the start, persist `doubt` = a new nonce, if there are other regions. It stays through restarts.
+    /// 1. At the start, persist `doubt` = a new nonce, if there are other regions. It stays through restarts: every
+    ///    start in doubt takes step 2.
     /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };

@@ -29,7 +29,8 @@ impl Turn<'_> {
     /// Asks the replicas that have not answered, if this one is in doubt.
     ///
     /// # Rule 4.1: Recover
-    /// 1. At the start, persist `doubt` = a new nonce, if there are other replicas. It stays through restarts.
+    /// 1. At the start, persist `doubt` = a new nonce, if there are other replicas. It stays through restarts: every
+    ///    start in doubt takes step 2.
     /// 2. Send `Disregard` to all others. Once all have answered, send them `Recover`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };

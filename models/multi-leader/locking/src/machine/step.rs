@@ -185,8 +185,8 @@ impl<'a> Turn<'a> {
     /// Handles a client's read of the local value, unless the key is prepared to change.
     ///
     /// # Rule 1.3: On request to read
-    /// 1. In doubt, refuse with `Behind`. Refuse with `Locked` if the key is in `prepared`. Otherwise answer with its
-    ///    value.
+    /// 1. In doubt, refuse with `Behind`. `Transact` is `Unsupported`. Refuse with `Locked` if the key is in
+    ///    `prepared`. Otherwise answer with its value.
     ///
     /// # Other settings
     /// - `read heedless`: 1.3 answers although the key is prepared.

@@ -21,7 +21,8 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed.
-    /// - `election majority`: 2.1 stands at once (2.4). `contact` stays empty, and `CheckQuorum` is never armed.
+    /// - `election majority`: 2.1 stands at once (2.4). `contact` stays empty, `CheckQuorum` is never armed, and 3.9
+    ///   clears `heard`.
     /// - `election anyone`: 2.1 begins the next epoch, votes for itself, persists, and leads as in 2.6, without a
     ///   message.
     /// - `election fenced`: 2.1 stands at once, and needs the votes of all members but the suspected leader. A refusal

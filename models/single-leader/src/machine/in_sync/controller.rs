@@ -223,8 +223,8 @@ impl Controller {
     /// 2. Put it into `in_sync` in place of the old leader, as 7.6 takes a set. It leads the next epoch. Publish (7.9).
     ///
     /// # Other settings
-    /// - `election appointed-unclean`: as `appointed`, and 7.8 also appoints a replica that is neither. It alone is in
-    ///   sync then, and none is eligible.
+    /// - `election appointed-unclean`: as `appointed`, and 7.8 also appoints a replica that is neither in sync nor
+    ///   eligible. It alone is in sync then, and none is eligible.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,

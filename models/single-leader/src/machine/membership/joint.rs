@@ -136,7 +136,7 @@ impl Leading<'_> {
     ///   Further changes may follow at once, unless the change is an earlier leader's and `commit_position` <
     ///   `epoch_start`. Once all are committed, and `epoch_start` too, the leader appends `NewEpoch`, which ends the
     ///   change. The operator is answered when that is committed.
-    /// - `changing jointly-once-committed`: the same, but a replica counts by a change only once it knows it to be
+    /// - `changing jointly-once-committed`: as `jointly`, but a replica counts by a change only once it knows it to be
     ///   committed, or holds its end.
     pub(crate) fn end_joint_change(&mut self) -> bool {
         // First: this runs for each update, and looking for uncommitted changes takes longer the more updates wait.

@@ -25,9 +25,10 @@ impl Leading<'_> {
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
     ///
     /// # Rule 5.3: Check a change of members
-    /// 1. Refuse with `ChangeImpossible` if the replica is not in the configuration, or no member would be left.
-    /// 2. A replica to add becomes a learner, and is replicated to. Refuse with `ChangeUnderWay` at that request, and
-    ///    until its `matched` ≥ `commit_position`.
+    /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, no member would be left, or
+    ///    the settings need more members.
+    /// 2. A replica to add that is no member becomes a learner, and is replicated to. Refuse with `ChangeUnderWay` at
+    ///    that request, and until its `matched` ≥ `commit_position`.
     /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
     /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
     ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.

@@ -51,7 +51,8 @@ impl SingleLeader {
     ///    cluster that began so small.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: no replica is ever in doubt, and 6.4 sends nothing.
+    /// - `rejoin trusted`: no replica is ever in doubt, and 6.4 sends nothing. Nor does 6.1 apply unless majorities
+    ///   acknowledge and elect, and all members keep data.
     /// - `rejoin always-in-doubt`: 6.1 applies at every restart.
     pub(crate) fn doubts(
         &self,

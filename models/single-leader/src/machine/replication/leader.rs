@@ -20,12 +20,12 @@ impl Leading<'_> {
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
     ///
     /// # Rule 5.5: Settle TTLs
-    /// 1. If the operation meets or sets a TTL, decide it on `tip`, by the leader's clock: delete the expired keys that
-    ///    it names, then execute it.
-    /// 2. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on in 3.1 with `Certify` of
-    ///    the resulting writes and outcome, also for a read.
-    /// 3. The leader may move a condition on an absent key forward, if its log shows that no entry since has written
+    /// 1. The leader may move a condition on an absent key forward, if its log shows that no entry since has written
     ///    that key.
+    /// 2. If the operation meets or sets a TTL, decide it on `tip`, by the leader's clock: delete the expired keys that
+    ///    it names, then execute it.
+    /// 3. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on in 3.1 with `Certify` of
+    ///    the resulting writes and outcome, also for a read.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
@@ -144,7 +144,8 @@ impl Leading<'_> {
     /// Appends an entry of the leader's own epoch and keeps it.
     ///
     /// # Rule 3.2: Append a command
-    /// 1. Add an entry of `epoch` to the log, apply it to `tip`, and persist lazily: the disk answers by 3.6.
+    /// 1. Add an entry of `epoch` to the log, apply it to `tip`, and persist lazily: the disk answers by 3.6. If this
+    ///    input has persisted before, the entry is synced with that, and `synced` = its position.
     ///
     /// # Other settings
     /// - `persistence before-ack`: 3.2 syncs before anything is sent, and the leader counts its whole log in 3.7.
@@ -204,7 +205,8 @@ impl Leading<'_> {
     /// Sends `follower` the next entries, as many as one message carries; none is a heartbeat.
     ///
     /// # Rule 3.3: Replicate, to each other member and learner
-    /// 1. If `next` − 1 is before the log's base, send a snapshot (5.2). Otherwise send `Append` with the mark at
+    /// 1. A new follower begins with `next` = the last position + 1.
+    /// 2. If `next` − 1 is before the log's base, send a snapshot (5.2). Otherwise send `Append` with the mark at
     ///    `next` − 1, up to `batch` entries from `next` on, and `commit_position`; move `next` behind them.
     ///
     /// # Other settings
@@ -237,8 +239,8 @@ impl Leading<'_> {
     /// Handles a follower's acknowledgement: its log matches this one up to `position`.
     ///
     /// # Rule 3.6: On message `Appended`, at a leader
-    /// 1. From its own disk: if `m.epoch` = `epoch`, raise `synced` to `m.position`, and commit (3.7). From a follower:
-    ///    hear it (3.10).
+    /// 1. From its own disk: if `m.epoch` = `epoch`, raise `synced` to `m.position`, and commit (3.7); stop in any
+    ///    case. From a follower: hear it (3.10).
     /// 2. Raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If `matched` has
     ///    grown and entries are unsent, replicate to it. Commit (3.7).
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
@@ -367,7 +369,8 @@ impl Leading<'_> {
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Observe (1.3), remind the sender (6.4), and hear it (3.10). Without `m.resume`, send a snapshot (5.2).
+    /// 1. Observe (1.3), remind the sender (6.4), and hear it (3.10). Without `m.resume`, send a snapshot (5.2), and
+    ///    stop.
     /// 2. Unless `m.resume` is below `matched`: set `next` = min(`m.resume`, the last position) + 1, and replicate to
     ///    it.
     pub(crate) fn on_not_appended(
@@ -394,8 +397,9 @@ impl Leading<'_> {
     /// may be gone (Kafka, KIP-903).
     ///
     /// # Rule 3.10: Hear a follower
-    /// 1. Observe (1.3), and add it to `heard`. Drop the message if `m.incarnation` is below the known one. If it is
-    ///    above, take it, and set `matched` = `held` = 0.
+    /// 1. Observe (1.3). A replica that does not lead does so, too, before it ignores a follower's answer.
+    /// 2. Add the sender to `heard`. Drop the message if the sender has no `Progress`, or `m.incarnation` is below the
+    ///    known one. If it is above, take it, and set `matched` = `held` = 0.
     pub(crate) fn heard_from(
         &mut self,
         follower: ReplicaId,
@@ -418,8 +422,8 @@ impl Leading<'_> {
     /// - `ack-timeout degrade`: 7.3 sets `degraded`: 3.7 counts the leader alone, until the rule of `ack` covers the
     ///   whole log again.
     /// - `ack-timeout indeterminate`: 7.3 answers all of `pending` with `Indeterminate`.
-    /// - `ack-timeout expose`: the same, and it applies the whole log to `exposed`. So does a leader that leads again
-    ///   after a crash.
+    /// - `ack-timeout expose`: as `indeterminate`, and it applies the whole log to `exposed`. So does a leader that
+    ///   leads again after a crash.
     pub(crate) fn on_ack_timeout(&mut self) {
         if self.leader.pending.is_empty() {
             // ignored: they came.

@@ -42,8 +42,8 @@ impl Leading<'_> {
     /// The last position that the acknowledgement rule is satisfied for.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`, `ack all`: p in 3.7 is the last position that the leader holds; that it and N
-    ///   followers hold; or that all of `in_sync` hold. `in_sync` begins as the members.
+    /// - `ack async`, `ack k=N`, `ack all`: p in 3.7 is the leader's last position, synced or not; the last that it and
+    ///   N followers hold; or that all of `in_sync` hold. `in_sync` begins as the members.
     /// - `ack in-sync=N`: as `all`. While fewer than N are registered as in sync, nothing commits, and 3.1 refuses with
     ///   `Unavailable`.
     pub(crate) fn held_by_rule(&self) -> LogPosition {
