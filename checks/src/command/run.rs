@@ -36,9 +36,8 @@ const FEW: usize = 20;
 /// Options of `check run`.
 #[derive(Args, Debug, Default)]
 pub struct Run {
-    /// A subject, such as "stale read", a database, a part of the name of a family, section, scenario or property, or the
-    /// number of a known fact, such as A37. The name of a family includes its generated worlds; `generated` means those
-    /// of all families.
+    /// A subject, such as "stale read", a database, or a part of the name of a family, section, scenario or property. The
+    /// name of a family includes its generated worlds; `generated` means those of all families.
     filter: Option<String>,
     /// The scenarios, by how long they take.
     #[arg(long, value_enum, default_value_t)]
