@@ -2,8 +2,11 @@
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
+use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, families};
+use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::Verdict;
 use serde_json::Value;
@@ -20,9 +23,14 @@ fn served(scenario: &str) -> Served {
 
 /// The status and the body of the answer to a request under the name `host`.
 fn get(served: &Served, host: &str, place: &str) -> (String, String) {
-    let mut stream =
+    let stream =
         TcpStream::connect(served.origin.trim_start_matches("http://")).expect("it listens");
-    write!(stream, "GET {place} HTTP/1.0\r\nHost: {host}\r\n\r\n").expect("it reads");
+    exchange(stream, &format!("GET {place} HTTP/1.0\r\nHost: {host}"))
+}
+
+/// The status and the body of the answer to a request without a body.
+fn exchange(mut stream: TcpStream, head: &str) -> (String, String) {
+    write!(stream, "{head}\r\n\r\n").expect("it reads");
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("it answers in UTF-8");
     let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
@@ -125,4 +133,38 @@ fn a_port_in_use_is_refused_before_the_search() {
     let refused = check(&["explore", FAILOVER, "--port", &port]);
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));
     assert!(refused.err.contains(&format!("opening port {port}")), "{}", refused.err);
+}
+
+/// The first result of up to a minute of attempts.
+fn eventually<T>(attempt: impl Fn() -> Option<T>) -> T {
+    for _ in 0..6_000 {
+        match attempt() {
+            Some(result) => return result,
+            None => thread::sleep(Duration::from_millis(10)),
+        }
+    }
+    panic!("it did not happen");
+}
+
+#[test]
+#[expect(deprecated, reason = "released programs call it")]
+fn a_cluster_serves_its_states_and_properties_to_staterights_own_search() {
+    let cluster = Arc::clone(&find(&families(), FAILOVER).expect("a scenario").cluster);
+    let free = TcpListener::bind(("127.0.0.1", 0)).and_then(|it| it.local_addr());
+    let address = free.expect("some port is free");
+    thread::spawn(move || cluster.serve(address.port()));
+    let ask = |request: &str| {
+        let stream = eventually(|| TcpStream::connect(address).ok());
+        let (_, body) = exchange(stream, &format!("{request} HTTP/1.0"));
+        serde_json::from_str::<Value>(&body).unwrap_or_default()
+    };
+
+    ask("POST /.runtocompletion");
+    let status = eventually(|| Some(ask("GET /.status")).filter(|it| it["done"] == true));
+    assert_eq!(status["unique_state_count"], 40);
+    assert_eq!(discovery(&status["properties"], "replicas-are-well-formed"), None);
+    let path = discovery(&status["properties"], LOST).expect("the write is lost");
+    let (before, _) = path.rsplit_once('/').expect("it has steps");
+    let steps = ask(&format!("GET /.states/{before}")).to_string();
+    assert!(steps.contains("suspects the leader") && steps.contains("<svg"), "{steps}");
 }

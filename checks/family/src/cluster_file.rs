@@ -1,7 +1,7 @@
 //! The configuration that a cluster file describes, as settings of a family.
 
 use holdfast_cluster::interned;
-use holdfast_cluster_file::{ClusterFile, ConfigError, Policies, Policy, Source};
+use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 
 use crate::family::{Protocols, Setting};
 
@@ -18,7 +18,7 @@ pub(crate) fn settings<P: Protocols>(
     if protocol != deployment.protocol {
         return Ok(None);
     }
-    let file: ClusterFile<Policies> = source.parse()?;
+    let file = ClusterFile::read(source)?;
     let model = file.configured(source, &Policy::all(deployment.settings()), |nodes, chosen| {
         let model = deployment.model(nodes, chosen)?;
         let is_known = |name| deployment.settings().iter().any(|setting| setting.name == name);
@@ -31,7 +31,7 @@ pub(crate) fn settings<P: Protocols>(
 
 /// The settings of a protocol from outside, whose nodes have no defaults of their own.
 fn of_own<P: Protocols>(source: &Source<'_>) -> Result<Vec<Setting>, ConfigError> {
-    let file: ClusterFile<Policies> = source.parse()?;
+    let file = ClusterFile::read(source)?;
     let known = P::table().map(|table| Policy::all(&table.settings)).unwrap_or_default();
     file.configured(source, &known, |nodes, chosen| {
         let nodes = nodes.to_string();

@@ -15,11 +15,11 @@ use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_together};
-use stateright::Model;
 
 use crate::action::{next_state, possible};
 pub use crate::found::{End, Exploration};
 use crate::parts::Parts;
+use crate::served::serve;
 use crate::shrunk::shrunk;
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
@@ -295,12 +295,7 @@ impl<P: Narrate> Explorable for Cluster<P> {
         // The model has it built in, and the Explorer should show it once.
         let built_in = Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name;
         cluster.properties.retain(|property| property.name != built_in);
-        let explorer = cluster.checker();
-        let served = catch_unwind(AssertUnwindSafe(|| drop(explorer.serve(("127.0.0.1", port)))));
-        match served {
-            Ok(()) => "the Explorer has ended".to_owned(),
-            Err(payload) => message(&*payload),
-        }
+        serve(Box::new(cluster), port)
     }
 }
 

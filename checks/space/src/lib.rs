@@ -16,6 +16,7 @@ mod kinds;
 mod parts;
 mod renamed;
 mod renaming;
+mod served;
 mod shrunk;
 mod space;
 mod stateright;

@@ -138,29 +138,29 @@ impl<P: Narrate> Watched<P> {
         self.found[index].load(Ordering::Relaxed)
     }
 
-    /// The condition of property `INDEX`: false once, at the first state that violates or reaches it.
-    fn nothing_new<const INDEX: usize>(&self, state: &State<P>) -> bool {
+    /// The condition of a property: false once, at the first state that violates or reaches it.
+    fn nothing_new(&self, index: usize, state: &State<P>) -> bool {
         // After a panic there is no state to judge.
-        if state.panicked.is_some() || self.is_found(INDEX) || self.ticket.is_stopped() {
+        if state.panicked.is_some() || self.is_found(index) || self.ticket.is_stopped() {
             return true;
         }
-        let property = &self.cluster.properties[INDEX];
+        let property = &self.cluster.properties[index];
         if property.is_liveness() {
             return true;
         }
         let is_witness = property.is_witness();
-        match catch_unwind(AssertUnwindSafe(|| self.cluster.judge(INDEX, state))) {
+        match catch_unwind(AssertUnwindSafe(|| self.cluster.judge(index, state))) {
             Ok(is_true) if is_true != is_witness => true,
             Ok(_) => {
                 if !is_witness {
                     self.ticket.found_violation();
                 }
-                self.found[INDEX].swap(true, Ordering::Relaxed)
+                self.found[index].swap(true, Ordering::Relaxed)
             }
             Err(payload) => {
                 let said = format!("{} cannot be judged: {}", property.name, message(&*payload));
-                let is_first = self.misjudged.set((INDEX, said)).is_ok();
-                self.found[INDEX].store(true, Ordering::Relaxed);
+                let is_first = self.misjudged.set((index, said)).is_ok();
+                self.found[index].store(true, Ordering::Relaxed);
                 !is_first
             }
         }
@@ -213,7 +213,7 @@ impl<P: Narrate> Model for Watched<P> {
 type Condition<P> = fn(&Watched<P>, &State<P>) -> bool;
 
 macro_rules! conditions {
-    ($($index:literal)*) => { [$(Watched::nothing_new::<$index>),*] };
+    ($($index:literal)*) => { [$(|watched, state| watched.nothing_new($index, state)),*] };
 }
 
 /// A condition for each property that [`Cluster`] can judge: Stateright's conditions are plain functions.

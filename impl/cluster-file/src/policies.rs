@@ -79,6 +79,14 @@ impl Policy {
 }
 
 impl ClusterFile<Policies> {
+    /// The content of `source`. Unlike [`Source::parse`], this is compiled once, and not in each protocol's package.
+    ///
+    /// # Errors
+    /// If it is no TOML, or has another structure.
+    pub fn read(source: &Source<'_>) -> Result<Self, ConfigError> {
+        source.parse()
+    }
+
     /// The result of `configure` for the number of replicas and the policies that the file names, which are among the
     /// `known` ones.
     ///

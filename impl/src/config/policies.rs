@@ -1,7 +1,7 @@
 //! Policies of a cluster file: the settings of its protocol, as its package deploys them. Safeguards are none: a node
 //! always has all of them.
 
-use holdfast_cluster_file::{ClusterFile, ConfigError, Policies, Policy, Source};
+use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment};
 
 use super::members::HostNames;
@@ -32,7 +32,7 @@ fn of<P: Deployed>(
     family: fn(P) -> Family,
 ) -> Option<Result<Cluster, ConfigError>> {
     (protocol == P::PROTOCOL).then(|| {
-        let file: ClusterFile<Policies> = source.parse()?;
+        let file = ClusterFile::read(source)?;
         let deployment = Deployment::<P>::of();
         let known = Policy::all(deployment.settings());
         Cluster::of(source, names, &file, |_| {
