@@ -1,6 +1,8 @@
 //! What is known of a protocol's promises and safeguards: by theorems, and by the claims of the table, which `check`
 //! compares with its searches.
 
+use std::collections::BTreeMap;
+
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;
 
@@ -90,16 +92,39 @@ pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Sources) -> St
     markdown_table(&["safeguard", "what it does", "without it"], 0..0, rows)
 }
 
-/// The theorems in logical notation.
+/// The theorems in logical notation. What two of them share is printed once.
 pub(super) fn theorems(family: &Family) -> String {
+    let mut printed = BTreeMap::new();
     let theorems = family.theorems.iter().map(|theorem| {
+        let (name, sentence, notation) = (theorem.name, theorem.sentence, theorem.notation());
+        let left_out = match theorem.left_out() {
+            [] => String::new(),
+            some => format!(" It leaves out: {}.", some.join("; ")),
+        };
+        let parts = parts(&notation).into_iter().map(|part| {
+            let first = *printed.entry(part.clone()).or_insert(name);
+            let heading = part.lines().next().unwrap_or_default();
+            let heading = heading.split("  --").next().unwrap_or_default();
+            let is_named = part.starts_with("action ") || part.starts_with("statement ");
+            if is_named && first != name { format!("{heading}  -- as in {first}\n") } else { part }
+        });
         format!(
-            "### `{}`\n\n{}\n\n```text\n{}```\n",
-            theorem.name,
-            theorem.sentence,
-            theorem.notation()
+            "### `{name}`\n\n{sentence}{left_out}\n\n```text\n{}```\n",
+            parts.collect::<String>()
         )
     });
     let text = theorems.collect::<Vec<_>>().join("\n");
     if text.is_empty() { "This protocol has no theorem of its own.\n".to_owned() } else { text }
+}
+
+/// The parts of a notation: each line that is not indented, with the indented and empty ones after it.
+fn parts(notation: &str) -> Vec<String> {
+    let mut parts: Vec<String> = Vec::new();
+    for line in notation.split_inclusive('\n') {
+        match parts.last_mut().filter(|_| line.starts_with(char::is_whitespace)) {
+            Some(part) => part.push_str(line),
+            None => parts.push(line.to_owned()),
+        }
+    }
+    parts
 }
