@@ -110,3 +110,38 @@ fn five_replicas_are_not_explored_as_three_with_the_same_losses() {
     let asked = check(&words.split(' ').collect::<Vec<_>>());
     assert_eq!(asked.code, 0, "{}", asked.out);
 }
+
+#[test]
+fn an_answer_says_what_its_proof_leaves_out_and_what_is_on_paper() {
+    let text = check(&["ask", "single-leader"]).out.replace('\n', " ");
+    for words in
+        ["prove replicated-log", "an argument on paper", "changes of members; disks that are lost"]
+    {
+        assert!(text.contains(words), "no {words:?} in {text}");
+    }
+    let of_logs =
+        check(&["ask", "single-leader", "--property", "logs-match"]).out.replace('\n', " ");
+    assert!(of_logs.contains("is proved") && !of_logs.contains("paper"), "{of_logs}");
+}
+
+/// Only the snapshot shows what such a leader has committed.
+#[test]
+fn a_leader_that_crashes_while_it_compacts_takes_steps_of_the_theorem() {
+    for quorums in
+        ["--joining at-once", "--ack in-sync=2 --election appointed --eviction registered"]
+    {
+        let words = format!(
+            "ask single-leader {quorums} --replicas 2 --compact-after 1 --crashes 1 --crash-points between-effects \
+             --readers 0 --property steps-are-proved"
+        );
+        let asked = check(&words.split(' ').collect::<Vec<_>>());
+        assert_eq!(asked.code, 0, "{}", asked.out);
+    }
+}
+
+#[test]
+fn a_property_that_no_world_judges_is_not_passed_over_in_silence() {
+    let asked = check(&["ask", "single-leader", "--only-small", "--property", "steps-are-proved"]);
+    assert_eq!(asked.code, 3);
+    assert!(asked.out.contains("no world that was explored judges"), "{}", asked.out);
+}

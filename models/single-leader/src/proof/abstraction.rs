@@ -20,6 +20,10 @@ pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
     facts.things::<proof::Replica>(view.ids());
     facts.relation("has", has.map(|(id, entry)| [id.to_string(), named(entry)]));
 
+    let disks = view.ids().filter_map(|id| Some((id, view.disk(id).synced.as_deref()?.durable()?)));
+    let synced = disks.flat_map(|(id, disk)| marks(disk).into_iter().map(move |entry| (id, entry)));
+    facts.relation("synced", synced.map(|(id, entry)| [id.to_string(), named(entry)]));
+
     let entries: BTreeSet<_> = logs.iter().flat_map(|(_, log)| log.iter().copied()).collect();
     let pairs = || entries.iter().flat_map(|one| entries.iter().map(move |other| (*one, *other)));
     let precedes = |(one, other): &(LogMark, LogMark)| {

@@ -78,6 +78,11 @@ pub(super) fn write(
             (Told::Open | Told::Broken, _) => open(report, &statement, out)?,
         }
     }
+    if !report.asked.iter().any(|name| report.decision.judges(name)) {
+        let said =
+            format!("Not decided: no world that was explored judges {}.", report.asked.join(", "));
+        put(out, Tone::Open, &said)?;
+    }
     if is_missed {
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
     }

@@ -2,11 +2,10 @@
 
 use std::io::Write;
 
-use super::is_on_paper;
 use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
-use super::Report;
+use super::{Report, is_on_paper};
 use crate::ask::Answer;
 use crate::command::ask::basis::Basis;
 use crate::error::Failure;
@@ -43,6 +42,8 @@ pub(super) fn write(
         let recipe = cure.recipe.map(|recipe| recipe.to_string());
         json!({ "change": cure.written, "costs": cure.costs, "recipe": recipe })
     });
+    let is_proved = |name: &&&str| report.decision.theorem(name).is_some();
+    let on_paper = report.asked.iter().filter(is_proved).filter(|name| is_on_paper(name));
     let answer = json!({
         "status": word(status),
         "asked": report.asked,
@@ -50,7 +51,7 @@ pub(super) fn write(
         "modelled": report.unknown.basis.map(Basis::modelled).unwrap_or_default(),
         "rests_on": report.unknown.basis.map(Basis::json),
         "not_understood": report.unknown.settings,
-        "proved_on_paper": Vec::from_iter(report.asked.iter().filter(|name| is_on_paper(name) && report.decision.theorem(name).is_some())),
+        "proved_on_paper": on_paper.collect::<Vec<_>>(),
         "left_out_of_proofs": report.left_out(),
         "to_prevent_it": cure,
         "known_ways_tried": report.decision.ways(),

@@ -189,6 +189,9 @@ impl Step<'_, '_> {
             }
         }
         self.reply();
+        if self.is.replica.is_none() && self.is.durable == self.is.synced {
+            self.things.take("lose", &[]);
+        }
         if self.is.leader().is_none() && self.is.votes().is_none() {
             self.things.take("step down", &[]);
         }
@@ -299,15 +302,12 @@ impl Step<'_, '_> {
         None
     }
 
-    /// Syncs, losses, and the acknowledgements of followers and of the leader's own disk.
+    /// Syncs, and the acknowledgements of followers and of the leader's own disk.
     fn disk(&mut self) {
         let (is, things) = (self.is.durable, &mut *self.things);
         let (epoch, synced) =
             (things.epoch(is.epoch), things.entry(self.is.synced.log.last_mark()));
         things.take("sync", &[synced]);
-        if self.is.replica.is_none() && is == self.is.synced {
-            things.take("lose", &[]);
-        }
         let counted = self.is.leader().map_or(LogPosition::ZERO, |it| it.synced);
         let own = things::mark_at(is, counted.max(self.is.synced.log.last_position()));
         let has_led = self.was.leader().or(self.is.leader()).is_some();
