@@ -74,7 +74,13 @@ impl<'a> Machine<'a> {
             self.synced.decided.iter().map(|(transaction, key)| (*transaction, Some(key)));
         let volatile = self.replica.into_iter().flat_map(|replica| {
             let locks = replica.locks.iter().map(|(key, lock)| (lock.holder, Some(key)));
-            locks.chain(replica.pending.iter().map(|(of, it)| (*of, it.request.operation.key())))
+            let waiting = replica
+                .waiting
+                .iter()
+                .flat_map(|(key, all)| all.iter().map(move |of| (*of, Some(key))));
+            locks
+                .chain(waiting)
+                .chain(replica.pending.iter().map(|(of, it)| (*of, it.request.operation.key())))
         });
         // The youngest grants stand for all earlier ones.
         let granted = self.synced.cells.iter().flat_map(|(key, cell)| {
@@ -155,7 +161,8 @@ impl<'a> Turn<'a> {
 
     /// A replica handles its messages to itself in the same step. So the order is that of the protocol.
     fn take_actions(&mut self) {
-        let phases = [Self::begin, Self::decide, Self::end, Self::lock, Self::report];
+        let phases =
+            [Self::begin, Self::decide, Self::end, Self::lock_briefly, Self::lock, Self::report];
         for phase in phases {
             for (of, (thing, _)) in self.transactions.clone() {
                 phase(self, of, thing);
@@ -227,6 +234,20 @@ impl<'a> Turn<'a> {
             }
         }
         if self.was.is_locked(of) && !self.is.is_locked(of) {
+            self.take("unlock", &[thing]);
+        }
+    }
+
+    /// A key may pass to a waiting transaction that lets it go in the same step.
+    fn lock_briefly(&mut self, of: Transaction, thing: Thing) {
+        let is_it = |message: &Message| matches!(message, Message::Granted { transaction, .. } if *transaction == of);
+        let has_own_grant = |machine: Machine<'_>| {
+            machine.pending(of).is_some_and(|it| it.granted.contains_key(&self.step.me))
+        };
+        let grants = self.step.sent.iter().any(|(_, message)| is_it(message))
+            || has_own_grant(self.is) && !has_own_grant(self.was);
+        if grants && !self.was.is_locked(of) && !self.is.is_locked(of) {
+            self.take("lock", &[thing]);
             self.take("unlock", &[thing]);
         }
     }
