@@ -8,7 +8,6 @@ use super::{Replica, Request, Version};
 
 state! {
     /// The relations of earlier versions of the theorems.
-    #[doc(hidden)]
     #[deprecated(note = "no theorem uses it")]
     pub struct Registers {
         /// {replica} holds {version} or a newer one

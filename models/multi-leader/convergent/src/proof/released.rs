@@ -8,7 +8,6 @@ use super::{Replica, Update};
 
 state! {
     /// The relations of an earlier version of the theorem.
-    #[doc(hidden)]
     #[deprecated(note = "no theorem uses it")]
     pub struct Copies {
         /// {replica} has received {update}
