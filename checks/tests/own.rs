@@ -324,7 +324,7 @@ fn a_folder_with_files_is_not_changed() {
 fn the_examples_have_the_claimed_verdicts() {
     let _turn = turn_with_chain();
     for (name, features, scenarios) in
-        [("chain", "", 6), ("queue", "nodes", 3), ("lock", "nodes", 5)]
+        [("chain", "", 8), ("queue", "nodes", 3), ("lock", "nodes", 5)]
     {
         assert_as_claimed(&example(name), features, scenarios);
     }
