@@ -22,9 +22,11 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST],
-        "where later writes get later versions, and fewer than w disks are lost or forget",
+        "where later writes get later versions, no stored write is refused, and fewer than w disks are lost or forget",
         |policy, under| {
+            // A refused write may live on with a higher version than the client's next one, and replace that.
             policy.orders_writes(under)
+                && policy.partial != PartialWrite::Failed
                 && under.lost() + usize::from(under.faults().forgets) < policy.write_quorum.into()
         },
     ),
