@@ -15,7 +15,10 @@ jobs:
           # The released API and the changed handlers are found in the history.
           fetch-depth: 0
       - run: rustup update stable
-      - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-deny,cargo-semver-checks
+      # It installs the databases, z3 and a browser with .ci/tools.
       - run: .ci/run
         env:
           BASE: ${{ github.event.pull_request.base.sha }}

@@ -8,6 +8,7 @@ use holdfast_family::generated::{Generated, Plan, SEPARATOR};
 
 use crate::catalog::{Entry, Family};
 use crate::limits::{Limits, explore};
+use crate::partition::Partition;
 use crate::report::{Outcome, Surveyed};
 use crate::schedule::on_threads;
 use crate::verdict::Status;
@@ -18,10 +19,11 @@ const BATCH: usize = 4_096;
 /// The number of broken promises of one family for which a smaller world is sought.
 const SHRUNK: usize = 3;
 
-/// Explores the generated worlds of `families` in `tier`. With `fail_fast`, none is begun after a failure.
+/// Explores the generated worlds of `families` in `tier`, or those in `partition`. With `fail_fast`, none is begun after a failure.
 pub(crate) fn survey(
     families: &[&Family],
     tier: Tier,
+    partition: Option<Partition>,
     limits: &Limits,
     fail_fast: bool,
 ) -> Vec<Surveyed> {
@@ -33,7 +35,7 @@ pub(crate) fn survey(
     });
     let mut surveys = Vec::new();
     for ((family, generated), (plan, planning)) in generated.iter().zip(plans) {
-        let mut survey = explore_all(family, tier, &plan, limits, fail_fast);
+        let mut survey = explore_all(family, tier, &plan, partition, limits, fail_fast);
         survey.time += planning;
         shrink(&mut survey.failed, generated, limits);
         let is_over = fail_fast && survey.status() >= Status::Differs;
@@ -49,6 +51,7 @@ fn explore_all(
     family: &'static str,
     tier: Tier,
     plan: &Plan,
+    partition: Option<Partition>,
     limits: &Limits,
     fail_fast: bool,
 ) -> Surveyed {
@@ -62,8 +65,9 @@ fn explore_all(
         states: 0,
         time: Duration::ZERO,
         failed: Vec::new(),
+        losses: Vec::new(),
     };
-    let mut worlds = plan.worlds();
+    let mut worlds = plan.worlds().filter(|world| partition.is_none_or(|it| it.has(world.name)));
     loop {
         let batch: Vec<_> = worlds.by_ref().take(BATCH).collect();
         if batch.is_empty() || fail_fast && !survey.failed.is_empty() {

@@ -20,6 +20,7 @@ mod files;
 pub mod generated;
 pub mod limits;
 pub mod meaning;
+mod partition;
 pub mod mutants;
 pub mod report;
 pub mod seeded;

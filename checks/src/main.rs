@@ -3,8 +3,7 @@
 use std::process::ExitCode;
 
 #[cfg(feature = "allocator")]
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_allocator as _;
 
 fn main() -> ExitCode {
     holdfast_check::run(std::env::args_os())

@@ -1,10 +1,13 @@
 //! Tests of generated worlds: their names, their plans, and their searches.
 
+use std::fs;
+
 use holdfast_check::catalog::{families, family, find};
 use holdfast_check::explore::{End, Sought};
 use holdfast_cluster::Tier;
+use serde_json::Value;
 
-use crate::support::binary::check;
+use crate::support::binary::{check, command, ran};
 use crate::support::supervised::supervised;
 
 #[test]
@@ -100,4 +103,62 @@ fn a_run_that_has_not_ended_well_cites_no_proof() {
     let truncated = check(&["run", "old-entries-wait", "--format", "summary", "--time", "1ms"]);
     assert_eq!(truncated.code, 3, "{}{}", truncated.out, truncated.err);
     assert!(!truncated.out.contains("Proved"), "{}", truncated.out);
+}
+
+/// The JSON of a run, which has to pass.
+fn reported(words: &[&str]) -> Value {
+    let ran = check(&[&["run", "--format", "json"], words].concat());
+    assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+    serde_json::from_str(&ran.out).expect("it is JSON")
+}
+
+#[test]
+fn partitions_are_disjoint_and_together_explore_everything() {
+    let whole = reported(&["locking"]);
+    let parts = ["1/3", "2/3", "hash:3/3"].map(|part| reported(&["locking", "--partition", part]));
+    let names = |report: &Value| -> Vec<_> {
+        let scenarios = report["scenarios"].as_array().expect("a list");
+        scenarios.iter().map(|scenario| scenario["name"].to_string()).collect()
+    };
+    let (mut all, mut together) = (names(&whole), parts.iter().flat_map(names).collect::<Vec<_>>());
+    all.sort();
+    together.sort();
+    assert_eq!(together, all);
+    for count in ["worlds", "states"] {
+        let of = |report: &Value| report["generated"][0][count].as_u64().expect("a number");
+        assert_eq!(parts.iter().map(of).sum::<u64>(), of(&whole), "{count}");
+        assert!(parts.iter().all(|part| of(part) > 0), "{count}");
+    }
+}
+
+#[test]
+fn a_partition_says_that_it_is_one_even_if_it_is_empty() {
+    for part in ["1/2", "2/2"] {
+        let ran = check(&["run", "old-entries-count", "--partition", part, "--format", "summary"]);
+        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+        assert!(ran.out.contains(&format!("This is partition {part}")), "{}", ran.out);
+    }
+    for wrong in ["0/2", "3/2", "1/0", "2"] {
+        let ran = check(&["run", "--partition", wrong]);
+        assert!(ran.code == 2 && ran.err.contains("M from 1 to N"), "{wrong}: {}", ran.err);
+    }
+}
+
+#[test]
+fn a_loss_of_coverage_fails_the_run_until_it_is_accepted() {
+    let checkout = tempfile::tempdir().expect("a temporary folder");
+    let record = checkout.path().join("checks/recorded/states.tsv");
+    fs::create_dir_all(checkout.path().join("checks/recorded")).expect("a folder");
+    fs::write(checkout.path().join("Cargo.lock"), "").expect("a file");
+    fs::write(&record, "multi-leader-home-region:pairs\t999\tcrash 99\tread 1\n").expect("a file");
+    let run = |flags: &[&str]| {
+        ran(command(&["run", "home-region"]).args(flags).current_dir(checkout.path()))
+    };
+    let lost = run(&["--partition", "1/50"]);
+    assert_eq!(lost.code, 1, "{}{}", lost.out, lost.err);
+    let words = lost.out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.starts_with("Something can no longer happen"), "{words}");
+    assert!(words.contains("fewer pairs with crash (") && words.contains(", from 99)."), "{words}");
+    assert_eq!(run(&["--accept"]).code, 0);
+    assert_eq!(run(&["--partition", "1/50"]).code, 0);
 }

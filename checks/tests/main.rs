@@ -45,5 +45,4 @@ mod unsupported;
 mod verdicts;
 
 // The program's allocator, so that memory limits have the same meaning.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_allocator as _;

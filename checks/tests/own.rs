@@ -268,17 +268,15 @@ fn type_in(package: &Path, typed: &str) {
 #[test]
 fn packages_are_compiled_alike() {
     let profile = include_str!("../templates/profile.toml");
-    let (without_search, _) = profile.split_once("# Optimised for size").expect("it is the last");
-    for (manifest, profile) in [
-        ("Cargo.toml", without_search),
-        ("checks/examples/chain/Cargo.toml", profile),
-        ("checks/examples/queue/Cargo.toml", profile),
-        ("checks/examples/lock/Cargo.toml", profile),
-        ("checks/examples/raft/Cargo.toml", profile),
-        ("checks/examples/crdts/Cargo.toml", profile),
-    ] {
-        let text = fs::read_to_string(root().join(manifest)).expect("a manifest");
-        assert!(text.contains(profile), "{manifest} differs from checks/templates/profile.toml");
+    let manifest = |folder: &str| fs::read_to_string(root().join(folder).join("Cargo.toml"));
+    for example in ["chain", "queue", "lock", "raft", "crdts"] {
+        let text = manifest(&format!("checks/examples/{example}")).expect("a manifest");
+        assert!(text.contains(profile), "{example} differs from checks/templates/profile.toml");
+    }
+    let workspace = manifest(".").expect("a manifest");
+    let (of_libraries, _) = profile.split_once("# Optimised for size").expect("it is the last");
+    for line in of_libraries.lines().filter(|line| !line.starts_with('#')) {
+        assert!(workspace.contains(line), "the workspace lacks {line}");
     }
 }
 

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::sync::Arc;
 
-use holdfast_cluster::{Cluster, Narrate, Property, Verdict};
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::{Cluster, Property, Verdict};
 
-use crate::audited::erased;
-use crate::explore::Explorable;
+use crate::explore::{AnyCluster, Explorable};
 use crate::schedule::{Allowance, Job};
 use crate::verdict::Statement;
 use crate::walks::Place;
@@ -24,11 +24,11 @@ pub struct Case {
 
 impl Case {
     /// The case of a cluster with its properties. The foundation of the search is added.
-    pub(crate) fn of<P: Narrate>(name: &'static str, mut cluster: Cluster<P>) -> Self {
+    pub(crate) fn of(name: &'static str, mut cluster: Cluster<Erased>) -> Self {
         let statements = cluster.properties.iter().map(Statement::of);
-        let statements = statements.chain([Statement::foundation::<P>()]).collect();
+        let statements = statements.chain([Statement::foundation::<Erased>()]).collect();
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
-        Self { name, statements, cluster: erased(cluster) }
+        Self { name, statements, cluster: AnyCluster(cluster).shared() }
     }
 
     /// The same, for random walks.

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use holdfast_cluster::{Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict};
 use holdfast_contract::settings::Table;
 
-use crate::audited::erased;
 use crate::case::Case;
 use crate::error::Failure;
-use crate::explore::{Explorable, Exploration};
+use crate::explore::{AnyCluster, Explorable, Exploration};
 use crate::family::{Protocols, Setting, differences};
 use crate::proved::{Proved, of_scenario};
 use crate::suggest::unknown;
@@ -73,6 +72,8 @@ impl Entry {
             scenario.verdicts.iter().map(|(property, verdict)| (Statement::of(property), *verdict));
         let mut cluster = Cluster::new(scenario);
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
+        let subjects = cluster.properties.iter().map(Property::subject).collect();
+        let cluster = AnyCluster(cluster.erased());
         Self {
             family: P::NAME,
             section,
@@ -90,9 +91,9 @@ impl Entry {
             clients: scenario.clients,
             proved: of_scenario(scenario),
             claims: claims.chain([(Statement::foundation::<P>(), Verdict::Holds)]).collect(),
-            subjects: cluster.properties.iter().map(Property::subject).collect(),
+            subjects,
             problem: cluster.problem().or_else(|| scenario.protocol.problem(&scenario.environment)),
-            cluster: erased(cluster),
+            cluster: cluster.shared(),
             safeguarded: safeguarded(scenario),
         }
     }
@@ -166,7 +167,7 @@ fn safeguarded<P: Protocols>(scenario: &Scenario<P>) -> Option<Safeguarded> {
     let mut cluster = Cluster::new(scenario);
     cluster.protocol = cluster.protocol.with_all_safeguards();
     cluster.properties = violated.map(|(property, _)| *property).collect();
-    Some(Case::of(scenario.name, cluster))
+    Some(Case::of(scenario.name, cluster.erased()))
 }
 
 impl std::fmt::Debug for Entry {

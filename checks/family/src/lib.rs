@@ -6,7 +6,6 @@
 //! results with claims.
 
 pub mod ask;
-mod audited;
 pub mod calls;
 pub mod case;
 pub mod catalog;

@@ -9,6 +9,7 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
 use crate::ask::{Data, Question, World};
+use crate::explore::AnyCluster;
 use crate::family::Protocols;
 
 /// A property, and the theorem by which it holds.
@@ -28,7 +29,7 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
     };
     // A promise that no acknowledged write can test is explored, and reported as such.
     let is_impaired = !said.down.is_empty() || !said.cut.is_empty();
-    if is_impaired && !question.cluster(said, &[]).can_serve() {
+    if is_impaired && !AnyCluster(question.cluster(said, &[]).erased()).can_serve() {
         return Vec::new();
     }
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);

@@ -3,12 +3,14 @@
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 
-use holdfast_cluster::{Action, Cluster, Narrate, Scenario, Section, State, View, narrate};
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::{Action, Cluster, Narrate, Section, State, View, narrate};
 use holdfast_contract::protocol::Protocol;
 use holdfast_prove::facts::{Candidates, Facts, Tried};
 use holdfast_prove::theorem::Theorem;
 use holdfast_search::found::Then;
-use holdfast_space::trace::Trace;
+
+use crate::explore::{AnyCluster, Trace};
 
 /// What the states of a protocol say about the relations of a theorem. Statements about others cannot be tried.
 pub struct Shown<P: Protocol> {
@@ -60,29 +62,33 @@ pub(crate) fn of<P: Narrate>(
     let mut trial = Trial { explored: Vec::new(), statements: untried.collect() };
     let scenarios = sections.iter().flat_map(|section| section.scenarios);
     for scenario in scenarios.filter(|scenario| shown.scenarios.contains(&scenario.name)) {
-        Search::of(scenario, most).judge(shown, &candidates, &mut trial);
+        let search = Search::of(scenario.name, AnyCluster(Cluster::new(scenario).erased()), most);
+        search.judge(
+            &|view, facts| view.typed(|view| (shown.facts)(view, facts)),
+            &candidates,
+            &mut trial,
+        );
     }
     Some(trial)
 }
 
 /// A state, and the step that leads there, with the place of the state that it is taken in.
-type Reached<P> = (State<P>, Option<(usize, Action<P>)>);
+type Reached = (State<Erased>, Option<(usize, Action<Erased>)>);
 
 /// The states of a cluster, nearest first.
-struct Search<P: Protocol> {
+struct Search {
     scenario: &'static str,
-    cluster: Cluster<P>,
-    states: Vec<Reached<P>>,
+    cluster: AnyCluster,
+    states: Vec<Reached>,
     is_complete: bool,
 }
 
-impl<P: Narrate> Search<P> {
-    fn of(scenario: &Scenario<P>, most: usize) -> Self {
-        let cluster = Cluster::new(scenario);
+impl Search {
+    fn of(scenario: &'static str, cluster: AnyCluster, most: usize) -> Self {
         let hasher = RandomState::new();
         let mut seen: HashMap<u64, Vec<usize>> = HashMap::new();
-        let mut states: Vec<Reached<P>> = Vec::new();
-        let mut next = VecDeque::from([(cluster.initial_state(), None)]);
+        let mut states: Vec<Reached> = Vec::new();
+        let mut next = VecDeque::from([(cluster.0.initial_state(), None)]);
         while let Some((state, step)) = next.pop_front()
             && states.len() < most
         {
@@ -91,22 +97,25 @@ impl<P: Narrate> Search<P> {
                 continue;
             }
             alike.push(states.len());
-            let mut actions = Vec::new();
-            cluster.actions(&state, &mut actions);
             let from = states.len();
-            next.extend(actions.into_iter().filter_map(|action| {
+            next.extend(cluster.possible(&state).into_iter().filter_map(|action| {
                 Some((cluster.next_state(&state, &action)?, Some((from, action))))
             }));
             states.push((state, step));
         }
         let is_complete = next.is_empty();
-        Self { scenario: scenario.name, cluster, states, is_complete }
+        Self { scenario, cluster, states, is_complete }
     }
 
-    fn judge(&self, shown: &Shown<P>, candidates: &Candidates, trial: &mut Trial) {
+    fn judge(
+        &self,
+        show: &dyn Fn(&View<'_, Erased>, &mut Facts),
+        candidates: &Candidates,
+        trial: &mut Trial,
+    ) {
         for (at, (state, _)) in self.states.iter().enumerate() {
             let mut facts = Facts::default();
-            (shown.facts)(&View::new(&self.cluster, state), &mut facts);
+            show(&View::new(&self.cluster.0, state), &mut facts);
             for (tried, (_, fate)) in
                 candidates.judge(&facts).into_iter().zip(&mut trial.statements)
             {
@@ -131,7 +140,7 @@ impl<P: Narrate> Search<P> {
             at = *from;
         }
         path.reverse();
-        let story = narrate(&self.cluster, &path);
+        let story = narrate(&self.cluster.0, &path);
         Trace { path: Vec::new(), story, then: Then::Found, violation: None }
     }
 }

@@ -155,9 +155,13 @@ pub fn walk_each_promised(
 ) -> Walks {
     let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
     let mut walks = Walks::default();
-    for (at, place) in places.iter().enumerate() {
-        let open = Walks::default().open(places, at, &sought, is_promised);
-        walks.take(places, at, place.cluster.walk(0..count, longest, &open, &ticket), is_promised);
+    let open = |at| (at, Walks::default().open(places, at, &sought, is_promised));
+    let open: Vec<_> = (0..places.len()).map(open).collect();
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let walk =
+        |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(0..count, longest, open, &ticket);
+    for (at, walked) in on_threads(&open, cores, walk).into_iter().enumerate() {
+        walks.take(places, at, walked, is_promised);
     }
     walks
 }

@@ -65,6 +65,7 @@ pub const FALSE: Formula = Formula::Join { all: false, parts: Vec::new() };
 impl ops::Not for Formula {
     type Output = Self;
 
+    #[inline(never)]
     fn not(self) -> Self {
         Self::Not(Arc::new(self))
     }
@@ -73,6 +74,7 @@ impl ops::Not for Formula {
 impl ops::BitAnd for Formula {
     type Output = Self;
 
+    #[inline(never)]
     fn bitand(self, other: Self) -> Self {
         Self::Join { all: true, parts: vec![self, other] }
     }
@@ -81,12 +83,14 @@ impl ops::BitAnd for Formula {
 impl ops::BitOr for Formula {
     type Output = Self;
 
+    #[inline(never)]
     fn bitor(self, other: Self) -> Self {
         Self::Join { all: false, parts: vec![self, other] }
     }
 }
 
 /// `then` is true whenever `when` is.
+#[inline(never)]
 #[must_use]
 pub fn implies(when: Formula, then: Formula) -> Formula {
     !when | then
@@ -95,13 +99,37 @@ pub fn implies(when: Formula, then: Formula) -> Formula {
 /// `body` is true for all values.
 pub fn forall<A: Arguments>(body: impl Fn(A) -> Formula) -> Formula {
     let values = A::fresh();
-    Formula::Quantified { all: true, variables: values.variables(), body: Arc::new(body(values)) }
+    quantified(true, values.terms(), body(values))
 }
 
 /// `body` is true for some value.
 pub fn exists<A: Arguments>(body: impl Fn(A) -> Formula) -> Formula {
     let values = A::fresh();
-    Formula::Quantified { all: false, variables: values.variables(), body: Arc::new(body(values)) }
+    quantified(false, values.terms(), body(values))
+}
+
+// A theorem has hundreds of closures, and is built once. So what is generic here does no work itself, and what does work is
+// not inlined: each protocol would optimise its copies.
+
+#[inline(never)]
+fn quantified(all: bool, terms: Vec<Term>, body: Formula) -> Formula {
+    Formula::Quantified { all, variables: variables(terms), body: Arc::new(body) }
+}
+
+#[inline(never)]
+pub(crate) fn variables(terms: Vec<Term>) -> Vec<Variable> {
+    terms.iter().map(|term| term.variable).collect()
+}
+
+#[inline(never)]
+fn equal(ones: &[Term], others: &[Term]) -> Formula {
+    let pairs = ones.iter().zip(others);
+    Formula::Join { all: true, parts: pairs.map(|(one, other)| equals(*one, *other)).collect() }
+}
+
+#[inline(never)]
+fn equals(one: Term, other: Term) -> Formula {
+    Formula::Holds("=", vec![one, other])
 }
 
 /// `order` compares any two values of a sort: each is at most itself.
@@ -172,7 +200,7 @@ pub trait Sort: Copy + 'static {
     /// Both are the same thing.
     #[must_use]
     fn is(self, other: Self) -> Formula {
-        Formula::Holds("=", vec![self.term(), other.term()])
+        equals(self.term(), other.term())
     }
 
     /// The constant called `name`.
@@ -227,22 +255,22 @@ pub trait Arguments: Copy + 'static {
 
     /// Their variables.
     fn variables(self) -> Vec<Variable> {
-        self.terms().iter().map(|term| term.variable).collect()
+        variables(self.terms())
     }
 
     /// Both are the same, one by one.
     fn are(self, others: Self) -> Formula {
-        let pairs = self.terms().into_iter().zip(others.terms());
-        let parts = pairs.map(|(one, other)| Formula::Holds("=", vec![one, other])).collect();
-        Formula::Join { all: true, parts }
+        equal(&self.terms(), &others.terms())
     }
 }
 
 impl<S: Sort> Arguments for S {
+    #[inline(never)]
     fn fresh() -> Self {
         Self::new(Term { variable: Variable { sort: Self::NAME, name: fresh() }, function: None })
     }
 
+    #[inline(never)]
     fn terms(self) -> Vec<Term> {
         vec![self.term()]
     }
@@ -260,10 +288,12 @@ macro_rules! tuples {
     ($($($sort:ident)*;)*) => { $(
         #[allow(non_snake_case)]
         impl<$($sort: Sort),*> Arguments for ($($sort),*) {
+            #[inline(never)]
             fn fresh() -> Self {
                 ($($sort::fresh()),*)
             }
 
+            #[inline(never)]
             fn terms(self) -> Vec<Term> {
                 let ($($sort),*) = self;
                 vec![$($sort.term()),*]

@@ -1,14 +1,41 @@
 //! The words in which a protocol is written: relations of its state, and actions that change them.
 
 use std::cell::RefCell;
+use std::marker::PhantomData;
+use std::ops::{BitAnd, BitOr};
+use std::sync::Arc;
 
-use crate::formula::{Arguments, FALSE, Formula, TRUE, Term, Variable};
+use crate::formula::{Arguments, FALSE, Formula, TRUE, Term, Variable, variables};
 
 /// A relation of a protocol's state: when it holds, said about the state before a step.
 #[derive(Clone, Debug)]
 pub struct Relation<A> {
-    arguments: A,
+    definition: Arc<Definition>,
+    arguments: PhantomData<A>,
+}
+
+/// A relation without the types of its arguments, so that its code is compiled once.
+#[derive(Debug)]
+struct Definition {
+    arguments: Vec<Term>,
     holds: Formula,
+}
+
+impl Definition {
+    #[inline(never)]
+    fn new(arguments: Vec<Term>, holds: Formula) -> Arc<Self> {
+        Arc::new(Self { arguments, holds })
+    }
+
+    #[inline(never)]
+    fn of(&self, arguments: Vec<Term>) -> Formula {
+        self.holds.replace(&self.arguments, &arguments)
+    }
+
+    #[inline(never)]
+    fn parts(&self) -> (Vec<Variable>, Formula) {
+        (variables(self.arguments.clone()), self.holds.clone())
+    }
 }
 
 impl<A: Arguments> Relation<A> {
@@ -20,36 +47,49 @@ impl<A: Arguments> Relation<A> {
 
     /// A relation that holds when `holds` is true.
     pub fn new(holds: impl Fn(A) -> Formula) -> Self {
+        Self::defined(&holds)
+    }
+
+    #[inline(never)]
+    fn defined(holds: &dyn Fn(A) -> Formula) -> Self {
         let arguments = A::fresh();
-        Self { arguments, holds: holds(arguments) }
+        let definition = Definition::new(arguments.terms(), holds(arguments));
+        Self { definition, arguments: PhantomData }
     }
 
     /// It holds for `arguments`.
     #[must_use]
+    #[inline(never)]
     pub fn of(&self, arguments: A) -> Formula {
-        self.holds.replace(&self.arguments.terms(), &arguments.terms())
+        self.definition.of(arguments.terms())
     }
 
     /// The same relation, which also holds for `arguments`.
     #[must_use]
+    #[inline(never)]
     pub fn with(&self, arguments: A) -> Self {
         self.or(|others| others.are(arguments))
     }
 
     /// The same relation, which also holds when `more` is true.
     pub fn or(&self, more: impl Fn(A) -> Formula) -> Self {
-        Self::new(|arguments| self.of(arguments) | more(arguments))
+        self.joined(Formula::bitor, &more)
     }
 
     /// The same relation, which only holds where `still` is true.
     pub fn and(&self, still: impl Fn(A) -> Formula) -> Self {
-        Self::new(|arguments| self.of(arguments) & still(arguments))
+        self.joined(Formula::bitand, &still)
+    }
+
+    #[inline(never)]
+    fn joined(&self, join: fn(Formula, Formula) -> Formula, other: &dyn Fn(A) -> Formula) -> Self {
+        Self::new(|arguments| join(self.of(arguments), other(arguments)))
     }
 
     /// The variables and the formula of this relation.
     #[must_use]
     pub fn definition(&self) -> (Vec<Variable>, Formula) {
-        (self.arguments.variables(), self.holds.clone())
+        self.definition.parts()
     }
 }
 

@@ -36,8 +36,7 @@ use selection::Selection;
 use trial::{Effort, try_all, try_alone};
 use unit_tests::Findings;
 
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_allocator as _;
 
 const EXAMPLES: &str = "Examples:
   seed-faults                              the faults that were written by hand

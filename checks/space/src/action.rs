@@ -3,31 +3,23 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 pub(crate) use holdfast_cluster::possible;
-use holdfast_cluster::{
-    Action, Address, Cluster, Crash, Envelope, FaultBudget, Shared, State, Stimulus,
-};
+use holdfast_cluster::{Address, Crash, FaultBudget, Shared, Stimulus};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_search::TICK;
 use holdfast_search::silence::message;
 use holdfast_search::tables::Conditions;
 
+use crate::model::{Action, Cluster, Envelope, State};
+
 /// The result of `action` in `state`, if it changes something. A panic of the cluster itself is one, too.
-pub(crate) fn next_state<P: Protocol>(
-    cluster: &Cluster<P>,
-    state: &State<P>,
-    action: &Action<P>,
-) -> Option<State<P>> {
+pub(crate) fn next_state(cluster: &Cluster, state: &State, action: &Action) -> Option<State> {
     catch_unwind(AssertUnwindSafe(|| cluster.next_state(state, action))).unwrap_or_else(|payload| {
         Some(State { panicked: Some(message(&*payload).into()), broken: 0, ..state.clone() })
     })
 }
 
 /// The conditions of a step with the costs `price`. If it `is_cut_off`, it is impossible during the partition.
-pub(crate) fn conditions_of<P: Protocol>(
-    price: FaultBudget,
-    action: &Action<P>,
-    is_cut_off: bool,
-) -> Conditions {
+pub(crate) fn conditions_of(price: FaultBudget, action: &Action, is_cut_off: bool) -> Conditions {
     assert!(kinds_with(price, 2) == 0, "a step takes no more than one fault of a kind");
     let is_prepaid = matches!(action, Action::Crash { crash: Crash::Forgetful, .. });
     let unstable = if is_prepaid { UNSTABLE } else { 0 };
@@ -61,14 +53,12 @@ const fn kinds_with(faults: FaultBudget, least: u8) -> u16 {
 }
 
 /// The message that an action consumes.
-pub(crate) const fn envelope<P: Protocol>(
-    action: &Action<P>,
-) -> Option<&Shared<Envelope<P::Message>>> {
+pub(crate) const fn envelope(action: &Action) -> Option<&Shared<Envelope>> {
     if let Action::Lose(envelope) = action { Some(envelope) } else { action.arriving() }
 }
 
 /// The replica whose node an action changes. A tick changes all nodes, and the other actions change the front.
-pub(crate) fn replica_of<P: Protocol>(action: &Action<P>) -> Option<usize> {
+pub(crate) fn replica_of(action: &Action) -> Option<usize> {
     match envelope(action).map(|envelope| envelope.to).or(action.place())? {
         Address::Replica(replica) => Some(usize::from(replica.0)),
         Address::Client(_) => None,
@@ -76,7 +66,7 @@ pub(crate) fn replica_of<P: Protocol>(action: &Action<P>) -> Option<usize> {
 }
 
 /// The faults that an action takes from the budget. Without them it is impossible.
-pub(crate) fn price_of<P: Protocol>(cluster: &Cluster<P>, action: &Action<P>) -> FaultBudget {
+pub(crate) fn price_of(cluster: &Cluster, action: &Action) -> FaultBudget {
     let none = FaultBudget::NONE;
     match action {
         Action::Fire { timer, .. } => match cluster.protocol.purpose(*timer) {
@@ -122,7 +112,7 @@ const fn price_of_crash(crash: Crash) -> FaultBudget {
 /// The position of an action among the actions of a state, in the order of [`Cluster::actions`].
 ///
 /// [`Cluster::actions`]: holdfast_cluster::Cluster::actions
-pub(crate) fn order_of<P: Protocol>(action: &Action<P>) -> u32 {
+pub(crate) fn order_of(action: &Action) -> u32 {
     let place = |address: &Address| match address {
         Address::Client(client) => client.0 as u32,
         Address::Replica(replica) => 32 + u32::from(replica.0),

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use holdfast_cluster::{Cluster, Kind, Narrate, growth};
+use holdfast_cluster::{Kind, Narrate, growth};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::Orbits;
 use holdfast_search::found::{Found, Then};
 use holdfast_search::storage::Kept;
 use holdfast_search::supervisor::{Cause, Ticket};
 
+use crate::model::Cluster;
 use crate::parts::Parts;
 use crate::trace::{Path, Trace, told};
 use crate::way::Ways;
@@ -60,7 +61,7 @@ impl Exploration {
     }
 
     /// Translates the findings of the search from rows of numbers to traces. The caller measures the time.
-    pub(crate) fn of<P: Narrate>(parts: &Parts<P>, found: Found, ticket: &Ticket) -> Self {
+    pub(crate) fn of(parts: &Parts, found: Found, ticket: &Ticket) -> Self {
         let Found { routes, panic, latest, .. } = found;
         let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
         let orbits = if found.orbits.is_some() && has_path { Orbits::of(parts) } else { None };
@@ -120,9 +121,9 @@ pub enum End {
 
 impl End {
     /// The end of a search, with the path to a panic if there was one.
-    pub(crate) fn of<P: Narrate>(
-        cluster: &Cluster<P>,
-        panic: Option<Path<P>>,
+    pub(crate) fn of(
+        cluster: &Cluster,
+        panic: Option<Path>,
         exhausted: bool,
         ticket: &Ticket,
     ) -> Self {

@@ -2,22 +2,23 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-use holdfast_cluster::{self as cluster, Memory, Narrate, State, View, Watch};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::{self as cluster, Memory, View, Watch};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::silence::message;
 use holdfast_search::space::{Judged, Seen};
 use holdfast_search::walk::Properties;
 
+use crate::model::{Place, State};
 use crate::parts::Parts;
 
 /// The remembered judgements about the replicas of one state.
-struct Remembered<'a, P: Protocol> {
-    parts: &'a Parts<P>,
+struct Remembered<'a> {
+    parts: &'a Parts,
     row: &'a [u32],
 }
 
-impl<P: Protocol> Remembered<'_, P> {
+impl Remembered<'_> {
     fn key(&self, question: usize, replicas: [ReplicaId; 2]) -> [u32; 3] {
         let [one, other] = replicas.map(|replica| usize::from(replica.0));
         let place = |me: usize| self.parts.tables.node(me, self.row[me]).place;
@@ -26,7 +27,7 @@ impl<P: Protocol> Remembered<'_, P> {
     }
 }
 
-impl<P: Protocol> Memory for Remembered<'_, P> {
+impl Memory for Remembered<'_> {
     fn recall(&self, question: usize, replicas: [ReplicaId; 2]) -> Option<bool> {
         let known = self.parts.answers.get(self.key(question, replicas));
         known.map(|[answer, _]| answer == 1)
@@ -38,7 +39,7 @@ impl<P: Protocol> Memory for Remembered<'_, P> {
     }
 }
 
-impl<P: Narrate> Parts<P> {
+impl Parts {
     /// Judges a state by `properties`, given as bits. Each result names the parts that it depends on.
     pub(crate) fn judgements(
         &self,
@@ -46,13 +47,13 @@ impl<P: Narrate> Parts<P> {
         quiescent: bool,
         properties: Properties,
     ) -> Vec<Judged> {
-        let state = self.join_without_messages(row);
+        let places = self.places_of(row);
         let memory = Remembered { parts: self, row };
         let wanted = (0..self.properties.len()).filter(|index| properties & 1 << index != 0);
         wanted
             .map(|property| {
                 let watch = Watch { quiescent, ..Watch::default() };
-                let view = View::watched(&self.judged, &state, &watch).remembering(&memory);
+                let view = self.view(row, &places, &watch).remembering(&memory);
                 let judge = || self.judged.judge_view(property, &view);
                 let is_witness = self.properties[property].is_witness();
                 let found = catch_unwind(AssertUnwindSafe(judge))
@@ -65,18 +66,18 @@ impl<P: Narrate> Parts<P> {
 
     /// The properties that a step violates, as bits, and whether that only depends on the replicas' states.
     pub(crate) fn broken_by(&self, before: &[u32], after: &[u32]) -> (u32, bool) {
-        let states = [before, after].map(|row| self.join_without_messages(row));
+        let places = [before, after].map(|row| self.places_of(row));
         let watches = [Watch::default(), Watch::default()];
         let broken = catch_unwind(AssertUnwindSafe(|| {
             self.judged.broken_between(
-                &View::watched(&self.judged, &states[0], &watches[0]),
-                &View::watched(&self.judged, &states[1], &watches[1]),
+                &self.view(before, &places[0], &watches[0]),
+                &self.view(after, &places[1], &watches[1]),
             )
         }));
         let looked_at = watches.each_ref().map(seen);
         // These states do not show whether the cluster is quiescent.
         if looked_at.iter().any(|seen| seen.quiescence) {
-            let states: [State<P>; 2] = [before, after].map(|row| self.join(row));
+            let states: [State; 2] = [before, after].map(|row| self.join(row));
             let views = states.each_ref().map(|state| View::new(&self.judged, state));
             return (self.judged.broken_between(&views[0], &views[1]), false);
         }
@@ -84,6 +85,17 @@ impl<P: Narrate> Parts<P> {
         let is_about_places =
             |seen: &Seen| *seen == Seen { places: seen.places, ..Seen::default() };
         (broken, looked_at.iter().all(is_about_places))
+    }
+
+    /// A view of the state `row` with its `places`. It has no messages to replicas.
+    fn view<'a>(
+        &'a self,
+        row: &[u32],
+        places: &'a [&'a Place],
+        watch: &'a Watch,
+    ) -> View<'a, Erased> {
+        let (front, broken) = (row[places.len()], row[places.len() + 1]);
+        View::of_parts(&self.judged, (places, &self.fronts.get(front).state, broken), watch)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::{PoisonError, RwLock};
 
-use holdfast_cluster::{Kind, Narrate};
+use holdfast_cluster::Kind;
 
 /// The kinds that the protocol lists, and then others that occurred.
 pub(crate) struct Kinds {
@@ -11,8 +11,7 @@ pub(crate) struct Kinds {
 }
 
 impl Kinds {
-    pub(crate) fn of<P: Narrate>() -> Self {
-        let all = Kind::all::<P>();
+    pub(crate) fn of(all: Vec<Kind>) -> Self {
         Self { listed: all.len(), all: RwLock::new(all) }
     }
 

@@ -8,44 +8,42 @@
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, OnceLock};
 
-use holdfast_cluster::{
-    Action, Address, Cluster, Envelope, Environment, FaultBudget, Judge, Kind, Narrate, Network,
-    Place, Shared, State,
-};
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::{Address, Environment, FaultBudget, Judge, Kind, Shared};
 use holdfast_contract::consistency::History;
-use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::space::{Property, PropertyKind};
 use holdfast_search::tables::{FrontStep, Node, Tables};
 use holdfast_search::{Answers, Interner};
 
 use crate::kinds::Kinds;
+use crate::model::{Action, Cluster, Envelope, Network, Place, State};
 use crate::renamed::Renamed;
 
 /// Messages to one receiver, or replies to all clients, in the order of sending.
-pub(crate) type Parcel<P> = Vec<Shared<Envelope<<P as Protocol>::Message>>>;
+pub(crate) type Parcel = Vec<Shared<Envelope>>;
 
 /// All parts of the states of one cluster, with their computed steps and judgements.
-pub(crate) struct Parts<P: Protocol> {
+pub(crate) struct Parts {
     /// The cluster without properties but refinement, which is judged with each reaction.
-    pub(crate) cluster: Cluster<P>,
+    pub(crate) cluster: Cluster,
     /// The cluster with its properties.
-    pub(crate) judged: Cluster<P>,
+    pub(crate) judged: Cluster,
     /// The steps to the state in which the search begins, and that state. Empty for the first state.
-    pub(crate) start: crate::trace::Path<P>,
+    pub(crate) start: crate::trace::Path,
     pub(crate) properties: Vec<Property>,
     pub(crate) tables: Tables,
     /// The numbers of the kinds of actions, for coverage.
     pub(crate) kinds: Kinds,
     /// An empty state, in which each fault of the environment is possible.
-    blank: State<P>,
-    pub(crate) places: Interner<Place<P>>,
-    pub(crate) inboxes: Interner<Network<P::Message>>,
-    pub(crate) parcels: Interner<Parcel<P>>,
-    pub(crate) fronts: Interner<Front<P>>,
+    blank: State,
+    pub(crate) places: Interner<Place>,
+    pub(crate) inboxes: Interner<Network>,
+    pub(crate) parcels: Interner<Parcel>,
+    pub(crate) fronts: Interner<Front>,
     pub(crate) histories: Interner<Shared<History>>,
-    pub(crate) actions: Interner<Action<P>>,
-    pub(crate) charges: Interner<Charge<P>>,
+    pub(crate) actions: Interner<Action>,
+    pub(crate) charges: Interner<Charge>,
     /// Reactions by replica state, action and possible machine crashes.
     pub(crate) reaction_of: Answers,
     /// Inboxes after an action has consumed a message.
@@ -57,37 +55,37 @@ pub(crate) struct Parts<P: Protocol> {
     /// Remembered judgements of one or two replicas, by question and replica states.
     pub(crate) answers: Answers,
     pub(crate) questions: Interner<usize>,
-    pub(crate) renamed: Renamed<P>,
+    pub(crate) renamed: Renamed,
 }
 
 /// The part of a state that belongs to no replica.
-pub(crate) struct Front<P: Protocol> {
+pub(crate) struct Front {
     /// A state without replicas and without messages to them.
-    pub(crate) state: State<P>,
+    pub(crate) state: State,
     pub(crate) history: u32,
     pub(crate) steps: OnceLock<Box<[FrontStep]>>,
 }
 
 /// The effect of a replica's step on the front.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) struct Charge<P: Protocol> {
+pub(crate) struct Charge {
     /// The costs in faults.
     pub(crate) price: FaultBudget,
     /// Replies, whether or not a client waits for them.
-    pub(crate) replies: Parcel<P>,
+    pub(crate) replies: Parcel,
     /// The message of a panic.
     pub(crate) panicked: Option<Arc<str>>,
     /// The violations of the reaction itself.
     pub(crate) broken: u32,
 }
 
-impl<P: Protocol> Charge<P> {
+impl Charge {
     const fn price(price: FaultBudget) -> Self {
         Self { price, replies: Vec::new(), panicked: None, broken: 0 }
     }
 
     /// The charge of a step of one replica alone, which has led to `after`.
-    pub(crate) fn of(price: FaultBudget, after: &State<P>) -> Self {
+    pub(crate) fn of(price: FaultBudget, after: &State) -> Self {
         let replies = after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_)));
         let (replies, panicked) = (replies.cloned().collect(), after.panicked.clone());
         Self { price, replies, panicked, broken: after.left_the_proof() }
@@ -99,26 +97,26 @@ impl<P: Protocol> Charge<P> {
     }
 }
 
-impl<P: Protocol> PartialEq for Front<P> {
+impl PartialEq for Front {
     fn eq(&self, other: &Self) -> bool {
         self.state == other.state
     }
 }
 
-impl<P: Protocol> Eq for Front<P> {}
+impl Eq for Front {}
 
-impl<P: Protocol> Hash for Front<P> {
+impl Hash for Front {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.state.hash(state);
     }
 }
 
-impl<P: Narrate> Parts<P> {
-    pub(crate) fn new(cluster: &Cluster<P>) -> Self {
+impl Parts {
+    pub(crate) fn new(cluster: &Cluster) -> Self {
         let replicas = cluster.replicas().count();
         let Environment { faults, stability, .. } = cluster.environment;
         let blank = State {
-            places: vec![Place::blank(); replicas],
+            places: vec![holdfast_cluster::Place::blank(); replicas],
             network: Network::empty(),
             clients: Vec::new(),
             history: Shared::new(History::new(0)),
@@ -142,7 +140,7 @@ impl<P: Narrate> Parts<P> {
             start: Vec::new(),
             properties: cluster.properties.iter().map(known).collect(),
             tables: Tables::new(replicas),
-            kinds: Kinds::of::<P>(),
+            kinds: Kinds::of(cluster.protocol.kinds()),
             blank,
             places: Interner::new(),
             inboxes: Interner::new(),
@@ -162,7 +160,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The number of an action's kind, for coverage.
-    pub(crate) fn counts_as(&self, action: &Action<P>) -> u8 {
+    pub(crate) fn counts_as(&self, action: &Action) -> u8 {
         self.kinds.number(Kind::of(action))
     }
 
@@ -177,11 +175,11 @@ impl<P: Narrate> Parts<P> {
         &self,
         me: usize,
         place: u32,
-        inbox: Network<P::Message>,
+        inbox: Network,
         out_of_danger: bool,
-    ) -> State<P> {
+    ) -> State {
         let mut state = self.blank.clone();
-        state.places[me] = self.places.get(place).clone();
+        state.places[me].clone_from(self.places.get(place));
         state.network = inbox;
         let may_crash = !out_of_danger && state.budget.unclean_crashes > 0;
         state.budget.unclean_crashes = if may_crash { 2 } else { 0 };
@@ -189,13 +187,13 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The same for a node.
-    pub(crate) fn node_alone(&self, me: usize, node: &Node) -> State<P> {
+    pub(crate) fn node_alone(&self, me: usize, node: &Node) -> State {
         self.alone(me, node.place, self.inboxes.get(node.inbox).clone(), node.out_of_danger)
     }
 
     /// The number of the only node in `state`. It is out of danger if no machine crash is left in the budget.
-    pub(crate) fn node_of(&self, me: usize, state: &State<P>) -> u32 {
-        let place = self.places.intern(state.places[me].clone());
+    pub(crate) fn node_of(&self, me: usize, state: &State) -> u32 {
+        let place = self.places.intern(state.places[me].clone().into());
         let inbox = self.inboxes.intern(self.to_replica(state, me));
         self.node(me, place, inbox, state.budget.unclean_crashes == 0)
     }
@@ -205,7 +203,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The number of the front of `state`.
-    pub(crate) fn front_of(&self, state: &State<P>) -> u32 {
+    pub(crate) fn front_of(&self, state: &State) -> u32 {
         let mut front = State { broken: 0, ..with_places(state, self.blank.places.clone()) };
         front.network.forget(|envelope| matches!(envelope.to, Address::Replica(_)));
         let history = self.histories.intern(front.history.clone());
@@ -213,20 +211,20 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The messages in flight to a replica.
-    pub(crate) fn to_replica(&self, state: &State<P>, to: usize) -> Network<P::Message> {
+    pub(crate) fn to_replica(&self, state: &State, to: usize) -> Network {
         let mut network = state.network.clone();
         network.forget(|envelope| envelope.to != address(to));
         network
     }
 
     /// The numbers of the parts of `state`.
-    pub(crate) fn split(&self, state: &State<P>) -> Vec<u32> {
+    pub(crate) fn split(&self, state: &State) -> Vec<u32> {
         let nodes = (0..self.replicas()).map(|me| self.node_of(me, state));
         nodes.chain([self.front_of(state), state.broken]).collect()
     }
 
     /// The state with these parts.
-    pub(crate) fn join(&self, row: &[u32]) -> State<P> {
+    pub(crate) fn join(&self, row: &[u32]) -> State {
         let mut state = self.join_without_messages(row);
         for (me, node) in row[..self.replicas()].iter().enumerate() {
             let inbox = self.inboxes.get(self.tables.node(me, *node).inbox);
@@ -236,19 +234,22 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The same without messages to replicas.
-    pub(crate) fn join_without_messages(&self, row: &[u32]) -> State<P> {
+    pub(crate) fn join_without_messages(&self, row: &[u32]) -> State {
         let replicas = self.replicas();
-        let mut places = Vec::with_capacity(replicas);
-        for (me, node) in row[..replicas].iter().enumerate() {
-            places.push(self.places.get(self.tables.node(me, *node).place).clone());
-        }
+        let places = self.places_of(row).into_iter().map(|place| (**place).clone()).collect();
         let front = &self.fronts.get(row[replicas]).state;
         State { broken: row[replicas + 1], ..with_places(front, places) }
+    }
+
+    /// The places of the state `row`.
+    pub(crate) fn places_of(&self, row: &[u32]) -> Vec<&Place> {
+        let nodes = row[..self.replicas()].iter().enumerate();
+        nodes.map(|(me, node)| self.places.get(self.tables.node(me, *node).place)).collect()
     }
 }
 
 /// A copy of `state` with other places.
-fn with_places<P: Protocol>(state: &State<P>, places: Vec<Place<P>>) -> State<P> {
+fn with_places(state: &State, places: Vec<holdfast_cluster::Place<Erased>>) -> State {
     State {
         places,
         network: state.network.clone(),
@@ -260,7 +261,7 @@ fn with_places<P: Protocol>(state: &State<P>, places: Vec<Place<P>>) -> State<P>
 }
 
 /// A property as the search needs it.
-const fn known<P: Protocol>(property: &holdfast_cluster::Property<P>) -> Property {
+const fn known(property: &crate::model::Property) -> Property {
     let kind = match property.judge {
         Judge::Guarantee(_) | Judge::Invariant(_) => PropertyKind::Invariant,
         Judge::Transition(_) => PropertyKind::Transition,

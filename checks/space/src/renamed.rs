@@ -2,21 +2,23 @@
 
 use std::sync::OnceLock;
 
-use holdfast_cluster::{Envelope, Shared};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::Shared;
+use holdfast_cluster::erased::Erased;
 use holdfast_contract::renaming::{Renamer, Renaming};
 use holdfast_search::{Answers, Interner};
 
+use crate::model::Envelope;
+
 /// Renamed replica states and messages. Empty without a declared symmetry.
-pub(crate) struct Renamed<P: Protocol> {
-    pub(crate) by: OnceLock<(Renamer<P>, Vec<Renaming>)>,
+pub(crate) struct Renamed {
+    pub(crate) by: OnceLock<(Renamer<Erased>, Vec<Renaming>)>,
     pub(crate) places: Answers,
     pub(crate) inboxes: Answers,
-    pub(crate) envelopes: Interner<Shared<Envelope<P::Message>>>,
+    pub(crate) envelopes: Interner<Shared<Envelope>>,
     pub(crate) renamed_envelopes: Answers,
 }
 
-impl<P: Protocol> Renamed<P> {
+impl Renamed {
     pub(crate) fn new() -> Self {
         Self {
             by: OnceLock::new(),
@@ -34,7 +36,7 @@ impl<P: Protocol> Renamed<P> {
             + self.renamed_envelopes.bytes()
     }
 
-    pub(crate) fn renamer(&self) -> &(Renamer<P>, Vec<Renaming>) {
+    pub(crate) fn renamer(&self) -> &(Renamer<Erased>, Vec<Renaming>) {
         self.by.get().expect("renamings are asked for before parts are renamed")
     }
 }

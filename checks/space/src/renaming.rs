@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 
-use holdfast_cluster::{Address, Narrate, Shared, renamed_envelope, renamed_place};
+use holdfast_cluster::{Address, Shared, renamed_envelope, renamed_place};
+use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::Renaming;
 use holdfast_search::Answers;
 use holdfast_search::space::{Image, Renamings};
@@ -11,7 +12,7 @@ use rustc_hash::FxBuildHasher;
 
 use crate::parts::Parts;
 
-impl<P: Narrate> Parts<P> {
+impl Parts {
     /// The renamings of the declared symmetry. `None` if there are none, or with liveness properties: fairness
     /// depends on the replicas' names.
     ///
@@ -20,7 +21,9 @@ impl<P: Narrate> Parts<P> {
     pub(crate) fn renamings(&self) -> Result<Option<Renamings>, String> {
         let renamings = self.cluster.symmetries()?;
         let is_about_actions = self.properties.iter().any(|property| property.is_liveness());
-        let Some(renamer) = P::RENAMER.filter(|_| renamings.len() > 1 && !is_about_actions) else {
+        let Some(renamer) =
+            self.cluster.protocol.renamer().filter(|_| renamings.len() > 1 && !is_about_actions)
+        else {
             return Ok(None);
         };
         let takes_from = renamings.iter().map(|renaming| {
@@ -61,7 +64,8 @@ impl<P: Narrate> Parts<P> {
     fn renamed_place(&self, place: u32, by: usize) -> u32 {
         once(&self.renamed.places, place, by, || {
             let (renamer, renamings) = self.renamed.renamer();
-            self.places.intern(renamed_place(self.places.get(place), renamer, &renamings[by]))
+            self.places
+                .intern(renamed_place(self.places.get(place), renamer, &renamings[by]).into())
         })
     }
 
@@ -80,7 +84,7 @@ impl<P: Narrate> Parts<P> {
         let envelopes = &self.renamed.envelopes;
         once(&self.renamed.renamed_envelopes, envelope, by, || {
             let (renamer, renamings) = self.renamed.renamer();
-            let renamed = renamed_envelope::<P>(envelopes.get(envelope), renamer, &renamings[by]);
+            let renamed = renamed_envelope(envelopes.get(envelope), renamer, &renamings[by]);
             debug_assert!(matches!(renamed.to, Address::Replica(_)), "fronts keep the others");
             envelopes.intern(Shared::new(renamed))
         })

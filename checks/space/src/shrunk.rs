@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_cluster::{
-    Action, At, Client, Cluster, Environment, FaultBudget, Links, Narrate, Step, Symmetry,
-};
+use holdfast_cluster::{At, Client, Environment, FaultBudget, Links, Step, Symmetry};
 use holdfast_contract::vocabulary::ReplicaId;
 
+use crate::model::{Action, Cluster};
 use crate::trace::{Path, follow};
 
 /// Shrinks `cluster` to what `path` uses. `None` if it has no such path.
-pub(crate) fn shrunk<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option<Cluster<P>> {
+pub(crate) fn shrunk(cluster: &Cluster, path: &[usize]) -> Option<Cluster> {
     let path = follow(cluster, path)?;
     let (end, _) = path.last()?;
     // Once it is stable, a run has another budget.
@@ -42,7 +41,7 @@ pub(crate) fn shrunk<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option
 /// For each client and step of its script, the replicas that the client asked.
 type Asked = BTreeMap<(usize, usize), BTreeSet<ReplicaId>>;
 
-fn asked<P: Narrate>(path: &Path<P>) -> Asked {
+fn asked(path: &Path) -> Asked {
     let mut asked = Asked::new();
     for (state, action) in path {
         if let Some(Action::Ask { client, at } | Action::Retry { client, at }) = action {

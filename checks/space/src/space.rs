@@ -2,7 +2,6 @@
 
 use std::hash::{Hash, Hasher};
 
-use holdfast_cluster::{Action, Narrate, State};
 use holdfast_contract::digest::Digest;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_search::Space;
@@ -10,9 +9,10 @@ use holdfast_search::space::{Image, Judged, Property, Renamings};
 use holdfast_search::tables::{Charged, Front, FrontStep, Node, Step, Tables};
 
 use crate::action::conditions_met;
+use crate::model::{Action, State};
 use crate::parts::Parts;
 
-impl<P: Narrate> Space for Parts<P> {
+impl Space for Parts {
     fn tables(&self) -> &Tables {
         &self.tables
     }

@@ -13,8 +13,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use holdfast_cluster::{Action, Cluster, Narrate, Property, State};
-use holdfast_contract::protocol::Protocol;
 use holdfast_search::found::{Sought, Then};
 use holdfast_search::silence::message;
 use holdfast_search::supervisor::Ticket;
@@ -22,11 +20,12 @@ use stateright::{Checker, Expectation, Model};
 
 use crate::action::next_state;
 use crate::found::{End, Exploration};
+use crate::model::{Action, Cluster, Property, State};
 use crate::trace::{Path, ending_in_panic, told};
 
 /// Explores `cluster` breadth first with `threads` threads. With one thread, every path is the shortest.
-pub(crate) fn search_breadth_first<P: Narrate>(
-    cluster: &Cluster<P>,
+pub(crate) fn search_breadth_first(
+    cluster: &Cluster,
     sought: &Sought,
     threads: usize,
     ticket: &Arc<Ticket>,
@@ -42,7 +41,7 @@ pub(crate) fn search_breadth_first<P: Narrate>(
         cluster.properties.iter().map(|property| path_to(property.name)).collect();
     let panic = match model.misjudged.get() {
         Some((index, message)) => paths[*index].take().map(|path| ending_in_panic(path, message)),
-        None => path_to(Property::<P>::NO_HANDLER_PANICS.name),
+        None => path_to(Property::NO_HANDLER_PANICS.name),
     };
     // Before the traces: the time limit may pass while they are written.
     let counted = counted(&checker, panic);
@@ -54,11 +53,7 @@ pub(crate) fn search_breadth_first<P: Narrate>(
 }
 
 /// Replaces the traces that several threads found by the shortest ones, which need a search with one thread.
-pub(crate) fn shorten<P: Narrate>(
-    cluster: &Cluster<P>,
-    found: &mut Exploration,
-    ticket: &Arc<Ticket>,
-) {
+pub(crate) fn shorten(cluster: &Cluster, found: &mut Exploration, ticket: &Arc<Ticket>) {
     let has_panicked = matches!(found.end, End::Panicked { .. });
     let are_found = found.traces.iter().map(Option::is_some).chain([has_panicked]);
     let wanted = are_found.enumerate().filter_map(|(index, is_found)| is_found.then_some(index));
@@ -75,16 +70,13 @@ pub(crate) fn shorten<P: Narrate>(
 }
 
 /// Explores all states depth first on one thread, without paths.
-pub(crate) fn visit_depth_first<P: Narrate>(
-    cluster: &Cluster<P>,
-    ticket: &Arc<Ticket>,
-) -> Exploration {
+pub(crate) fn visit_depth_first(cluster: &Cluster, ticket: &Arc<Ticket>) -> Exploration {
     let model = Watched::new(cluster, &Sought::Everything, ticket);
     counted(&model.checker().threads(1).spawn_dfs().join(), None)
 }
 
 /// The result of a search that has ended, without the traces of properties.
-fn counted<P: Narrate>(checker: &impl Checker<Watched<P>>, panic: Option<Path<P>>) -> Exploration {
+fn counted(checker: &impl Checker<Watched>, panic: Option<Path>) -> Exploration {
     let Watched { cluster, ticket, cut, .. } = checker.model();
     Exploration {
         states: checker.unique_state_count(),
@@ -95,8 +87,8 @@ fn counted<P: Narrate>(checker: &impl Checker<Watched<P>>, panic: Option<Path<P>
 }
 
 /// A cluster with the state of its search.
-struct Watched<P: Protocol> {
-    cluster: Cluster<P>,
+struct Watched {
+    cluster: Cluster,
     sought: Sought,
     ticket: Arc<Ticket>,
     /// For each property, whether its violation or witness was found; the last entry is for panics.
@@ -109,8 +101,8 @@ struct Watched<P: Protocol> {
     retracing: AtomicBool,
 }
 
-impl<P: Narrate> Watched<P> {
-    fn new(cluster: &Cluster<P>, sought: &Sought, ticket: &Arc<Ticket>) -> Self {
+impl Watched {
+    fn new(cluster: &Cluster, sought: &Sought, ticket: &Arc<Ticket>) -> Self {
         Self {
             found: (0..=cluster.properties.len()).map(|_| AtomicBool::new(false)).collect(),
             cluster: cluster.clone(),
@@ -139,7 +131,7 @@ impl<P: Narrate> Watched<P> {
     }
 
     /// The condition of a property: false once, at the first state that violates or reaches it.
-    fn nothing_new(&self, index: usize, state: &State<P>) -> bool {
+    fn nothing_new(&self, index: usize, state: &State) -> bool {
         // After a panic there is no state to judge.
         if state.panicked.is_some() || self.is_found(index) || self.ticket.is_stopped() {
             return true;
@@ -166,20 +158,20 @@ impl<P: Narrate> Watched<P> {
         }
     }
 
-    fn nothing_panicked(&self, state: &State<P>) -> bool {
+    fn nothing_panicked(&self, state: &State) -> bool {
         state.panicked.is_none() || self.found[self.found.len() - 1].swap(true, Ordering::Relaxed)
     }
 }
 
-impl<P: Narrate> Model for Watched<P> {
-    type State = State<P>;
-    type Action = Action<P>;
+impl Model for Watched {
+    type State = State;
+    type Action = Action;
 
-    fn init_states(&self) -> Vec<State<P>> {
+    fn init_states(&self) -> Vec<State> {
         vec![self.cluster.initial_state()]
     }
 
-    fn actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
+    fn actions(&self, state: &State, actions: &mut Vec<Action>) {
         if self.has_to_end() {
             self.cut.store(true, Ordering::Relaxed);
             return;
@@ -188,7 +180,7 @@ impl<P: Narrate> Model for Watched<P> {
         self.cluster.actions(state, actions);
     }
 
-    fn next_state(&self, state: &State<P>, action: Action<P>) -> Option<State<P>> {
+    fn next_state(&self, state: &State, action: Action) -> Option<State> {
         next_state(&self.cluster, state, &action)
     }
 
@@ -202,7 +194,7 @@ impl<P: Narrate> Model for Watched<P> {
         judged
             .map(|(property, condition)| named(property.name, condition))
             .chain([
-                named(Property::<P>::NO_HANDLER_PANICS.name, Self::nothing_panicked),
+                named(Property::NO_HANDLER_PANICS.name, Self::nothing_panicked),
                 // Never found, so every state is expanded.
                 named("the-search-goes-on", |_, _| true),
             ])
@@ -210,13 +202,13 @@ impl<P: Narrate> Model for Watched<P> {
     }
 }
 
-type Condition<P> = fn(&Watched<P>, &State<P>) -> bool;
+type Condition = fn(&Watched, &State) -> bool;
 
 macro_rules! conditions {
     ($($index:literal)*) => { [$(|watched, state| watched.nothing_new($index, state)),*] };
 }
 
 /// A condition for each property that [`Cluster`] can judge: Stateright's conditions are plain functions.
-fn conditions<P: Narrate>() -> [Condition<P>; 30] {
+fn conditions() -> [Condition; 30] {
     conditions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29)
 }

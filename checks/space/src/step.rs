@@ -2,13 +2,14 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::{Action, Narrate, Network, NetworkKind, State};
+use holdfast_cluster::NetworkKind;
 use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
 use crate::action::{
     conditions_of, envelope, next_state, order_of, possible, price_of, replica_of,
 };
+use crate::model::{Action, Network, State};
 use crate::parts::{Charge, Front, Parts, address};
 
 /// The number of a reaction, and that of the kind as which its steps count.
@@ -17,7 +18,7 @@ type Noted = [u32; 2];
 /// Stands for an absent reaction.
 const NO_REACTION: Noted = [u32::MAX; 2];
 
-impl<P: Narrate> Parts<P> {
+impl Parts {
     /// The steps of a node of replica `me`, in order.
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
         let mut state = self.node_alone(me, node);
@@ -61,7 +62,7 @@ impl<P: Narrate> Parts<P> {
         &self,
         me: usize,
         node: &Node,
-        action: &Action<P>,
+        action: &Action,
         id: u32,
     ) -> Option<(Noted, u32, u32)> {
         let key = [node.place, id, u32::from(node.out_of_danger)];
@@ -89,7 +90,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// Adds the `reaction` of `node` to the tables. An ignored message does not count as handled.
-    fn noted(&self, node: &Node, action: &Action<P>, reaction: Reaction) -> Noted {
+    fn noted(&self, node: &Node, action: &Action, reaction: Reaction) -> Noted {
         let Reaction { place, mail, charge, .. } = &reaction;
         let is_handled = !matches!(action, Action::Deliver(_))
             || *place != node.place
@@ -100,7 +101,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The effect of `action` on one replica with an empty inbox.
-    fn react(&self, me: usize, node: &Node, action: &Action<P>, id: u32) -> Option<Reaction> {
+    fn react(&self, me: usize, node: &Node, action: &Action, id: u32) -> Option<Reaction> {
         let mut inbox = Network::empty();
         if let Some(envelope) = envelope(action) {
             inbox.send(self.cluster.environment.network, vec![envelope.clone()]);
@@ -112,7 +113,7 @@ impl<P: Narrate> Parts<P> {
         let others = (0..self.replicas()).filter(|other| *other != me);
         let mail = others.filter_map(|to| self.mail(&after, to));
         Some(Reaction {
-            place: self.places.intern(after.places[me].clone()),
+            place: self.places.intern(after.places[me].clone().into()),
             mail: mail.collect(),
             charge: self.charges.intern(Charge::of(price, &after)),
             action: id,
@@ -120,20 +121,20 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The replica `to` with the messages to it in `state`, if there are any.
-    fn mail(&self, state: &State<P>, to: usize) -> Option<(u8, u32)> {
+    fn mail(&self, state: &State, to: usize) -> Option<(u8, u32)> {
         let sent = state.network.iter().filter(|envelope| envelope.to == address(to));
         let parcel: Vec<_> = sent.cloned().collect();
         (!parcel.is_empty()).then(|| (to as u8, self.parcels.intern(parcel)))
     }
 
     /// Whether `action` can remove other messages, too: a crash closes connections.
-    pub(crate) fn takes_inbox_down(&self, action: &Action<P>) -> bool {
+    pub(crate) fn takes_inbox_down(&self, action: &Action) -> bool {
         matches!(action, Action::Crash { crash, .. } | Action::CrashDuring { crash, .. }
             if self.cluster.closes_connections(*crash))
     }
 
     /// The inbox after the action with number `id` has consumed its message. A datagram can arrive again.
-    fn take(&self, inbox: u32, action: &Action<P>, id: u32) -> u32 {
+    fn take(&self, inbox: u32, action: &Action, id: u32) -> u32 {
         let (network, is_lost) =
             (self.cluster.environment.network, matches!(action, Action::Lose(_)));
         let consumed = envelope(action).filter(|_| is_lost || network != NetworkKind::Datagram);
@@ -171,7 +172,7 @@ impl<P: Narrate> Parts<P> {
             let mut state = self.alone(me, node.place, Network::empty(), node.out_of_danger);
             self.cluster.send(&mut state, self.parcels.get(parcel).iter().cloned());
             let broken = self.cluster.settle(&mut state);
-            let is_unchanged = state.places[me] == *self.places.get(node.place);
+            let is_unchanged = state.places[me] == **self.places.get(node.place);
             assert!(is_unchanged, "a machine does not see what is on its way");
             [self.inboxes.intern(state.network), broken]
         });
@@ -189,7 +190,7 @@ impl<P: Narrate> Parts<P> {
         &self,
         me: usize,
         node: u32,
-        change: impl FnOnce(&mut State<P>),
+        change: impl FnOnce(&mut State),
     ) -> (u32, u32) {
         let mut state = self.node_alone(me, self.tables.node(me, node));
         change(&mut state);
@@ -198,7 +199,7 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The steps of a front by itself, in order.
-    pub(crate) fn work_out_front_steps(&self, front: &Front<P>) -> Box<[FrontStep]> {
+    pub(crate) fn work_out_front_steps(&self, front: &Front) -> Box<[FrontStep]> {
         let before = &front.state;
         let mut actions = possible(&self.cluster, before);
         actions.retain(|action| {

@@ -1,15 +1,16 @@
 //! A cluster for random walks: single steps of nodes without messages.
 
-use holdfast_cluster::{Action, Address, Envelope, Narrate, Network, NetworkKind, Shared, State};
-use holdfast_contract::protocol::Purpose;
+use holdfast_cluster::{Address, NetworkKind, Shared};
+use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_search::space::Judged;
 use holdfast_search::tables::{Conditions, Tables};
 use holdfast_search::walk::{Letter, Medium, Offer, Properties, Reacted, Terrain};
 
 use crate::action::{conditions_of, envelope, next_state, possible, price_of, replica_of};
+use crate::model::{Action, Envelope, Network, State};
 use crate::parts::{Charge, Parts, address};
 
-impl<P: Narrate> Terrain for Parts<P> {
+impl Terrain for Parts {
     fn medium(&self) -> Medium {
         match self.cluster.environment.network {
             NetworkKind::Datagram => Medium::Duplicating,
@@ -76,7 +77,7 @@ impl<P: Narrate> Terrain for Parts<P> {
             &self.alone(me, node.place, inbox, node.out_of_danger),
             action,
         )?;
-        let place = self.places.intern(after.places[me].clone());
+        let place = self.places.intern(after.places[me].clone().into());
         Some(Reacted {
             part: self.node(me, place, node.inbox, node.out_of_danger),
             mail: self.letters(&after, Some(me)),
@@ -95,9 +96,9 @@ impl<P: Narrate> Terrain for Parts<P> {
     }
 }
 
-impl<P: Narrate> Parts<P> {
+impl Parts {
     /// The steps of replica `me` in `state`: those that take a message, or the others.
-    fn offers(&self, me: usize, mut state: State<P>, take_message: bool) -> Vec<Offer> {
+    fn offers(&self, me: usize, mut state: State, take_message: bool) -> Vec<Offer> {
         let mut actions = possible(&self.cluster, &state);
         actions.retain(|action| {
             replica_of(action) == Some(me) && envelope(action).is_some() == take_message
@@ -105,7 +106,7 @@ impl<P: Narrate> Parts<P> {
         state.partitioned = true;
         let may_be_cut = take_message && !self.cluster.environment.partition.is_empty();
         let open = may_be_cut.then(|| possible(&self.cluster, &state));
-        let offer = |action: Action<P>| {
+        let offer = |action: Action| {
             let is_cut_off = open.as_ref().is_some_and(|open| !open.contains(&action));
             let conditions = conditions_of(price_of(&self.cluster, &action), &action, is_cut_off);
             self.offer(action, conditions)
@@ -113,7 +114,7 @@ impl<P: Narrate> Parts<P> {
         actions.into_iter().map(offer).collect()
     }
 
-    fn offer(&self, action: Action<P>, conditions: Conditions) -> Offer {
+    fn offer(&self, action: Action, conditions: Conditions) -> Offer {
         Offer {
             kind: self.counts_as(&action),
             conditions,
@@ -126,8 +127,8 @@ impl<P: Narrate> Parts<P> {
     }
 
     /// The messages in `state` to replicas other than `sender`.
-    fn letters(&self, state: &State<P>, sender: Option<usize>) -> Vec<Letter> {
-        let letter = |sent: &Shared<Envelope<P::Message>>| {
+    fn letters(&self, state: &State, sender: Option<usize>) -> Vec<Letter> {
+        let letter = |sent: &Shared<Envelope>| {
             let Address::Replica(to) = sent.to else { return None };
             let from = match sent.from {
                 Address::Replica(replica) => replica.0,

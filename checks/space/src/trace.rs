@@ -1,13 +1,10 @@
 //! Paths through a cluster, as traces.
 
-use holdfast_cluster::{
-    Action, Cluster, Judge, Narrate, Property, State, Story, Violation, narrate, violation,
-    wrongly_obsolete,
-};
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::{Judge, Story, Violation, narrate, violation, wrongly_obsolete};
 use holdfast_search::found::Then;
 
 use crate::action::{next_state, possible};
+use crate::model::{Action, Cluster, Property, State};
 
 /// A path through a cluster with its description.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,10 +38,10 @@ impl Trace {
 }
 
 /// States with the actions between them. The last has none.
-pub(crate) type Path<P> = Vec<(State<P>, Option<Action<P>>)>;
+pub(crate) type Path = Vec<(State, Option<Action>)>;
 
 /// The path with its last state replaced by a panic.
-pub(crate) fn ending_in_panic<P: Protocol>(mut path: Path<P>, message: &str) -> Path<P> {
+pub(crate) fn ending_in_panic(mut path: Path, message: &str) -> Path {
     if let Some((state, _)) = path.last_mut() {
         state.panicked = Some(message.into());
     }
@@ -53,14 +50,10 @@ pub(crate) fn ending_in_panic<P: Protocol>(mut path: Path<P>, message: &str) -> 
 
 /// Retraces a path of indices. `None` if the cluster has no such path, or it does not end with the violation or
 /// witness of `property`.
-pub(crate) fn retraced<P: Narrate>(
-    cluster: &Cluster<P>,
-    path: &[usize],
-    property: usize,
-) -> Option<Trace> {
+pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Option<Trace> {
     let steps = follow(cluster, path)?;
     let last = &steps.last()?.0;
-    let is_good = |state: &State<P>| cluster.judge(property, state);
+    let is_good = |state: &State| cluster.judge(property, state);
     let what = &cluster.properties[property];
     let then = match what.judge {
         Judge::Guarantee(_) | Judge::Invariant(_) | Judge::Transition(_) | Judge::Witness(_) => {
@@ -80,8 +73,8 @@ pub(crate) fn retraced<P: Narrate>(
 }
 
 /// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is always possible.
-fn is_fair<P: Narrate>(cluster: &Cluster<P>, cycle: &[(State<P>, Option<Action<P>>)]) -> bool {
-    let due = |state: &State<P>| {
+fn is_fair(cluster: &Cluster, cycle: &[(State, Option<Action>)]) -> bool {
+    let due = |state: &State| {
         let mut actions = possible(cluster, state);
         actions.retain(|action| {
             cluster.is_due(state, action) && cluster.next_state(state, action).is_some()
@@ -99,7 +92,7 @@ fn is_fair<P: Narrate>(cluster: &Cluster<P>, cycle: &[(State<P>, Option<Action<P
     neglected.is_empty()
 }
 
-pub(crate) fn follow<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option<Path<P>> {
+pub(crate) fn follow(cluster: &Cluster, path: &[usize]) -> Option<Path> {
     // A cluster has one initial state.
     let [0, steps @ ..] = path else { return None };
     let mut state = cluster.initial_state();
@@ -115,9 +108,9 @@ pub(crate) fn follow<P: Narrate>(cluster: &Cluster<P>, path: &[usize]) -> Option
 }
 
 /// Describes a path to a finding about `property` as text and as indices. `None` if the cluster has no such path.
-pub(crate) fn told<P: Narrate>(
-    cluster: &Cluster<P>,
-    steps: &Path<P>,
+pub(crate) fn told(
+    cluster: &Cluster,
+    steps: &Path,
     then: Then,
     property: Option<usize>,
 ) -> Option<Trace> {
@@ -134,7 +127,7 @@ pub(crate) fn told<P: Narrate>(
     let violated = property.map(|property| &cluster.properties[property]);
     let violation = violated.and_then(|property| violation(cluster, property, steps));
     let mut story = Story { cycle, ..narrate(cluster, steps) };
-    if violated.is_some_and(|it| it.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name) {
+    if violated.is_some_and(|it| it.name == Property::OBSOLETE_MESSAGES_ARE_IGNORED.name) {
         // No path has this step, since the message was dropped.
         story.moments.extend(wrongly_obsolete(cluster, steps));
     }

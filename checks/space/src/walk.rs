@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
-use holdfast_cluster::{Action, Cluster, Kind, Narrate, State, View, Watch};
+use holdfast_cluster::{Kind, View, Watch};
 use holdfast_search::found::Then;
 use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
@@ -17,6 +17,7 @@ pub use holdfast_search::walk::Random;
 use holdfast_search::walk::{Walk, Walker};
 
 use crate::action::{next_state, possible};
+use crate::model::{Action, Cluster, State};
 use crate::parts::Parts;
 use crate::trace::{Path, Trace, told};
 
@@ -57,20 +58,21 @@ pub type Walking<'a> =
     Box<dyn FnMut(Range<u64>, usize, &[usize], &Arc<Ticket>) -> Walked + Send + 'a>;
 
 /// The walks of one cluster.
-pub(crate) struct Walks<'a, P: Narrate> {
-    cluster: &'a Cluster<P>,
+pub(crate) struct Walks {
+    cluster: Cluster,
     /// The number of remembered answers after which it starts anew. Each takes about a kilobyte.
     most_remembered: usize,
-    tables: Option<(Arc<Parts<P>>, Walker<'static>)>,
+    tables: Option<(Arc<Parts>, Walker<'static>)>,
 }
 
-impl<'a, P: Narrate> Walks<'a, P> {
-    pub(crate) const fn new(cluster: &'a Cluster<P>, most_remembered: usize) -> Self {
-        Self { cluster, most_remembered, tables: None }
+impl Walks {
+    pub(crate) fn walking(cluster: Cluster, most_remembered: usize) -> Walking<'static> {
+        let mut walks = Self { cluster, most_remembered, tables: None };
+        Box::new(move |seeds, longest, sought, ticket| walks.take(seeds, longest, sought, ticket))
     }
 
     /// See [`Walking`].
-    pub(crate) fn take(
+    fn take(
         &mut self,
         seeds: Range<u64>,
         longest: usize,
@@ -93,7 +95,7 @@ impl<'a, P: Narrate> Walks<'a, P> {
     }
 
     fn take_one(&mut self, seed: u64, longest: usize, open: &mut Vec<usize>, walked: &mut Walked) {
-        let cluster = self.cluster;
+        let cluster = &self.cluster;
         let (parts, walker) = self.tables.get_or_insert_with(|| {
             // An obsolete message is one more that changes nothing.
             let mut whole = cluster.clone();
@@ -148,7 +150,7 @@ enum Goal {
 }
 
 impl Goal {
-    fn is_reached<P: Narrate>(self, cluster: &Cluster<P>, state: &State<P>) -> bool {
+    fn is_reached(self, cluster: &Cluster, state: &State) -> bool {
         match self {
             Self::Panic => state.panicked.is_some(),
             Self::OnTheWay(property) => !cluster.judge(property, state),
@@ -162,16 +164,16 @@ impl Goal {
 }
 
 /// The steps of a walk, taken by the cluster itself.
-struct Replay<'a, P: Narrate> {
-    cluster: &'a Cluster<P>,
+struct Replay<'a> {
+    cluster: &'a Cluster,
     goal: Goal,
     /// The number of steps that it may still take.
     left: usize,
 }
 
-impl<P: Narrate> Replay<'_, P> {
+impl Replay<'_> {
     /// The trace without the steps that it does not need (Zeller and Hildebrandt's delta debugging, 2002).
-    fn shortest(mut self, steps: Vec<Action<P>>) -> Option<Trace> {
+    fn shortest(mut self, steps: Vec<Action>) -> Option<Trace> {
         let mut shortest = self.path(&steps)?;
         let mut size = shortest.len().div_ceil(2);
         loop {
@@ -200,11 +202,10 @@ impl<P: Narrate> Replay<'_, P> {
     }
 
     /// The path to the goal, if the possible ones among `steps` lead there.
-    fn path(&mut self, steps: &[Action<P>]) -> Option<Path<P>> {
+    fn path(&mut self, steps: &[Action]) -> Option<Path> {
         let (cluster, goal) = (self.cluster, self.goal);
-        let is_early = |state: &State<P>| {
-            !matches!(goal, Goal::AtTheEnd(_)) && goal.is_reached(cluster, state)
-        };
+        let is_early =
+            |state: &State| !matches!(goal, Goal::AtTheEnd(_)) && goal.is_reached(cluster, state);
         let (mut state, mut path) = (cluster.initial_state(), Vec::new());
         for action in steps {
             if is_early(&state) {

@@ -1,23 +1,23 @@
 //! Paths to findings, as states and actions.
 
-use holdfast_cluster::{Action, Narrate, State};
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};
 
 use crate::action::{next_state, possible};
+use crate::model::{Action, State};
 use crate::parts::Parts;
 use crate::trace::{Path, ending_in_panic};
 
 /// A translator from visited rows to paths of the cluster.
-pub(crate) struct Ways<'a, P: Narrate> {
-    pub(crate) parts: &'a Parts<P>,
+pub(crate) struct Ways<'a> {
+    pub(crate) parts: &'a Parts,
     /// Representatives of equivalent states, with symmetry reduction.
     pub(crate) representatives: Option<Representatives<'a>>,
 }
 
-impl<P: Narrate> Ways<'_, P> {
+impl Ways<'_> {
     /// The path to a finding, with its cycle.
-    pub(crate) fn route(&mut self, route: &found::Route) -> Path<P> {
+    pub(crate) fn route(&mut self, route: &found::Route) -> Path {
         let mut path = self.along(&route.rows, false);
         for (action, row) in &route.cycle {
             if let Some((_, taken)) = path.last_mut() {
@@ -29,7 +29,7 @@ impl<P: Narrate> Ways<'_, P> {
     }
 
     /// The path to a panic.
-    pub(crate) fn panic(&mut self, panic: &found::Panic) -> Path<P> {
+    pub(crate) fn panic(&mut self, panic: &found::Panic) -> Path {
         let path = self.along(&panic.rows, panic.is_misled);
         match &panic.said {
             Some(said) => ending_in_panic(path, said),
@@ -42,8 +42,8 @@ impl<P: Narrate> Ways<'_, P> {
     ///
     /// With symmetry reduction, it is a path to a state equivalent to the last one, through states equivalent to
     /// those in between. It ends early if the declared symmetry turns out to be wrong (`is_misled`).
-    pub(crate) fn along(&mut self, rows: &[Row], is_misled: bool) -> Path<P> {
-        let mut path: Path<P> = Vec::new();
+    pub(crate) fn along(&mut self, rows: &[Row], is_misled: bool) -> Path {
+        let mut path: Path = Vec::new();
         for row in rows {
             let state = self.parts.join(row);
             let Some((before, taken)) = path.last_mut() else {
@@ -68,7 +68,7 @@ impl<P: Narrate> Ways<'_, P> {
     }
 
     /// The first action that leads from `before` to `wanted` or an equivalent state, with the state.
-    fn step(&mut self, before: &State<P>, wanted: &State<P>) -> Option<(Action<P>, State<P>)> {
+    fn step(&mut self, before: &State, wanted: &State) -> Option<(Action, State)> {
         let row = self.parts.split(wanted);
         let cluster = &self.parts.judged;
         possible(cluster, before).into_iter().find_map(|action| {

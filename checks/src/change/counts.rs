@@ -1,21 +1,26 @@
 //! The numbers of states that scenarios had when a change was last accepted. They order searches, and show explosions; no
-//! verdict depends on them.
+//! verdict depends on them. Beside them stand the combinations that generated worlds covered: planning runs the handlers, so
+//! an edit can shrink the coverage.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fs;
 
 use holdfast_cluster::{Kind, Tier};
+use holdfast_family::generated::SEPARATOR;
 
 use super::Sources;
 use crate::catalog::Entry;
 use crate::error::Failure;
 use crate::explore::Exploration;
 use crate::files;
-use crate::report::Outcome;
+use crate::report::generated::Loss;
+use crate::report::{Outcome, Surveyed};
 use crate::units::thousands;
 use crate::verdict::{Judgement, Status};
 
-const HEAD: &str = "# Scenario, states, deliveries of each kind of message, states of each replica. `--accept` rewrites a line that is off by half.\n";
+const HEAD: &str = "# Scenario, states, deliveries of each kind of message, states of each replica. `--accept` rewrites a line that is off by half.\n\
+# For generated worlds: the covered combinations, and those with each feature.\n";
 
 /// What stands before the title of a replica in the file.
 const STATES_OF: &str = "states of ";
@@ -34,6 +39,8 @@ type Numbers = BTreeMap<String, usize>;
 #[derive(Debug, Default)]
 pub(crate) struct Counts {
     recorded: BTreeMap<String, Count>,
+    /// By family and tier, such as `leaderless:pairs`: the covered combinations, and those with each feature.
+    plans: BTreeMap<String, (usize, Numbers)>,
     /// The states of each replica in this run.
     replicas: BTreeMap<&'static str, Numbers>,
 }
@@ -64,7 +71,34 @@ impl Counts {
             }
             Some((name, count))
         };
-        Self { recorded: text.lines().filter_map(line).collect(), replicas: BTreeMap::new() }
+        let (plans, recorded): (BTreeMap<_, _>, _) =
+            text.lines().filter_map(line).partition(|(name, _)| is_plan(name));
+        let plans = plans.into_iter().map(|(name, it)| (name, (it.states, it.deliveries)));
+        Self { recorded, plans: plans.collect(), replicas: BTreeMap::new() }
+    }
+
+    /// The features that `survey` covers in fewer combinations than recorded, the greatest loss first.
+    pub(crate) fn losses(&self, survey: &Surveyed) -> Vec<Loss> {
+        let recorded = self.plans.get(&plan_name(survey)).into_iter().flat_map(|(_, of)| of);
+        let losses = recorded.map(|(feature, before)| {
+            let now = survey.coverage.covered_with.get(&**feature).copied().unwrap_or_default();
+            Loss { feature: feature.clone(), before: *before, now }
+        });
+        let mut losses: Vec<_> = losses.filter(|loss| loss.now < loss.before).collect();
+        losses.sort_by_key(|loss| Reverse(loss.before - loss.now));
+        losses
+    }
+
+    /// Takes the coverage of `surveys` as that which later runs have to reach. Returns the number of plans that differ.
+    fn accept_plans(&mut self, surveys: &mut [Surveyed]) -> usize {
+        let mut changed = 0;
+        for survey in surveys {
+            let each = survey.coverage.covered_with.iter().map(|(it, n)| ((*it).to_owned(), *n));
+            let now = (survey.coverage.covered, each.collect::<Numbers>());
+            changed += usize::from(self.plans.insert(plan_name(survey), now.clone()) != Some(now));
+            survey.losses.clear();
+        }
+        changed
     }
 
     /// Notes how many states each replica had in a search. Of two searches, the larger one counts.
@@ -131,12 +165,13 @@ impl Counts {
         largest.chain(others.map(|others| format!("So have {others} more scenarios."))).collect()
     }
 
-    /// Records the searches that were as claimed, and forgets the scenarios that are not among `all`. Returns a line if
-    /// that has changed the file.
+    /// Records the searches that were as claimed and the coverage of `surveys`, and forgets the scenarios that are not among
+    /// `all`. Returns a line if that has changed the file.
     pub(crate) fn record(
         mut self,
         sources: &Sources,
         outcomes: &[Outcome<'_>],
+        surveys: &mut [Surveyed],
         all: Option<&[&Entry]>,
     ) -> Result<Option<String>, Failure> {
         let known = self.recorded.len();
@@ -157,7 +192,8 @@ impl Counts {
                 changed += 1;
             }
         }
-        if changed == 0 {
+        let plans = self.accept_plans(surveys);
+        if changed + plans == 0 {
             return Ok(None);
         }
         let fields = |prefix: &str, numbers: &Numbers| -> String {
@@ -166,15 +202,28 @@ impl Counts {
         let lines = self.recorded.iter().map(|(name, Count { states, deliveries, replicas })| {
             format!("{name}\t{states}{}{}\n", fields("", deliveries), fields(STATES_OF, replicas))
         });
+        let lines = lines.chain(self.plans.iter().map(|(name, (covered, features))| {
+            format!("{name}\t{covered}{}\n", fields("", features))
+        }));
         files::write(
             &sources.root.join(Sources::counts()),
             &(HEAD.to_owned() + &lines.collect::<String>()),
         )?;
-        Ok(Some(format!(
-            "Recorded in {}: the states of {changed} of the scenarios",
-            Sources::counts().display()
-        )))
+        let what = [
+            (changed > 0).then(|| format!("the states of {changed} of the scenarios")),
+            (plans > 0).then(|| "what generated worlds cover".to_owned()),
+        ];
+        let what = what.into_iter().flatten().collect::<Vec<_>>().join(", and ");
+        Ok(Some(format!("Recorded in {}: {what}", Sources::counts().display())))
     }
+}
+
+fn plan_name(survey: &Surveyed) -> String {
+    format!("{}{SEPARATOR}{}", survey.family, survey.combinations())
+}
+
+fn is_plan(name: &str) -> bool {
+    matches!(name.split_once(SEPARATOR), Some((_, "pairs" | "triples")))
 }
 
 /// The name whose number has grown by the largest factor, with a predicate that says so.

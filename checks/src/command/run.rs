@@ -22,6 +22,7 @@ use crate::explore::{Checkpointing, Storage, interrupt};
 use crate::generated::survey;
 pub use crate::limits::explore;
 use crate::meaning::search;
+use crate::partition::Partition;
 use crate::report::generated::{self, status_of};
 use crate::report::{
     Format, Outcome, Remarks, Surveyed, coverage, headline, json, site, status, summary_with,
@@ -51,7 +52,7 @@ pub struct Run {
     /// Also writes a report for a browser to this folder: all scenarios, with search, and their traces.
     #[arg(long, value_name = "DIR")]
     html: Option<PathBuf>,
-    /// Writes the new lengths of counterexamples to the rows of the tables. With names, explores these scenarios only, and
+    /// Writes the new lengths of counterexamples to the rows of the tables, and records what generated worlds cover. With names, explores these scenarios only, and
     /// writes all that was found in them.
     #[arg(long, value_name = "SCENARIO", num_args = 0.., conflicts_with = "hosts")]
     accept: Option<Vec<String>>,
@@ -59,6 +60,10 @@ pub struct Run {
     /// --format markdown, that is a comment for a pull request.
     #[arg(long, value_name = "COMMIT", conflicts_with = "hosts")]
     since: Option<String>,
+    /// Explores the Mth of N disjoint parts of the scenarios and worlds, chosen by a hash of their names. N machines with one
+    /// part each explore all.
+    #[arg(long, value_name = "M/N", conflicts_with_all = ["hosts", "since", "accept"])]
+    partition: Option<Partition>,
     /// Stops at the first scenario that differs from its claim.
     #[arg(long)]
     fail_fast: bool,
@@ -143,21 +148,17 @@ impl Run {
         };
         let involved: Vec<_> = families.iter().filter(is_wanted).collect();
         let order = Order::new(sources, &mut counts, &involved, wanted.len());
-        let (mut outcomes, surveys) = self.explore(order, &wanted, generating.clone())?;
+        let (mut outcomes, mut surveys) = self.explore(order, &wanted, generating.clone())?;
         results.explosions = counts.explosions(&outcomes);
-        let mut written = Vec::new();
-        if let (Some(named), Some(sources)) = (&self.accept, sources) {
-            written = accept(sources, &mut outcomes, named)?;
-            // This project can be built without some of its protocols.
-            let is_whole = is_own() || cfg!(feature = "documents");
-            let all: Vec<_> = entries(&families).collect();
-            written.extend(counts.record(sources, &outcomes, is_whole.then_some(&all))?);
-            if written.is_empty() {
-                written.push(
-                    "Nothing was written. Only lengths are accepted without a name.".to_owned(),
-                );
+        // After Ctrl-C a plan is incomplete.
+        let planned = if interrupt::is_raised() { &mut [][..] } else { &mut surveys };
+        planned.iter_mut().for_each(|survey| survey.losses = counts.losses(survey));
+        let written = match (&self.accept, sources) {
+            (Some(named), Some(sources)) => {
+                accept_all(sources, &families, named, (&mut outcomes, planned), counts)?
             }
-        }
+            _ => Vec::new(),
+        };
         self.report(
             Results { scenarios: &outcomes, surveys: &surveys, ..results },
             &families,
@@ -194,13 +195,14 @@ impl Run {
             filter => search(families, filter)?,
         };
         let generating = self.generating(families);
-        let (wanted, others): (Vec<_>, Vec<_>) =
+        let (mut wanted, others): (Vec<_>, Vec<_>) =
             selected.into_iter().partition(|entry| self.tier.include(entry.tier));
         if wanted.is_empty() && generating.is_empty() {
             let said =
                 format!("{} scenarios match, none of this tier: add --tier all", others.len());
             return Err(Failure::Usage(said));
         }
+        wanted.retain(|entry| self.partition.is_none_or(|partition| partition.has(entry.name)));
         Ok((wanted, generating))
     }
 
@@ -243,7 +245,13 @@ impl Run {
         };
         for tier in [Tier::Quick, Tier::Thorough] {
             if self.tier.include(tier) && !is_over(&outcomes, &surveys) {
-                surveys.extend(survey(&generating, tier, &self.limits, self.fail_fast));
+                surveys.extend(survey(
+                    &generating,
+                    tier,
+                    self.partition,
+                    &self.limits,
+                    self.fail_fast,
+                ));
             }
         }
         if !is_over(&outcomes, &surveys) {
@@ -286,7 +294,9 @@ impl Run {
                 let otherwise = match status(outcomes).max(status_of(surveys)) {
                     Status::Fine => "Every scenario is as claimed.",
                     Status::Truncated => "Not decided: a search has ended early.",
-                    Status::Differs | Status::Panicked => "A feature was never put to the test.",
+                    Status::Differs | Status::Panicked => {
+                        "Generated worlds cover less than they should."
+                    }
                 };
                 writeln!(out, "**{}**", headline(outcomes).as_deref().unwrap_or(otherwise))?;
             }
@@ -295,13 +305,18 @@ impl Run {
                 let row = |(entry, judged): (&Entry, &Judged)| {
                     saved::of_world(families, entry, judged, &resources)
                 };
-                let remarks =
-                    Remarks { place: &|entry| sources?.place(entry), row: &row, explosions };
+                let remarks = Remarks {
+                    place: &|entry| sources?.place(entry),
+                    row: &row,
+                    explosions,
+                    partition: self.partition,
+                };
                 summary_with(scenarios, surveys, &remarks, begun.elapsed(), width(), out)?;
                 let is_fine = status(outcomes).max(status_of(surveys)) == Status::Fine;
                 // Theorems are about the handlers only while the checks that connect the two pass.
                 if self.filter.is_none()
                     && self.accept.is_none()
+                    && self.partition.is_none()
                     && is_fine
                     && !interrupt::is_raised()
                 {
@@ -311,7 +326,8 @@ impl Run {
             Format::Json => json::write(outcomes, surveys, out)?,
             Format::Table => {
                 write(outcomes, format, out)?;
-                generated::write(surveys, width(), out)?;
+                generated::write_losses(surveys, width(), out)?;
+                generated::write(surveys, self.partition, width(), out)?;
             }
             Format::Junit | Format::Markdown => write(outcomes, format, out)?,
         }
@@ -357,6 +373,28 @@ impl Run {
         }
         Ok(Some(plan))
     }
+}
+
+/// Writes what was found to the tables and the record of counts. Returns what was written, as lines.
+fn accept_all(
+    sources: &Sources,
+    families: &[Family],
+    named: &[String],
+    (outcomes, surveys): (&mut [Outcome<'_>], &mut [Surveyed]),
+    counts: Counts,
+) -> Result<Vec<String>, Failure> {
+    let mut written = accept(sources, outcomes, named)?;
+    // This project can be built without some of its protocols.
+    let is_whole = is_own() || cfg!(feature = "documents");
+    let all: Vec<_> = entries(families).collect();
+    written.extend(counts.record(sources, outcomes, surveys, is_whole.then_some(&all))?);
+    if written.is_empty() {
+        written.push(
+            "Nothing was written. Only lengths and coverage are accepted without a name."
+                .to_owned(),
+        );
+    }
+    Ok(written)
 }
 
 /// An identifier of the scenario's definition, the build and the version.

@@ -5,8 +5,12 @@ use std::time::Duration;
 
 use holdfast_cluster::Tier;
 use holdfast_family::generated::Coverage;
+use serde::Serialize;
 
+use super::differences::Gravity;
 use super::{Outcome, Tone, columns, styled, wrap_whole};
+use crate::catalog::program;
+use crate::partition::Partition;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
@@ -24,15 +28,41 @@ pub(crate) struct Surveyed {
     pub(crate) time: Duration,
     /// The other worlds.
     pub(crate) failed: Vec<Outcome<'static>>,
+    /// The features that are covered less than when a change was last accepted.
+    pub(crate) losses: Vec<Loss>,
 }
+
+/// A feature, with the numbers of covered combinations that had it and that have it.
+#[derive(Debug, Serialize)]
+pub(crate) struct Loss {
+    pub(crate) feature: String,
+    pub(crate) before: usize,
+    pub(crate) now: usize,
+}
+
+/// The number of losses of one family that a summary lists.
+const MOST_LOSSES: usize = 6;
 
 impl Surveyed {
     pub(crate) fn status(&self) -> Status {
-        let is_tested = self.coverage.never_acting.is_empty();
+        let is_tested = self.coverage.never_acting.is_empty() && self.losses.is_empty();
         super::status(&self.failed).max(if is_tested { Status::Fine } else { Status::Differs })
     }
 
-    pub(super) const fn combinations(&self) -> &'static str {
+    /// Its losses as a sentence, if it has any.
+    pub(super) fn lost(&self) -> Option<String> {
+        let told =
+            |Loss { feature, before, now }: &Loss| format!("{feature} ({now}, from {before})");
+        let mut listed: Vec<_> = self.losses.iter().take(MOST_LOSSES).map(told).collect();
+        let others = self.losses.len() - listed.len();
+        listed.extend((others > 0).then(|| format!("and {others} more")));
+        let (family, combinations) = (self.family, self.combinations());
+        (!listed.is_empty()).then(|| {
+            format!("The worlds of {family} cover fewer {combinations} with {}.", listed.join(", "))
+        })
+    }
+
+    pub(crate) const fn combinations(&self) -> &'static str {
         match self.tier {
             Tier::Quick => "pairs",
             Tier::Thorough => "triples",
@@ -45,18 +75,46 @@ pub(crate) fn status_of(surveys: &[Surveyed]) -> Status {
     surveys.iter().map(Surveyed::status).max().unwrap_or(Status::Fine)
 }
 
+/// The losses of coverage, if there are any.
+pub(crate) fn write_losses(
+    surveys: &[Surveyed],
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let lost: Vec<_> = surveys.iter().filter_map(Surveyed::lost).collect();
+    if lost.is_empty() {
+        return Ok(());
+    }
+    let said = format!(
+        "{}: features no longer act together. {} If that is intended: {} --accept",
+        Gravity::Gone.heading(),
+        lost.join(" "),
+        program()
+    );
+    for line in wrap_whole(&said, width) {
+        writeln!(out, "{}", styled(Tone::Open, &line))?;
+    }
+    writeln!(out)
+}
+
 /// For each tier a line for each family, and a verdict.
-pub(crate) fn write(surveys: &[Surveyed], width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write(
+    surveys: &[Surveyed],
+    partition: Option<Partition>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     for tier in surveys.chunk_by(|one, other| one.tier == other.tier) {
         writeln!(out)?;
         table(tier, width, out)?;
         let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
         let mut said = format!(
-            "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. They cover {} {} of \
+            "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. {} {} {} of \
              settings, faults, requests and operations. Not covered: {} whose features did not act together, and {} that \
              are too large.",
             sum(|of| of.kept),
             sum(|of| of.worlds),
+            if partition.is_some() { "All partitions together cover" } else { "They cover" },
             sum(|of| of.coverage.covered),
             tier[0].combinations(),
             sum(|of| of.coverage.idle.len()),

@@ -134,5 +134,6 @@ fn survey(survey: &Surveyed) -> Value {
         "idle": coverage.idle,
         "too_large": coverage.too_large,
         "never_acting": coverage.never_acting,
+        "losses": survey.losses,
     })
 }

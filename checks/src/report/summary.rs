@@ -12,6 +12,7 @@ use super::{
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
 use crate::explore::Cause as Ending;
+use crate::partition::Partition;
 use crate::units::{seconds, thousands};
 use crate::verdict::{Judged, Status};
 
@@ -30,7 +31,8 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let remarks = Remarks { place: &|_| None, row: &|_| None, explosions: Vec::new() };
+    let remarks =
+        Remarks { place: &|_| None, row: &|_| None, explosions: Vec::new(), partition: None };
     summary_with(outcomes, &[], &remarks, took, width, out)
 }
 
@@ -42,6 +44,8 @@ pub(crate) struct Remarks<'a> {
     pub(crate) row: &'a dyn Fn((&Entry, &Judged)) -> Option<String>,
     /// A sentence for each scenario with many more states than before.
     pub(crate) explosions: Vec<String>,
+    /// The part of the scenarios and worlds that was explored, unless all were.
+    pub(crate) partition: Option<Partition>,
 }
 
 /// The same with generated worlds, and remarks.
@@ -56,6 +60,9 @@ pub(crate) fn summary_with(
     let failed = surveys.iter().flat_map(|survey| &survey.failed);
     let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
     let differences = differences(outcomes);
+    // The gravest news comes first.
+    let is_graver = differences.first().is_some_and(|first| first.gravity <= Gravity::Gone);
+    generated::write_losses(if is_graver { &[] } else { surveys }, width, out)?;
     for (index, alike) in
         differences.chunk_by(|one, other| one.gravity == other.gravity).enumerate()
     {
@@ -75,6 +82,7 @@ pub(crate) fn summary_with(
         }
         listed(&groups.collect::<Vec<_>>(), remarks, width, out)?;
     }
+    generated::write_losses(if is_graver { surveys } else { &[] }, width, out)?;
     let endless = outcomes.iter().filter_map(|Outcome { entry, judgement }| {
         Some(format!(
             "{} seems to have no end: {}",
@@ -90,7 +98,14 @@ pub(crate) fn summary_with(
         families(scenarios, width, out)?;
         verdict(scenarios, took, width, out)?;
     }
-    generated::write(surveys, width, out)?;
+    generated::write(surveys, remarks.partition, width, out)?;
+    if let Some(partition) = remarks.partition {
+        let said = format!(
+            "This is partition {partition}: it says nothing of the scenarios and worlds of the others."
+        );
+        writeln!(out)?;
+        paragraph(Tone::Open, &said, width, out)?;
+    }
     next(outcomes, differences.first(), width, out)
 }
 

@@ -1,23 +1,15 @@
-//! Samples for tests that compare much. A usual run takes some cases of each kind, another run others; with the feature
-//! `long-tests`, as in `.ci/run`, a run takes all. `SAMPLE` repeats a run.
+//! Samples for tests that compare much. A usual run takes some cases of each kind, and `SAMPLE` chooses others. With the
+//! feature `long-tests`, as in `.ci/run`, a run takes all.
 
 use std::hash::BuildHasher;
 use std::sync::LazyLock;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use rustc_hash::FxBuildHasher;
 
 const IS_WHOLE: bool = cfg!(feature = "long-tests");
 
-static SEED: LazyLock<u64> = LazyLock::new(|| {
-    let said = std::env::var("SAMPLE").ok().and_then(|seed| seed.parse().ok());
-    said.unwrap_or_else(now)
-});
-
-/// The seconds since 1970.
-fn now() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_secs())
-}
+static SEED: LazyLock<u64> =
+    LazyLock::new(|| std::env::var("SAMPLE").map_or(0, |seed| seed.parse().expect("a number")));
 
 /// Whether this run takes case `index`: one in `of`, or all.
 pub(crate) fn is_taken(index: usize, of: usize) -> bool {
@@ -40,10 +32,9 @@ pub(crate) fn some<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> 
     all.into_iter().map(|(_, case)| case).collect()
 }
 
-/// A number below `of` that changes every day, or with `SAMPLE`.
+/// A number below `of` that `SAMPLE` chooses, also in a run that takes all other cases.
 pub(crate) fn turn(of: u64) -> usize {
-    let today = std::env::var("SAMPLE").map_or_else(|_| now() / 86_400, |_| *SEED);
-    (today % of) as usize
+    (*SEED % of) as usize
 }
 
 /// The part of `all` that this run takes: at least a tenth.

@@ -7,8 +7,7 @@ use clap::{Command, CommandFactory, FromArgMatches};
 use holdfast_check::{command, run_in};
 use holdfast_node::cli::{kv, node};
 
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_allocator as _;
 
 const PROGRAM: &str = "holdfast";
 

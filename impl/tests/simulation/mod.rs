@@ -29,7 +29,6 @@ mod world;
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::SystemTime;
 
 use holdfast_models::consistency::Guarantee;
 use holdfast_models::settings::{Deployed, Deployment};
@@ -68,10 +67,9 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))
 }
 
-/// The first `all` seeds. A usual run takes one of them, another one each second; `SAMPLE` repeats a run.
+/// The first `all` seeds. A usual run takes one of them, which `SAMPLE` chooses.
 fn sample(all: u64) -> Range<u64> {
-    let now = || SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_secs());
-    let seed = number("SAMPLE").unwrap_or_else(now) % all;
+    let seed = number("SAMPLE").unwrap_or_default() % all;
     if cfg!(feature = "long-tests") { 0..all } else { seed..seed + 1 }
 }
 

@@ -6,8 +6,12 @@
 
 use std::cmp::Reverse;
 
+use super::erased::Erased;
 use super::orderly::{Orderly, is_success};
-use super::{Ask, Crash, Directive, Property, Stage, Step, View, Violation, preparation};
+use super::view::{Goal, Rules};
+use super::{
+    Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, preparation,
+};
 use crate::properties;
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
@@ -50,11 +54,11 @@ impl<P: Recovering> Property<P> {
     properties! { for P;
         /// Once faults end and enough members run, one replica goes on serving writes, reads and the operator's changes.
         pub const MAKES_PROGRESS =
-            invariant("makes-progress", |view| !view.is_quiescent() || progress(view).is_ok());
+            invariant("makes-progress", |view| !view.is_quiescent() || reach(view, Goal::Progress).is_ok());
 
         /// Once faults end and enough members run, the replicas catch up with each other.
         pub const REPLICAS_RECOVER =
-            invariant("replicas-recover", |view| !view.is_quiescent() || recovery(view).is_ok());
+            invariant("replicas-recover", |view| !view.is_quiescent() || reach(view, Goal::Recovery).is_ok());
     }
 }
 
@@ -62,15 +66,48 @@ impl<P: Recovering> Property<P> {
 #[must_use]
 pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
     let what = match property {
-        MAKES_PROGRESS => format!("No progress: {}", progress(view).err()?),
-        REPLICAS_RECOVER => format!("No recovery: {}", recovery(view).err()?),
+        MAKES_PROGRESS => format!("No progress: {}", reach(view, Goal::Progress).err()?),
+        REPLICAS_RECOVER => format!("No recovery: {}", reach(view, Goal::Recovery).err()?),
         _ => return None,
     };
     Some(Violation { what, why: None })
 }
 
-fn progress<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
-    let mut calm = Calm::after(view);
+/// Runs the calm period after `view`: in the erased cluster, if that is a face of one.
+fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
+    let key = P::KEY;
+    let Some(erased) = view.erased() else {
+        let (suffice, suspects_rightly) = (P::suffice, P::suspects_rightly);
+        let rules = Rules { key, suffice, suspects_rightly, has_recovered: P::has_recovered };
+        return (view.own().runs.calm)(view, goal, &rules);
+    };
+    let rules = Rules::<Erased> {
+        key,
+        suffice: |view, replicas| view.typed(|view| P::suffice(view, replicas)),
+        suspects_rightly: |view, replica, timer, reached| {
+            view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
+        },
+        has_recovered: |view| view.typed(P::has_recovered),
+    };
+    (erased.own().runs.calm)(&erased, goal, &rules)
+}
+
+impl<P: Protocol> Cluster<P> {
+    /// Runs the calm period after `view`, which is no face.
+    pub(super) fn calm_period(
+        view: &View<'_, P>,
+        goal: Goal,
+        rules: &Rules<P>,
+    ) -> Result<(), String> {
+        let calm = Calm::after(view, rules);
+        match goal {
+            Goal::Progress => progress(view, calm),
+            Goal::Recovery => recovery(calm),
+        }
+    }
+}
+
+fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
     let is_changed = scripts(view).any(|step| change(step).is_some());
     if !calm.find_side(view) {
         let running = named(calm.side);
@@ -91,11 +128,10 @@ fn progress<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
     Ok(())
 }
 
-fn recovery<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
-    let mut calm = Calm::after(view);
+fn recovery<P: Protocol>(mut calm: Calm<'_, P>) -> Result<(), String> {
     for _ in 0..calm.rounds() {
         let now = calm.run.view();
-        if P::has_recovered(&now) || !P::suffice(&now, calm.side) {
+        if (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side) {
             return calm.without_panic();
         }
         calm.pass_time();
@@ -111,7 +147,7 @@ fn recovery<P: Recovering>(view: &View<'_, P>) -> Result<(), String> {
 /// Whether a fault of the search has taken a replica away, or put one in doubt.
 fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
     let is_loss = |stage: &&Stage| matches!(stage, Stage::Crash(_, Crash::Permanent));
-    let lost_before = preparation(view.cluster.clients).iter().filter(is_loss).count();
+    let lost_before = preparation(view.clients()).iter().filter(is_loss).count();
     view.ids().filter(|id| view.is_gone(*id)).count() > lost_before
         || view.ids().any(|id| view.doubts(id) > 0)
 }
@@ -119,7 +155,7 @@ fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
 /// The number of replicas that the preparation has removed from the members, and that are gone.
 fn removed<P: Protocol>(view: &View<'_, P>) -> usize {
     let is_removal = |stage: &&Stage| matches!(stage, Stage::Succeed(Ask::RemoveReplica(id), _) if view.is_gone(ReplicaId(*id)));
-    preparation(view.cluster.clients).iter().filter(is_removal).count()
+    preparation(view.clients()).iter().filter(is_removal).count()
 }
 
 /// The changes of members that operators still insist on, in order.
@@ -128,7 +164,7 @@ fn open_changes<P: Protocol>(view: &View<'_, P>) -> Vec<Operation> {
 }
 
 fn scripts<P: Protocol>(view: &View<'_, P>) -> impl Iterator<Item = &'static Step> {
-    view.cluster.clients.iter().flat_map(|client| client.script)
+    view.clients().iter().flat_map(|client| client.script)
 }
 
 /// The change of members that a step insists on.
@@ -146,7 +182,8 @@ fn named(replicas: ReplicaSet) -> String {
 
 /// A calm period under way.
 #[derive(Clone)]
-struct Calm<P: Protocol> {
+struct Calm<'a, P: Protocol> {
+    rules: &'a Rules<P>,
     run: Orderly<P>,
     /// The replicas that have to serve.
     side: ReplicaSet,
@@ -159,13 +196,16 @@ struct Calm<P: Protocol> {
     client: ClientId,
 }
 
-impl<P: Recovering> Calm<P> {
+impl<'a, P: Protocol> Calm<'a, P> {
     /// The calm period after `view`, once the replicas have restarted. All links work.
-    fn after(view: &View<'_, P>) -> Self {
-        let mut run = Orderly::new(view.cluster, view.with_all_places());
-        run.restart(view.cluster.environment.down);
-        let client = ClientId(view.cluster.clients.len() as u64);
+    fn after(view: &View<'_, P>, rules: &'a Rules<P>) -> Self {
+        let own = view.own();
+        let places = view.ids().map(|id| view.place(id).clone()).collect();
+        let mut run = Orderly::new(own.cluster, State { places, ..own.state.clone() });
+        run.restart(own.cluster.environment.down);
+        let client = ClientId(view.clients().len() as u64);
         Self {
+            rules,
             side: run.running(),
             run,
             next: ReplicaId(0),
@@ -177,22 +217,22 @@ impl<P: Recovering> Calm<P> {
 
     /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns whether enough replicas run.
     fn find_side(&mut self, view: &View<'_, P>) -> bool {
-        let cut = view.cluster.environment.cut;
+        let cut = view.own().cluster.environment.cut;
         self.run.cut(|from, to| cut.contain(from, to));
         let is_closed = |side: &ReplicaSet| side.iter().all(|id| self.run.side_of(id) == *side);
         let mut sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
-        if let Some(side) = sides.find(|side| P::suffice(&self.run.view(), *side)) {
+        if let Some(side) = sides.find(|side| (self.rules.suffice)(&self.run.view(), *side)) {
             self.side = side;
             return true;
         }
         self.run.cut(|_, _| false);
-        P::suffice(&self.run.view(), self.side)
+        (self.rules.suffice)(&self.run.view(), self.side)
     }
 
     /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve may be deposed by what
     /// the faults have left: a member in a later epoch, or a removal that commits.
     fn serve(&mut self, changes: &[Operation]) -> Result<(), String> {
-        let write = Ask::Write(P::KEY, "calm").operation();
+        let write = Ask::Write(self.rules.key, "calm").operation();
         let mut stays = Ok(());
         for _ in self.side.iter() {
             let server = self.succeed_anywhere(&write)?;
@@ -215,7 +255,7 @@ impl<P: Recovering> Calm<P> {
         }
         // Their order is no reason for another run.
         self.has_timed_out = has_timed_out;
-        [write, &Ask::Read(P::KEY).operation()].into_iter().try_for_each(|operation| {
+        [write, &Ask::Read(self.rules.key).operation()].into_iter().try_for_each(|operation| {
             self.succeed_at(operation, server).map_err(|answer| {
                 format!("again and again, a replica serves one write and then fails to {operation} ({server}: {answer})")
             })
@@ -292,7 +332,7 @@ impl<P: Recovering> Calm<P> {
         self.turns += 1;
         for (_, timer) in timers.into_iter().filter(|(other, _)| *other == replica) {
             // An earlier one may have removed its cause.
-            if P::suspects_rightly(&self.run.view(), replica, timer, self.side) {
+            if (self.rules.suspects_rightly)(&self.run.view(), replica, timer, self.side) {
                 self.run.fire(replica, timer);
             }
         }
@@ -303,7 +343,7 @@ impl<P: Recovering> Calm<P> {
         let mut timers = self.run.armed(Purpose::Suspicion);
         timers.retain(|(replica, timer)| {
             self.side.contains(*replica)
-                && P::suspects_rightly(&self.run.view(), *replica, *timer, self.side)
+                && (self.rules.suspects_rightly)(&self.run.view(), *replica, *timer, self.side)
         });
         timers
     }

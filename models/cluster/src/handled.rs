@@ -34,8 +34,16 @@ pub struct Handled<'a, P: Protocol> {
 
 /// A step under judgement, and the reason if it has failed.
 pub(super) struct Trial<'a, P: Protocol> {
-    step: Handled<'a, P>,
+    pub(super) step: Handled<'a, P>,
     failure: RefCell<Option<String>>,
+}
+
+impl<P: Protocol> Trial<'_, P> {
+    /// Keeps the reason of `verdict`. Returns whether the step has passed.
+    pub(super) fn note(&self, verdict: Result<(), String>) -> bool {
+        self.failure.replace(verdict.err());
+        self.failure.borrow().is_none()
+    }
 }
 
 /// The beginning of a step, kept until it is judged.
@@ -88,9 +96,7 @@ impl<P: Protocol> View<'_, P> {
     /// A search asks it once for each state and input of a replica, however many states of the cluster have them.
     #[must_use]
     pub fn every_step(&self, allows: fn(&Handled<'_, P>) -> Result<(), String>) -> bool {
-        let Some(trial) = self.trial else { return self.broken() & LEFT_THE_PROOF == 0 };
-        trial.failure.replace(allows(&trial.step).err());
-        trial.failure.borrow().is_none()
+        self.try_step(allows).unwrap_or_else(|| self.broken() & LEFT_THE_PROOF == 0)
     }
 }
 
@@ -115,7 +121,7 @@ impl<P: Protocol> Cluster<P> {
         let is_told = TOLD.with_borrow(Option::is_some);
         let step = Handled { protocol, me, before, after, input, sent, replies, is_told };
         let trial = Trial { step, failure: RefCell::default() };
-        judge(&View::new(self, state).trying(&trial));
+        judge(&View::trying(self, state, &trial));
         if let Some(failure) = trial.failure.into_inner() {
             TOLD.set(is_told.then_some(failure));
             state.broken |= LEFT_THE_PROOF;

@@ -19,6 +19,8 @@ mod diagram;
 mod directive;
 mod enabled;
 mod environment;
+#[doc(hidden)]
+pub mod erased;
 mod faults;
 mod frame;
 mod growth;

@@ -28,7 +28,7 @@ pub(super) struct Orderly<P: Protocol> {
 
 impl<P: Protocol> Orderly<P> {
     /// The run from `state`. All links work, and the messages in flight are lost.
-    pub(super) fn new(cluster: &Cluster<P>, state: &State<P>) -> Self {
+    pub(super) fn new(cluster: &Cluster<P>, state: State<P>) -> Self {
         let environment = Environment {
             network: NetworkKind::Fifo,
             crash_points: CrashPoints::BetweenSteps,
@@ -38,14 +38,14 @@ impl<P: Protocol> Orderly<P> {
         let stop = cluster.stop.clone();
         let (repeats, suspicions) = (FaultBudget::UNLIMITED, FaultBudget::UNLIMITED);
         Self {
+            unreached: vec![ReplicaSet::EMPTY; state.places.len()],
             cluster: Cluster { protocol, environment, clients: &[], properties: Vec::new(), stop },
             state: State {
                 network: Network::empty(),
                 clients: Vec::new(),
                 budget: FaultBudget { repeats, suspicions, ..FaultBudget::NONE },
-                ..state.clone()
+                ..state
             },
-            unreached: vec![ReplicaSet::EMPTY; state.places.len()],
             awaited: None,
         }
     }

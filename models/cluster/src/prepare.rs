@@ -34,7 +34,7 @@ impl<P: Protocol> Cluster<P> {
         if stages.is_empty() {
             return true;
         }
-        let mut preparing = Preparing { run: Orderly::new(self, state), open: None };
+        let mut preparing = Preparing { run: Orderly::new(self, state.clone()), open: None };
         // What replicas send when they start.
         preparing.run.state.network = state.network.clone();
         preparing.run.drain();
@@ -56,7 +56,7 @@ impl<P: Protocol> Cluster<P> {
     /// stay down, after a failover if that takes one.
     #[must_use]
     pub fn can_serve(&self) -> bool {
-        let mut run = Orderly::new(self, &self.initial_state());
+        let mut run = Orderly::new(self, self.initial_state());
         run.cut(|from, to| self.environment.cut.contain(from, to));
         run.state.history = Shared::new(History::new(1));
         let start = Preparing { run, open: None };

@@ -1,7 +1,5 @@
 //! Properties: guarantees of the clients' history, invariants of replicas, witnesses and liveness.
 
-use std::sync::atomic::Ordering;
-
 use super::state::ACTED_ON_OBSOLETE;
 use super::{Cluster, State, View};
 use holdfast_contract::consistency::{
@@ -49,7 +47,7 @@ impl<P: Protocol> Property<P> {
     pub const NO_HANDLER_PANICS: Self = Self {
         name: "no-handler-panics",
         sentence: "Every input is handled in every state.",
-        judge: Judge::Invariant(|view| view.state.panicked.is_none()),
+        judge: Judge::Invariant(|view| !view.has_panicked()),
     };
 
     /// A replica ignores every message that it has declared obsolete. Judged in every scenario: dropping
@@ -64,7 +62,7 @@ impl<P: Protocol> Property<P> {
     pub const STOPPED: Self = Self {
         name: "stopped",
         sentence: "The search was told to stop.",
-        judge: Judge::Witness(|view| view.cluster.stop.load(Ordering::Relaxed)),
+        judge: Judge::Witness(|view| view.is_stopped()),
     };
 
     /// An invariant: holds in every state.

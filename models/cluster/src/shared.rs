@@ -12,21 +12,25 @@ use holdfast_contract::digest::Digest;
 /// A step changes one or two components of a state and shares the rest. Hashing a state then reads
 /// one word per component. Equality compares the values themselves, never only their digests.
 #[derive(PartialEq, Eq)]
-pub struct Shared<T>(Arc<Content<T>>);
+pub struct Shared<T>(pub(super) Arc<Content<T>>);
 
 /// The digest comes first, so that it is compared first. `Arc` compares nothing where two pointers are equal.
 #[derive(PartialEq, Eq)]
-struct Content<T> {
-    digest: u64,
-    value: T,
+pub(super) struct Content<T> {
+    pub(super) digest: u64,
+    pub(super) value: T,
+}
+
+pub(super) fn digest(value: &impl Hash) -> u64 {
+    let mut hasher = Digest::default();
+    value.hash(&mut hasher);
+    hasher.finish()
 }
 
 impl<T: Hash> Shared<T> {
     /// Shares `value`.
     pub fn new(value: T) -> Self {
-        let mut hasher = Digest::default();
-        value.hash(&mut hasher);
-        Self(Arc::new(Content { digest: hasher.finish(), value }))
+        Self(Arc::new(Content { digest: digest(&value), value }))
     }
 
     /// Replaces the value by the result of `change`.

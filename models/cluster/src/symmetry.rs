@@ -108,7 +108,7 @@ impl<P: Protocol> Cluster<P> {
     /// Whether a renaming leaves configuration, environment and first state unchanged.
     fn check(&self, renaming: &Renaming) -> Result<(), String> {
         let complain = |why: &str| Err(complaint(&renaming.replicas, why));
-        let Some(renamer) = P::RENAMER else {
+        let Some(renamer) = self.protocol.renamer() else {
             return complain("their protocol does not say how its values are renamed");
         };
         if (renamer.configuration)(&self.protocol, renaming) != self.protocol {

@@ -192,9 +192,7 @@ impl<P: Protocol> Cluster<P> {
     #[must_use]
     pub fn broken_between(&self, before: &View<'_, P>, after: &View<'_, P>) -> u32 {
         let mut broken = 0;
-        let gone =
-            |view: &View<'_, P>| view.state.places.iter().filter(|place| place.is_gone).count();
-        if gone(before) < gone(after) {
+        if before.gone() < after.gone() {
             return broken;
         }
         for (index, property) in self.properties.iter().enumerate() {

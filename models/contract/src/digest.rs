@@ -1,7 +1,10 @@
 //! Hashers whose code is compiled here, once, and not wherever a value is hashed: unoptimised protocols
 //! hash their states as fast as optimised ones.
 
-use std::hash::{DefaultHasher, Hasher};
+use std::fmt;
+use std::hash::{BuildHasher, Hasher};
+
+use foldhash::quality::{FixedState, FoldHasher};
 
 macro_rules! passed_on {
     ($($method:ident($number:ty))*) => { $(
@@ -12,9 +15,21 @@ macro_rules! passed_on {
     )* };
 }
 
-/// The standard library's hasher, with fixed keys: the same value has the same digest in every run.
-#[derive(Clone, Debug, Default)]
-pub struct Digest(DefaultHasher);
+/// A hasher with a fixed seed: the same value has the same digest in every run of one program. It is not for storage.
+#[derive(Clone)]
+pub struct Digest(FoldHasher<'static>);
+
+impl Default for Digest {
+    fn default() -> Self {
+        Self(FixedState::default().build_hasher())
+    }
+}
+
+impl fmt::Debug for Digest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Digest").field(&self.finish()).finish()
+    }
+}
 
 impl Hasher for Digest {
     #[inline(never)]

@@ -62,6 +62,13 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     #[cfg(feature = "model-checking")]
     const RENAMER: Option<Renamer<Self>> = None;
 
+    /// [`Self::RENAMER`], for the one protocol whose types are known at run time only.
+    #[cfg(feature = "model-checking")]
+    #[doc(hidden)]
+    fn renamer(&self) -> Option<Renamer<Self>> {
+        Self::RENAMER
+    }
+
     /// The number of replicas. Their ids are 0 to `replicas - 1`.
     fn replicas(&self) -> u8;
 

@@ -22,6 +22,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use crate::case::Case;
+use crate::explore::AnyCluster;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, answers_of, missed};
@@ -233,7 +234,16 @@ impl Workload {
         witnesses.sort_by_key(|witness| witness.name);
         witnesses.dedup_by_key(|witness| witness.name);
         cluster.properties.splice(..0, witnesses);
-        cluster.environment.symmetry = cluster.widest_symmetry();
+        Self::of(name, AnyCluster(cluster.erased()), needs)
+    }
+
+    fn of(
+        name: &'static str,
+        cluster: AnyCluster,
+        needs: BTreeMap<&'static str, Vec<&'static str>>,
+    ) -> Self {
+        let (symmetry, AnyCluster(mut cluster)) = (cluster.widest_symmetry(), cluster);
+        cluster.environment.symmetry = symmetry;
         Self {
             environment: cluster.environment,
             clients: cluster.clients,

@@ -11,9 +11,8 @@ use holdfast_contract::settings;
 
 use super::{Choice, Configuration};
 use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
-use crate::audited::erased;
 use crate::error::Failure;
-use crate::explore::Explorable;
+use crate::explore::{AnyCluster, Explorable};
 use crate::family::{Protocols, Setting};
 use crate::promised::{Promised, promised};
 use crate::proved::{Proved, of_question};
@@ -126,7 +125,7 @@ impl<P: Protocols> Asked for Of<P> {
         clients: &'static [Client],
     ) -> Arc<dyn Explorable> {
         let environment = Environment { symmetry: Symmetry::NONE, ..environment };
-        erased(self.question.cluster(environment, clients))
+        AnyCluster(self.question.cluster(environment, clients).erased()).shared()
     }
 
     fn enough_replicas(&self) -> Option<u8> {

@@ -15,7 +15,7 @@ use super::everything::Everything;
 use super::features::{Features, Set, What};
 use super::setup::Setup;
 use super::sketch::Sketch;
-use super::trial::{Trial, Tried};
+use super::trial::{Memos, Trial, Tried};
 use super::{Events, Repertoire, SECTION, SEPARATOR};
 use crate::entry::Entry;
 use crate::explore::silently;
@@ -31,10 +31,10 @@ pub(super) trait Generator: Send + Sync {
     fn promises(&self, set: Set) -> Result<Made, String>;
 
     /// Takes up to `runs` runs through the world of `set`.
-    fn trial(&self, set: Set, runs: u64) -> Result<Trial, String>;
+    fn trial(&self, set: Set, runs: u64, memos: &mut Memos) -> Result<Trial, String>;
 
     /// Those of the `settings` that would act in the world of `set`, each by itself.
-    fn acting(&self, set: Set, settings: Set, runs: u64) -> Set;
+    fn acting(&self, set: Set, settings: Set, runs: u64, memos: &mut Memos) -> Set;
 
     fn entry(&self, set: Set, trial: &Trial, tier: Tier) -> Result<Entry, String>;
 }
@@ -107,14 +107,18 @@ impl<P: Protocols> Typed<P> {
     }
 
     /// The trial of the world of `set`, in which each of `settings` is compared with its absence, or its presence.
-    fn compare(&self, set: Set, settings: Set, runs: u64) -> Result<Trial, String> {
+    fn compare(
+        &self,
+        set: Set,
+        settings: Set,
+        runs: u64,
+        memos: &mut Memos,
+    ) -> Result<Trial, String> {
         let (protocol, setup) = self.world(set)?;
-        let cluster = |protocol| Cluster {
-            protocol,
-            environment: setup.environment,
-            clients: setup.clients,
-            properties: Vec::new(),
-            stop: Arc::default(),
+        let mut cluster = |protocol| {
+            let Setup { environment, clients, .. } = setup;
+            let (properties, stop) = (Vec::new(), Arc::default());
+            memos.share(Cluster { protocol, environment, clients, properties, stop }.erased())
         };
         let size = self.sketch(set).size();
         let twin = |at: usize| {
@@ -122,7 +126,7 @@ impl<P: Protocols> Typed<P> {
             let twin =
                 self.protocol(if is_there { set.difference(one) } else { set.union(one) }, size);
             let twin = twin.ok().filter(|twin| twin.replicas() == protocol.replicas());
-            (is_there || twin.is_some()).then(|| (at, twin.map(cluster)))
+            (is_there || twin.is_some()).then(|| (at, twin.map(&mut cluster)))
         };
         let twins = settings.filter_map(twin).collect();
         let cluster = cluster(protocol);
@@ -147,13 +151,13 @@ impl<P: Protocols> Generator for Typed<P> {
         Ok(made.fold(0, |bits, is_made| bits << 1 | Made::from(is_made)))
     }
 
-    fn trial(&self, set: Set, runs: u64) -> Result<Trial, String> {
+    fn trial(&self, set: Set, runs: u64, memos: &mut Memos) -> Result<Trial, String> {
         let is_setting = |at: &usize| matches!(self.features.all()[*at].what, What::Setting(..));
-        self.compare(set, set.filter(is_setting).collect(), runs)
+        self.compare(set, set.filter(is_setting).collect(), runs, memos)
     }
 
-    fn acting(&self, set: Set, settings: Set, runs: u64) -> Set {
-        let runs = self.compare(set, settings, runs).unwrap_or_default().acted;
+    fn acting(&self, set: Set, settings: Set, runs: u64, memos: &mut Memos) -> Set {
+        let runs = self.compare(set, settings, runs, memos).unwrap_or_default().acted;
         runs.into_iter().fold(Set::EMPTY, Set::union).intersection(settings)
     }
 

@@ -31,7 +31,7 @@ use crate::family::Protocols;
 use events::Event;
 use features::{Set, What};
 use generator::{Generator, Typed};
-use trial::Trial;
+use trial::{Memos, Trial};
 
 /// The title of the section that generated worlds stand in.
 pub const SECTION: &str = "Generated worlds";
@@ -122,7 +122,7 @@ impl Generated {
         let trial = if is_walked {
             Trial::default()
         } else {
-            self.0.trial(set, trial::PATIENT).map_err(Failure::Usage)?
+            self.0.trial(set, trial::PATIENT, &mut Memos::default()).map_err(Failure::Usage)?
         };
         self.0.entry(set, &trial, Tier::Quick).map_err(Failure::Usage)
     }

@@ -12,7 +12,7 @@ use holdfast_cluster::Tier;
 use super::events::Event;
 use super::features::{Features, Set};
 use super::generator::{Generator, Made};
-use super::trial::{HASTY, PATIENT, Trial};
+use super::trial::{HASTY, Memos, PATIENT, Trial};
 use crate::explore::interrupt;
 
 /// The limits of a tier.
@@ -43,6 +43,8 @@ pub struct Coverage {
     pub features: usize,
     /// The number of combinations that a world covers.
     pub covered: usize,
+    /// For each feature, the number of covered combinations that have it.
+    pub covered_with: BTreeMap<&'static str, usize>,
     /// The number of combinations that nodes do not run, such as two values of one setting.
     pub impossible: usize,
     /// The combinations whose features did not act together in any trial: mostly, one leaves the other nothing to do.
@@ -86,6 +88,7 @@ struct Planner<'a> {
     promises: BTreeMap<Set, Option<Made>>,
     /// The trials so far, with their number of runs.
     tried: BTreeSet<(Set, u64)>,
+    memos: Memos,
     kept: BTreeSet<Set>,
     worlds: Vec<(Set, Trial)>,
     covered: BTreeSet<Set>,
@@ -113,6 +116,7 @@ impl<'a> Planner<'a> {
             open: BTreeMap::new(),
             promises: BTreeMap::new(),
             tried: BTreeSet::new(),
+            memos: Memos::default(),
             kept: BTreeSet::new(),
             worlds: Vec::new(),
             covered: BTreeSet::new(),
@@ -149,6 +153,9 @@ impl<'a> Planner<'a> {
         };
         (coverage.idle, coverage.too_large) = (left(idle), left(too_large));
         coverage.covered = covered.len();
+        for feature in covered.into_iter().flatten() {
+            *coverage.covered_with.entry(features.all()[feature].name).or_default() += 1;
+        }
         if !interrupt::is_raised() {
             coverage.never_acting =
                 all.difference(acted).map(|at| features.all()[at].name).collect();
@@ -166,7 +173,7 @@ impl<'a> Planner<'a> {
             if unknown == Set::EMPTY {
                 return;
             }
-            for setting in self.generator.acting(context, unknown, HASTY) {
+            for setting in self.generator.acting(context, unknown, HASTY, &mut self.memos) {
                 self.needs[setting] = context;
                 unknown = unknown.difference(Set::of(setting));
             }
@@ -287,7 +294,7 @@ impl<'a> Planner<'a> {
     /// Keeps `world` if it covers `wanted`.
     fn try_world(&mut self, world: Set, runs: u64, wanted: Set) {
         let Some(made) = self.promises_in(world) else { return };
-        let Ok(trial) = self.generator.trial(world, runs) else { return };
+        let Ok(trial) = self.generator.trial(world, runs, &mut self.memos) else { return };
         if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {
             return;
         }

@@ -3,14 +3,15 @@
 //! An event acts when it happens. A setting acts once the same steps lead to other messages, replies or disks than they do
 //! with the nodes' own value.
 
-use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, Narrate, State, View};
-use holdfast_contract::protocol::Purpose;
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, State};
+use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Outcome, Refusal};
 
 use super::events::{Event, Sign};
 use super::features::{Features, Set};
 use super::setup::Setup;
-use crate::explore::Random;
+use crate::explore::{AnyCluster, Random};
 
 /// The number of runs through a world whose features have other worlds to act in, and through one that is their last.
 pub(super) const HASTY: u64 = 4;
@@ -28,17 +29,38 @@ pub(super) struct Trial {
     pub(super) is_complete: bool,
 }
 
+/// The memoised steps of the configurations that were tried last. Worlds with the same settings share their steps, and so
+/// the result of a common preparation.
+#[derive(Default)]
+pub(super) struct Memos(Vec<Erased>);
+
+impl Memos {
+    /// The number of configurations that are kept.
+    const MOST: usize = 32;
+
+    /// `cluster`, which has no properties, with the memo of its configuration.
+    pub(super) fn share(&mut self, cluster: Cluster<Erased>) -> AnyCluster {
+        let known = self.0.iter().rposition(|protocol| *protocol == cluster.protocol);
+        let protocol = known.map_or_else(|| cluster.protocol.memoised(), |at| self.0.remove(at));
+        if self.0.len() == Self::MOST {
+            self.0.remove(0);
+        }
+        self.0.push(protocol.clone());
+        AnyCluster(Cluster { protocol, ..cluster })
+    }
+}
+
 /// A world on trial.
-pub(super) struct Tried<'a, P: Narrate> {
+pub(super) struct Tried<'a> {
     pub(super) features: &'a Features,
     pub(super) set: Set,
     pub(super) setup: &'a Setup,
-    pub(super) cluster: &'a Cluster<P>,
+    pub(super) cluster: &'a AnyCluster,
     /// For each setting, the same cluster with the nodes' own value. Settings without one always act.
-    pub(super) twins: Vec<(usize, Option<Cluster<P>>)>,
+    pub(super) twins: Vec<(usize, Option<AnyCluster>)>,
 }
 
-impl<P: Narrate> Tried<'_, P> {
+impl Tried<'_> {
     /// Takes up to `runs` runs, until all features act in one, and one is complete. None acts if the preparation fails.
     pub(super) fn trial(&self, runs: u64) -> Trial {
         let mut trial = Trial::default();
@@ -49,7 +71,12 @@ impl<P: Narrate> Tried<'_, P> {
             // The search has to see a panic.
             let acted = if last.panicked.is_some() { all } else { acted };
             trial.acted.push(acted);
-            trial.is_complete |= View::new(self.cluster, &last).clients_are_done()
+            trial.is_complete |= self
+                .setup
+                .clients
+                .iter()
+                .zip(&last.clients)
+                .all(|(client, at)| at.next == client.script.len())
                 && last.budget == FaultBudget::NONE
                 && last.places.iter().all(|place| place.disk.copied.is_none());
             if acted == all && trial.is_complete {
@@ -59,7 +86,7 @@ impl<P: Narrate> Tried<'_, P> {
         trial
     }
 
-    fn run(&self, mut state: State<P>, mut random: Random) -> (Set, State<P>) {
+    fn run(&self, mut state: State<Erased>, mut random: Random) -> (Set, State<Erased>) {
         let given = self.features.events(self.set).filter(|(_, event)| event.sign == Sign::Given);
         let without_twin = self.twins.iter().filter(|(_, twin)| twin.is_none());
         let mut acted: Set =
@@ -86,15 +113,14 @@ impl<P: Narrate> Tried<'_, P> {
     /// A random action that changes the state. A fault is `calm` times less likely than another one.
     fn step(
         &self,
-        state: &State<P>,
+        state: &State<Erased>,
         calm: usize,
         random: &mut Random,
-    ) -> Option<(Action<P>, State<P>)> {
-        let mut actions = Vec::new();
-        self.cluster.actions(state, &mut actions);
+    ) -> Option<(Action<Erased>, State<Erased>)> {
+        let mut actions = self.cluster.possible(state);
         while !actions.is_empty() {
             let at = random.below(actions.len());
-            if actions[at].is_fault(self.cluster) && random.below(calm) > 0 {
+            if actions[at].is_fault(&self.cluster.0) && random.below(calm) > 0 {
                 continue;
             }
             let action = actions.swap_remove(at);
@@ -109,13 +135,13 @@ impl<P: Narrate> Tried<'_, P> {
         &self,
         event: Event,
         sign: Sign,
-        before: &State<P>,
-        action: &Action<P>,
-        after: &State<P>,
+        before: &State<Erased>,
+        action: &Action<Erased>,
+        after: &State<Erased>,
     ) -> bool {
         let timer = match action {
             Action::Fire { replica, timer } => {
-                Some((*replica, self.cluster.protocol.purpose(*timer)))
+                Some((*replica, self.cluster.0.protocol.purpose(*timer)))
             }
             _ => None,
         };
@@ -140,9 +166,9 @@ impl<P: Narrate> Tried<'_, P> {
     fn takes_up(
         &self,
         event: Event,
-        before: &State<P>,
-        action: &Action<P>,
-        after: &State<P>,
+        before: &State<Erased>,
+        action: &Action<Erased>,
+        after: &State<Erased>,
     ) -> bool {
         let mut requests = self.setup.requests.iter().filter(|(of, ..)| *of == event);
         let is_impaired = Event::IMPAIRING.iter().any(|event| self.features.has(self.set, *event));
@@ -170,11 +196,11 @@ impl<P: Narrate> Tried<'_, P> {
 }
 
 /// Lets `twin` take `action` in its `own` state. Returns whether its messages and disks are still those of `other`.
-fn keeps_up<P: Narrate>(
-    twin: &Cluster<P>,
-    own: &mut State<P>,
-    action: &Action<P>,
-    other: &State<P>,
+fn keeps_up(
+    twin: &AnyCluster,
+    own: &mut State<Erased>,
+    action: &Action<Erased>,
+    other: &State<Erased>,
 ) -> bool {
     if let Some(next) = twin.next_state(own, action) {
         *own = next;

@@ -1,8 +1,12 @@
 //! A cache of one thread for shared tables.
 
-/// A direct-mapped cache of answers.
+/// A direct-mapped cache of answers. It starts small, since most searches are.
 pub(crate) struct Cache<V> {
     entries: Box<[(Question, V)]>,
+    /// The number of entries that it may grow to.
+    most: usize,
+    /// The number of answers that were put in.
+    puts: usize,
 }
 
 /// Three numbers, which are never all at their maximum.
@@ -10,10 +14,17 @@ pub(crate) type Question = [u32; 3];
 
 const NOTHING: Question = [u32::MAX; 3];
 
+/// The number of entries at first.
+const FEWEST: usize = 1 << 10;
+
 impl<V: Copy + Default> Cache<V> {
-    /// A cache with `size` entries.
-    pub(crate) fn new(size: usize) -> Self {
-        Self { entries: vec![(NOTHING, V::default()); size].into() }
+    /// A cache with up to `most` entries.
+    pub(crate) fn new(most: usize) -> Self {
+        Self { entries: Self::empty(most.min(FEWEST)), most, puts: 0 }
+    }
+
+    fn empty(size: usize) -> Box<[(Question, V)]> {
+        vec![(NOTHING, V::default()); size].into()
     }
 
     #[inline]
@@ -23,6 +34,10 @@ impl<V: Copy + Default> Cache<V> {
     }
 
     pub(crate) fn put(&mut self, question: Question, answer: V) {
+        self.puts += 1;
+        if self.puts > self.entries.len() / 2 && self.entries.len() < self.most {
+            self.entries = Self::empty(self.most.min(8 * self.entries.len()));
+        }
         let place = self.place(question);
         self.entries[place] = (question, answer);
     }

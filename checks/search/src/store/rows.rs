@@ -111,7 +111,9 @@ const KEYS: [u64; COLUMNS] = {
 /// Whether two rows are equal. Rows are so short that a call of `memcmp` would dominate.
 #[inline(always)]
 pub(crate) fn are_same(one: &[u32], other: &[u32]) -> bool {
-    one.len() == other.len() && one.iter().zip(other).all(|(one, other)| one == other)
+    // Without a branch for each column, which would often be mispredicted.
+    let differences = one.iter().zip(other).fold(0, |bits, (one, other)| bits | one ^ other);
+    one.len() == other.len() && differences == 0
 }
 
 #[cfg(test)]

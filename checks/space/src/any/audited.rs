@@ -3,32 +3,30 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use holdfast_cluster::{Act, Choice, Cluster, Cost, Film, Frame, Kind, Narrate};
+use holdfast_cluster::{Act, Choice, Cost, Film, Frame, Kind, Narrate};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
+use holdfast_search::found::Sought;
+use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 
-use crate::explore::{
-    End, Explorable, Exploration, Shrunk, Sought, Ticket, Trace, Walked, Walking,
-};
+use super::AnyCluster;
+use crate::explore::{End, Explorable, Exploration, Shrunk};
+use crate::trace::Trace;
+use crate::walk::{Walked, Walking};
 
-/// The cluster with its protocol's type erased.
-pub(crate) fn erased<P: Narrate>(cluster: Cluster<P>) -> Arc<dyn Explorable> {
-    if const { P::IS_BLACK_BOX } { Arc::new(Audited(cluster)) } else { Arc::new(cluster) }
-}
+pub(super) struct Audited(pub(super) AnyCluster);
 
-struct Audited<P: Narrate>(Cluster<P>);
-
-impl<P: Narrate> Audited<P> {
+impl Audited {
     fn search(&self, ticket: &Ticket, search: impl FnOnce() -> Exploration) -> Exploration {
-        match self.0.protocol.problem(&self.0.environment) {
+        match self.0.0.protocol.problem(&self.0.0.environment) {
             Some(problem) => self.failed(problem),
             None => self.audited(search(), ticket),
         }
     }
 
     fn audited(&self, mut found: Exploration, ticket: &Ticket) -> Exploration {
-        match self.0.protocol.audit() {
+        match self.0.0.protocol.audit() {
             Ok(merges) => found.coverage.extend(merges.map(|merges| (Kind::AUDIT, merges))),
             // Its traces go, too: they may join steps of different histories.
             Err(defect) => found = Exploration { states: found.states, ..self.failed(defect) },
@@ -37,14 +35,14 @@ impl<P: Narrate> Audited<P> {
     }
 
     fn failed(&self, message: String) -> Exploration {
-        let nothing = Exploration::partial(vec![None; self.0.properties.len()]);
+        let nothing = Exploration::partial(vec![None; self.0.0.properties.len()]);
         Exploration { end: End::Panicked { message, trace: None }, ..nothing }
     }
 
     /// Walks claim nothing unless they find a trace. After a failed audit that trace ends with the defect instead.
     fn walked(&self, mut walked: Walked) -> Walked {
         if (walked.panicked.is_some() || !walked.violated.is_empty())
-            && let Err(defect) = self.0.protocol.audit()
+            && let Err(defect) = self.0.0.protocol.audit()
         {
             let violated = walked.violated.drain(..).next().map(|(_, seed, trace)| (seed, trace));
             walked.panicked = walked.panicked.or(violated);
@@ -55,7 +53,7 @@ impl<P: Narrate> Audited<P> {
     }
 }
 
-impl<P: Narrate> Explorable for Audited<P> {
+impl Explorable for Audited {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
         self.search(ticket, || self.0.explore(sought, threads, ticket))
     }
@@ -114,9 +112,7 @@ impl<P: Narrate> Explorable for Audited<P> {
     }
 
     fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
-        let Shrunk { environment, clients, .. } = self.0.shrunk(path)?;
-        let cluster = erased(Cluster { environment, clients, ..self.0.clone() });
-        Some(Shrunk { environment, clients, cluster })
+        self.0.shrunk(path)
     }
 
     fn columns(&self) -> usize {
@@ -132,7 +128,7 @@ impl<P: Narrate> Explorable for Audited<P> {
     }
 
     fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
-        Explorable::judge_history(&self.0, history)
+        self.0.judge_history(history)
     }
 
     fn film(&self, path: &[usize]) -> Option<Film> {

@@ -1,0 +1,260 @@
+//! The one implementation of [`Explorable`]: a cluster of the erased protocol.
+
+mod audited;
+
+use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+
+use holdfast_cluster::{Act, Choice, Cost, Film, Frame, Symmetry, acts, costs, preparation};
+use holdfast_contract::consistency::History;
+use holdfast_search::error::Failure;
+use holdfast_search::found::Sought;
+use holdfast_search::silence::{message, silently};
+use holdfast_search::supervisor::Ticket;
+use holdfast_search::team::{Share, Team};
+use holdfast_search::{search, search_together};
+use stateright::Model;
+
+use crate::action::{next_state, possible};
+use crate::explore::{Explorable, Shrunk};
+use crate::found::{End, Exploration};
+use crate::model::{Action, Cluster, Property, State};
+use crate::parts::Parts;
+use crate::shrunk::shrunk;
+use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
+use crate::trace::{Trace, follow, retraced};
+use crate::walk::{Walked, Walking, Walks};
+use audited::Audited;
+
+/// The number of computed steps and judgements that the walks of one call share.
+const MOST_REMEMBERED: usize = 100_000;
+
+/// A cluster of any protocol.
+#[derive(Clone, Debug)]
+pub struct AnyCluster(pub Cluster);
+
+impl AnyCluster {
+    /// It as an [`Explorable`]. Each search of a black box is followed by its audit.
+    #[must_use]
+    pub fn shared(self) -> Arc<dyn Explorable> {
+        if self.0.protocol.is_black_box() { Arc::new(Audited(self)) } else { Arc::new(self) }
+    }
+
+    /// The same cluster with a new memo of its replicas' steps.
+    #[must_use]
+    pub fn memoised(&self) -> Self {
+        Self(Cluster { protocol: self.0.protocol.memoised(), ..self.0.clone() })
+    }
+
+    // Not generic, unlike the cluster's own methods: so they are compiled here, optimised, and not by each caller.
+
+    /// See `Cluster::prepared_state`.
+    #[must_use]
+    pub fn prepared_state(&self) -> Option<State> {
+        self.0.prepared_state()
+    }
+
+    /// See `Cluster::actions`.
+    #[must_use]
+    pub fn possible(&self, state: &State) -> Vec<Action> {
+        possible(&self.0, state)
+    }
+
+    /// See `Cluster::next_state`.
+    #[must_use]
+    pub fn next_state(&self, state: &State, action: &Action) -> Option<State> {
+        self.0.next_state(state, action)
+    }
+
+    /// See `Cluster::problem`.
+    #[must_use]
+    pub fn problem(&self) -> Option<String> {
+        self.0.problem()
+    }
+
+    /// See `Cluster::can_serve`.
+    #[must_use]
+    pub fn can_serve(&self) -> bool {
+        self.0.can_serve()
+    }
+
+    /// See `Cluster::widest_symmetry`.
+    #[must_use]
+    pub fn widest_symmetry(&self) -> Symmetry {
+        self.0.widest_symmetry()
+    }
+}
+
+impl Explorable for AnyCluster {
+    fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
+        explore(&self.0, ticket, || {
+            let parts = Parts::new(&self.memoised().0);
+            Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket)
+        })
+    }
+
+    fn explore_together(
+        &self,
+        team: &Team<'_>,
+        ticket: &Arc<Ticket>,
+    ) -> Result<(Exploration, Share), Failure> {
+        if let Some(property) = self.0.properties.iter().find(|property| property.is_liveness()) {
+            return Err(Failure::Usage(format!(
+                "{} is about what comes true in the end, which is judged in one process only: leave \
+                 out --hosts",
+                property.name
+            )));
+        }
+        let mut together = Ok(Share::default());
+        let exploration = explore(&self.0, ticket, || {
+            let parts = Parts::new(&self.0);
+            let searched = search_together(&|| Box::new(Parts::new(&self.0)), &parts, team, ticket);
+            let (found, share) = match searched {
+                Ok((found, share)) => (found, Ok(share)),
+                Err(failure) => (None, Err(failure)),
+            };
+            together = share;
+            match found {
+                Some(found) => Exploration::of(&parts, found, ticket),
+                None => Exploration {
+                    end: End::of(&self.0, None, false, ticket),
+                    ..Exploration::partial(vec![None; self.0.properties.len()])
+                },
+            }
+        });
+        Ok((exploration, together?))
+    }
+
+    fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
+        let mut whole = self.0.clone();
+        whole.environment.symmetry = Symmetry::NONE;
+        Self(whole).explore(sought, threads, ticket)
+    }
+
+    fn explore_by_stateright(
+        &self,
+        sought: &Sought,
+        threads: usize,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration {
+        explore(&self.0, ticket, || {
+            let mut found = search_breadth_first(&self.0, sought, threads, ticket);
+            if threads > 1 {
+                shorten(&self.0, &mut found, ticket);
+            }
+            found
+        })
+    }
+
+    fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration {
+        explore(&self.0, ticket, || visit_depth_first(&self.0, ticket))
+    }
+
+    fn walk(
+        &self,
+        seeds: Range<u64>,
+        longest: usize,
+        sought: &[usize],
+        ticket: &Arc<Ticket>,
+    ) -> Walked {
+        self.walking(MOST_REMEMBERED)(seeds, longest, sought, ticket)
+    }
+
+    fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        Walks::walking(self.0.clone(), most_remembered)
+    }
+
+    fn columns(&self) -> usize {
+        self.0.replicas().count() + 2
+    }
+
+    fn retrace(&self, path: &[usize], property: usize) -> Option<Trace> {
+        unless_it_panics(|| retraced(&self.0, path, property))
+    }
+
+    fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
+        let cluster = shrunk(&self.0, path)?;
+        let (environment, clients) = (cluster.environment, cluster.clients);
+        Some(Shrunk { environment, clients, cluster: Self(cluster).shared() })
+    }
+
+    fn acts(&self, path: &[usize]) -> Option<Vec<Act>> {
+        follow(&self.0, path).map(|path| acts(&path))
+    }
+
+    fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
+        let judge = AssertUnwindSafe(|| self.0.judge_history(history));
+        silently(|| catch_unwind(judge)).unwrap_or_else(|_| vec![None; self.0.properties.len()])
+    }
+
+    fn film(&self, path: &[usize]) -> Option<Film> {
+        unless_it_panics(|| Some(Film::of(&self.0, &follow(&self.0, path)?)))
+    }
+
+    fn frame(&self, path: &[usize]) -> Option<Frame> {
+        let prepared = preparation(self.0.clients).len();
+        unless_it_panics(|| Some(Frame::after(&self.0, &follow(&self.0, path)?, prepared)))
+    }
+
+    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
+        unless_it_panics(|| {
+            let (state, _) = follow(&self.0, path)?.pop()?;
+            let choice = |action| {
+                Choice::of(&self.0, &state, action, next_state(&self.0, &state, action).as_ref())
+            };
+            Some(possible(&self.0, &state).iter().map(choice).collect())
+        })
+    }
+
+    fn explore_after(
+        &self,
+        path: &[usize],
+        sought: &Sought,
+        ticket: &Arc<Ticket>,
+    ) -> Option<Exploration> {
+        let start = unless_it_panics(|| follow(&self.0, path))?;
+        let mut whole = self.0.clone();
+        whole.environment.symmetry = Symmetry::NONE;
+        Some(explore(&self.0, ticket, || {
+            let mut parts = Parts::new(&whole);
+            parts.start = start;
+            Exploration::of(&parts, search(&parts, sought, 1, ticket), ticket)
+        }))
+    }
+
+    fn costs(&self) -> Vec<Cost> {
+        unless_it_panics(|| Some(costs(&self.0))).unwrap_or_default()
+    }
+
+    fn serve(&self, port: u16) -> String {
+        let mut cluster = self.0.clone();
+        // The model has it built in, and the Explorer should show it once.
+        let built_in = Property::OBSOLETE_MESSAGES_ARE_IGNORED.name;
+        cluster.properties.retain(|property| property.name != built_in);
+        let serve = || drop(cluster.checker().serve(("127.0.0.1", port)));
+        match catch_unwind(AssertUnwindSafe(serve)) {
+            Ok(()) => "the Explorer has ended".to_owned(),
+            Err(payload) => message(&*payload),
+        }
+    }
+}
+
+fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
+    silently(|| catch_unwind(AssertUnwindSafe(work)).ok().flatten())
+}
+
+/// Runs a search, and measures its time. A panic becomes its end.
+fn explore(
+    cluster: &Cluster,
+    ticket: &Arc<Ticket>,
+    search: impl FnOnce() -> Exploration,
+) -> Exploration {
+    let explored = silently(|| catch_unwind(AssertUnwindSafe(search)));
+    let explored = explored.unwrap_or_else(|payload| Exploration {
+        states: ticket.states(),
+        end: End::Panicked { message: message(&*payload), trace: None },
+        ..Exploration::partial(vec![None; cluster.properties.len()])
+    });
+    Exploration { time: ticket.elapsed(), ..explored }
+}

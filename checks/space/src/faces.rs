@@ -1,0 +1,51 @@
+//! A cluster with its protocol's types as an [`Explorable`]: each call erases them.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use holdfast_cluster::{Act, Choice, Cluster, Cost, Film, Frame, Narrate};
+use holdfast_contract::consistency::History;
+use holdfast_search::error::Failure;
+use holdfast_search::found::Sought;
+use holdfast_search::supervisor::Ticket;
+use holdfast_search::team::{Share, Team};
+
+use crate::any::AnyCluster;
+use crate::explore::{Explorable, Exploration, Shrunk};
+use crate::trace::Trace;
+use crate::walk::{Walked, Walking, Walks};
+
+macro_rules! forwarded {
+    ($(fn $method:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => { $(
+        fn $method(&self, $($argument: $type),*) -> $result {
+            AnyCluster(self.erased()).$method($($argument),*)
+        }
+    )* };
+}
+
+#[expect(deprecated, reason = "`serve` is forwarded, too")]
+impl<P: Narrate> Explorable for Cluster<P> {
+    forwarded! {
+        fn explore(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
+        fn explore_together(team: &Team<'_>, ticket: &Arc<Ticket>) -> Result<(Exploration, Share), Failure>;
+        fn explore_whole(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
+        fn explore_by_stateright(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
+        fn explore_depth_first_by_stateright(ticket: &Arc<Ticket>) -> Exploration;
+        fn explore_after(path: &[usize], sought: &Sought, ticket: &Arc<Ticket>) -> Option<Exploration>;
+        fn walk(seeds: Range<u64>, longest: usize, sought: &[usize], ticket: &Arc<Ticket>) -> Walked;
+        fn columns() -> usize;
+        fn retrace(path: &[usize], property: usize) -> Option<Trace>;
+        fn shrunk(path: &[usize]) -> Option<Shrunk>;
+        fn acts(path: &[usize]) -> Option<Vec<Act>>;
+        fn judge_history(history: &History) -> Vec<Option<bool>>;
+        fn film(path: &[usize]) -> Option<Film>;
+        fn frame(path: &[usize]) -> Option<Frame>;
+        fn choices(path: &[usize]) -> Option<Vec<Choice>>;
+        fn costs() -> Vec<Cost>;
+        fn serve(port: u16) -> String;
+    }
+
+    fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        Walks::walking(self.erased(), most_remembered)
+    }
+}

@@ -1,0 +1,38 @@
+//! Partitions of a run, for several machines that do not talk to each other.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// One of several disjoint parts of all scenarios and worlds, written `M/N`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Partition {
+    /// From 1 to `of`.
+    number: u32,
+    of: u32,
+}
+
+impl Partition {
+    /// Whether the scenario or world called `name` belongs to it. That depends on nothing else, in any build.
+    pub(crate) fn has(self, name: &str) -> bool {
+        crc32fast::hash(name.as_bytes()) % self.of + 1 == self.number
+    }
+}
+
+impl FromStr for Partition {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        // nextest writes `hash:M/N`.
+        let numbers = text.strip_prefix("hash:").unwrap_or(text).split_once('/');
+        match numbers.map(|(number, of)| (number.parse(), of.parse())) {
+            Some((Ok(number), Ok(of))) if (1..=of).contains(&number) => Ok(Self { number, of }),
+            Some(_) | None => Err("expected M/N with M from 1 to N, such as 1/4"),
+        }
+    }
+}
+
+impl fmt::Display for Partition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.number, self.of)
+    }
+}

@@ -1,0 +1,80 @@
+//! Memoised steps of replicas. A step is a pure function, and searches, calm periods and trials take the same ones again
+//! and again.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use hashbrown::{HashMap, HashSet};
+use rustc_hash::FxBuildHasher;
+
+use super::machine::Machine;
+use super::{AnyValue, Erased, Stepped};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+
+/// The number of steps after which a memo starts anew. Each takes about a kilobyte.
+const MOST_STEPS: usize = 1 << 18;
+
+/// The steps of one configuration. The tables are only looked up, so their order has no effect.
+#[derive(Default)]
+pub(super) struct Memo(Mutex<Tables>);
+
+#[derive(Default)]
+struct Tables {
+    steps: HashMap<(ReplicaId, AnyValue, Timestamp, Input<Erased>), Stepped, FxBuildHasher>,
+    replicas: Values,
+    durables: Values,
+    messages: Values,
+}
+
+/// One copy of each value, so that comparing equal values compares two pointers.
+type Values = HashSet<AnyValue, FxBuildHasher>;
+
+impl Memo {
+    /// The step of `machine`. One that panics is not remembered.
+    pub(super) fn step(
+        &self,
+        machine: &dyn Machine,
+        me: ReplicaId,
+        replica: &AnyValue,
+        now: Timestamp,
+        input: Input<Erased>,
+    ) -> Stepped {
+        let question = (me, replica.clone(), now, input);
+        if let Some(known) = self.tables().steps.get(&question) {
+            return known.clone();
+        }
+        let mut stepped = machine.step(me, replica, now, &question.3);
+        let mut tables = self.tables();
+        if tables.steps.len() == MOST_STEPS {
+            *tables = Tables::default();
+        }
+        tables.intern(&mut stepped);
+        tables.steps.insert(question, stepped.clone());
+        stepped
+    }
+
+    /// Replaces the values of `stepped` by known equal ones.
+    pub(super) fn intern(&self, stepped: &mut Stepped) {
+        self.tables().intern(stepped);
+    }
+
+    fn tables(&self) -> MutexGuard<'_, Tables> {
+        // Handlers run outside the lock.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Tables {
+    fn intern(&mut self, Stepped { replica, effects }: &mut Stepped) {
+        let intern = |values: &mut Values, value: &mut AnyValue| {
+            *value = values.get_or_insert(value.clone()).clone();
+        };
+        intern(&mut self.replicas, replica);
+        if let Some(persist) = &mut effects.persist {
+            intern(&mut self.durables, &mut persist.durable);
+        }
+        for (_, message) in &mut effects.send {
+            intern(&mut self.messages, &mut message.value);
+        }
+    }
+}

@@ -1,0 +1,273 @@
+//! Type erasure: one protocol that stands for any other.
+//!
+//! The cluster is generic, so every tool that used it directly would be compiled again for each protocol. Tools use
+//! `Cluster<Erased>` instead, and are compiled once. A protocol compiles only the functions of this module.
+//! Its properties still see its own types: their [`View`] is a typed face of the erased state.
+
+mod faces;
+mod machine;
+mod memo;
+mod value;
+
+use std::any::Any;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use super::{
+    Cluster, Description, Environment, Judge, Kind, Narrate, Past, Property, View, Violation,
+};
+pub use faces::KeptPlace;
+pub(super) use faces::Places;
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::renaming::Renamer;
+use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use machine::{Machine, Typed};
+use memo::Memo;
+pub use value::{AnyMessage, AnyTimer, AnyValue};
+
+/// A protocol with its configuration and properties, without its types.
+#[derive(Clone)]
+pub struct Erased {
+    machine: Arc<dyn Machine>,
+    replicas: u8,
+    memo: Option<Arc<Memo>>,
+}
+
+impl<P: Narrate> Cluster<P> {
+    /// The same cluster without the protocol's types. It has the same states, steps and judgements.
+    ///
+    /// # Panics
+    /// If it has more than 64 properties.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn erased(&self) -> Cluster<Erased> {
+        let Self { protocol, environment, clients, properties, stop } = self;
+        let erased = properties.iter().enumerate().map(|(index, property)| {
+            let (of_state, of_step) = judges(index);
+            let judge = match property.judge {
+                Judge::Guarantee(guarantee) => Judge::Guarantee(guarantee),
+                Judge::Invariant(_) => Judge::Invariant(of_state),
+                Judge::Transition(_) => Judge::Transition(of_step),
+                Judge::Witness(_) => Judge::Witness(of_state),
+                Judge::Eventually(_) => Judge::Eventually(of_state),
+                Judge::Recoverable(_) => Judge::Recoverable(of_state),
+            };
+            Property { name: property.name, sentence: property.sentence, judge }
+        });
+        Cluster {
+            protocol: Erased::of(protocol.clone(), properties.clone()),
+            environment: *environment,
+            clients,
+            properties: erased.collect(),
+            stop: Arc::clone(stop),
+        }
+    }
+}
+
+type Judges = (fn(&View<'_, Erased>) -> bool, fn(&View<'_, Erased>, &View<'_, Erased>) -> bool);
+
+/// The judges that stand for the typed property `index`. Judges are plain functions, so each index needs its own.
+fn judges(index: usize) -> Judges {
+    macro_rules! each {
+        ($($index:literal)*) => { [$((
+            |view| view.protocol().machine.holds($index, view),
+            |before, after| before.protocol().machine.keeps($index, before, after),
+        )),*] };
+    }
+    const ALL: [Judges; 64] = each!(
+        0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
+        32 33 34 35 36 37 38 39 40 41 42 43 44 45 46 47 48 49 50 51 52 53 54 55 56 57 58 59 60 61 62 63
+    );
+    *ALL.get(index).expect("a cluster has at most 64 properties")
+}
+
+impl Erased {
+    fn of<P: Narrate>(protocol: P, properties: Vec<Property<P>>) -> Self {
+        let replicas = protocol.replicas();
+        Self { machine: Arc::new(Typed { protocol, properties }), replicas, memo: None }
+    }
+
+    /// The same protocol with a new memo: it and its clones compute each step of a replica once. A black box has none, since
+    /// its audit has to see every step.
+    #[must_use]
+    pub fn memoised(&self) -> Self {
+        Self { memo: (!self.is_black_box()).then(Arc::default), ..self.clone() }
+    }
+
+    /// See [`Narrate::IS_BLACK_BOX`].
+    #[must_use]
+    pub fn is_black_box(&self) -> bool {
+        self.machine.is_black_box()
+    }
+
+    /// See [`Kind::all`].
+    #[must_use]
+    pub fn kinds(&self) -> Vec<Kind> {
+        self.machine.kinds()
+    }
+
+    /// The configuration, whose type is `P`.
+    pub(super) fn typed<P: Any>(&self) -> &P {
+        self.machine.protocol().downcast_ref().expect("the caller has erased this protocol")
+    }
+}
+
+impl Protocol for Erased {
+    type Replica = AnyValue;
+    type Durable = AnyValue;
+    type Message = AnyMessage;
+    type Timer = AnyTimer;
+
+    fn renamer(&self) -> Option<Renamer<Self>> {
+        self.machine.has_renamer().then_some(Renamer {
+            configuration: |protocol, by| protocol.machine.renamed(by),
+            replica: AnyValue::renamed,
+            durable: AnyValue::renamed,
+            message: AnyMessage::renamed,
+            timer: |timer, by| timer.renamed(by),
+        })
+    }
+
+    fn replicas(&self) -> u8 {
+        self.replicas
+    }
+
+    fn purpose(&self, timer: AnyTimer) -> Purpose {
+        self.machine.purpose(timer)
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        durable: Option<&AnyValue>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> AnyValue {
+        let mut started = self.machine.start(me, durable, now);
+        if let Some(memo) = &self.memo {
+            memo.intern(&mut started);
+        }
+        *effects = started.effects;
+        started.replica
+    }
+
+    fn doubting(&self, durable: &AnyValue, is_short: bool, nonce: u64) -> Option<AnyValue> {
+        self.machine.doubting(durable, is_short, nonce)
+    }
+
+    fn half_saved(&self, earlier: &AnyValue, later: &AnyValue) -> Option<AnyValue> {
+        self.machine.half_saved(earlier, later)
+    }
+
+    fn is_obsolete(&self, message: &AnyMessage, from: ReplicaId, receiver: &AnyValue) -> bool {
+        self.machine.is_obsolete(message, from, receiver)
+    }
+
+    fn synced(&self, durable: &AnyValue) -> Option<AnyMessage> {
+        self.machine.synced(durable)
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut AnyValue,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        let Stepped { replica: after, effects: caused } = match &self.memo {
+            Some(memo) => memo.step(&*self.machine, me, replica, now, input),
+            None => self.machine.step(me, replica, now, &input),
+        };
+        (*replica, *effects) = (after, caused);
+    }
+}
+
+/// A replica after a step, and the effects of that step.
+#[derive(Clone)]
+struct Stepped {
+    replica: AnyValue,
+    effects: Effects<Erased>,
+}
+
+impl Narrate for Erased {
+    fn problem(&self, environment: &Environment) -> Option<String> {
+        self.machine.problem(environment)
+    }
+
+    fn audit(&self) -> Result<Option<usize>, String> {
+        self.machine.audit()
+    }
+
+    fn message_kind(message: &AnyMessage) -> &'static str {
+        message.kind()
+    }
+
+    fn timer_kind(timer: AnyTimer) -> &'static str {
+        timer.kind()
+    }
+
+    fn message(message: &AnyMessage) -> String {
+        message.label()
+    }
+
+    fn timeout(timer: AnyTimer) -> String {
+        timer.timeout()
+    }
+
+    fn change(&self, before: Option<&AnyValue>, after: &AnyValue) -> Vec<String> {
+        self.machine.change(before, after)
+    }
+
+    fn describe(&self, replica: &AnyValue) -> Description {
+        self.machine.describe(replica)
+    }
+
+    fn describe_durable(&self, durable: &AnyValue) -> Description {
+        self.machine.describe_durable(durable)
+    }
+
+    fn refusal(
+        &self,
+        before: &AnyValue,
+        from: ReplicaId,
+        message: &AnyMessage,
+        after: &AnyValue,
+    ) -> Option<String> {
+        self.machine.refusal(before, from, message, after)
+    }
+
+    fn title(&self, replica: ReplicaId) -> String {
+        self.machine.title(replica)
+    }
+
+    fn violation_after(property: &str, past: &Past<'_, Self>) -> Option<Violation> {
+        past.now().protocol().machine.violation_after(property, past)
+    }
+
+    fn staleness(view: &View<'_, Self>, replica: ReplicaId) -> String {
+        view.protocol().machine.staleness(view, replica)
+    }
+}
+
+/// Equality of the configurations.
+impl PartialEq for Erased {
+    fn eq(&self, other: &Self) -> bool {
+        self.machine.equals(other.machine.protocol())
+    }
+}
+
+impl Eq for Erased {}
+
+impl Hash for Erased {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_u64(self.machine.digest());
+    }
+}
+
+impl fmt::Debug for Erased {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.machine.print(f)
+    }
+}
