@@ -29,8 +29,10 @@ pub(crate) struct Own<'a, P: Protocol> {
 /// with each protocol's properties.
 pub(crate) struct Runs<P: Protocol> {
     pub(super) is_quiescent: fn(&Cluster<P>, &State<P>) -> bool,
-    pub(crate) calm: fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>,
+    pub(crate) calm: CalmPeriod<P>,
 }
+
+type CalmPeriod<P> = fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>;
 
 /// What a calm period has to achieve.
 #[derive(Clone, Copy)]
