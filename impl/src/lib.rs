@@ -34,6 +34,8 @@ pub mod redis;
 mod refusals;
 mod room;
 pub mod submission;
+#[doc(hidden)]
+pub mod time;
 pub mod tls;
 pub mod trace;
 pub mod wire;

@@ -65,7 +65,10 @@ pub(super) fn find<D: Disk>(
 }
 
 /// Marks a folder as a copy. Its stamp alone would not, once its files are written over those of the original.
-pub(crate) fn mark_as_copy<D: Disk>(disk: &D) -> Result<(), DiskError> {
+///
+/// # Errors
+/// If the disk fails.
+pub fn mark_as_copy<D: Disk>(disk: &D) -> Result<(), DiskError> {
     replace(disk, SYNCED, &content(0, &OF_NO_FILE))
 }
 

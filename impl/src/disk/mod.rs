@@ -42,7 +42,8 @@ use std::io;
 pub use directory::Directory;
 pub use error::DiskError;
 pub use evidence::Evidence;
-pub(crate) use evidence::mark_as_copy;
+#[doc(hidden)]
+pub use evidence::mark_as_copy;
 pub use faulty::{CrashDamage, FaultyDisk, Injected, Operation};
 #[cfg(any(test, fuzzing))]
 pub(crate) use files::snapshot_of;

@@ -4,6 +4,7 @@ use holdfast_models::protocol::Input;
 use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, Reply, Request};
 
 use super::Driver;
+use super::observing::is_outside;
 use crate::disk::Disk;
 use crate::hosted::Hosted;
 use crate::moment::Moment;
@@ -45,9 +46,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Shows the replica's store to a reader on this node. While the store may lack what the replica held before its
-    /// start, `inspection` is dropped.
+    /// start, or the replica is no member, `inspection` is dropped.
     pub fn inspect(&self, inspection: Inspection) {
-        if self.caught_up.is_sure() && !P::is_in_doubt(&self.replica) {
+        let facts = self.protocol.observe(&self.replica, &mut self.observer.borrow_mut()).facts;
+        if self.caught_up.is_sure() && !facts.in_doubt() && !is_outside(&facts, self.settings.me) {
             inspection(P::contents(&self.replica));
         }
     }

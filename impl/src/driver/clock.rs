@@ -3,13 +3,14 @@
 //! faster or slower until it shows the same time, since a jump would end leases too early.
 
 use std::cell::Cell;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use holdfast_models::vocabulary::Timestamp;
 use rustix::time::{ClockId, clock_gettime};
 
 use crate::config::Timers;
 use crate::moment::Moment;
+use crate::time;
 
 /// `Boottime` counts suspended time; other systems have the usual monotonic clock.
 #[cfg(target_os = "linux")]
@@ -38,13 +39,13 @@ impl Clock {
     /// A clock that starts at the present time of day.
     #[must_use]
     pub fn new() -> Self {
-        Self { last: Cell::new(Reading { at: since_boot(), shown: time_of_day() }) }
+        Self { last: Cell::new(Reading { at: since_boot(), shown: time::of_day() }) }
     }
 
     /// The present reading.
     #[must_use]
     pub fn now(&self) -> Moment {
-        let reading = self.last.get().next(since_boot(), time_of_day());
+        let reading = self.last.get().next(since_boot(), time::of_day());
         self.last.set(reading);
         Moment(0) + reading.shown
     }
@@ -70,11 +71,6 @@ impl Default for Clock {
     fn default() -> Self {
         Self::new()
     }
-}
-
-/// Time since 1970 by the machine's clock. Before that it is 0: no protocol trusts a clock to be right.
-fn time_of_day() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
 /// Time since the machine has booted, suspended or not.

@@ -32,6 +32,7 @@ mod mutants;
 #[cfg(test)]
 mod tests;
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_models::protocol::{Effects, Input};
@@ -116,7 +117,7 @@ pub struct Driver<P: Hosted, D> {
     hangs: bool,
     /// What the replica is told once the record of this number is synced.
     unsynced: VecDeque<(u64, P::Message)>,
-    observer: P::Observer,
+    observer: RefCell<P::Observer>,
     /// Called after several answers.
     announce: Box<dyn Fn() + Send>,
     /// Called when another replica is heard for the first time.
@@ -170,7 +171,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             syncing_since: None,
             hangs: false,
             unsynced: VecDeque::new(),
-            observer: P::Observer::default(),
+            observer: RefCell::default(),
             announce: Box::new(|| ()),
             meet: Box::new(|_| ()),
             messages: Messages::of(&P::kinds()),

@@ -2,9 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_models::vocabulary::ReplicaId;
+
 use super::{Driver, Messages, Settings};
 use crate::disk::Disk;
-use crate::hosted::{Hosted, Observation};
+use crate::hosted::{Facts, Hosted, Observation};
 use crate::submission::{Status, Submitter};
 use crate::wire::Counters;
 
@@ -112,6 +114,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                     "in doubt: the disk may have lost writes, so this replica waits until all others have sent what they have"
                 }
             })
+        } else if is_outside(status.facts(), me) {
+            Some("no member: this replica waits for `kv join`, or has left")
         } else if !has_leader {
             Some("no leader is known")
         } else if misses_leader {
@@ -128,7 +132,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// The replica's role and state.
     #[must_use]
     pub fn observe(&mut self) -> Observation {
-        self.protocol.observe(&self.replica, &mut self.observer)
+        self.protocol.observe(&self.replica, self.observer.get_mut())
     }
 
     /// Counters of protocol messages.
@@ -166,4 +170,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     pub const fn replica(&self) -> &P::Replica {
         &self.replica
     }
+}
+
+/// Whether a replica of a log is none of its members. A controller knows none.
+pub(super) fn is_outside(facts: &Facts, me: ReplicaId) -> bool {
+    facts.log().is_some_and(|log| !log.members.is_empty() && !log.members.contains(&me))
 }

@@ -186,21 +186,12 @@ pub fn run<P: Hosted, D: Disk>(
             let Some(datagram) = sockets.receive(&mut buffer) else { break };
             driver.datagram(datagram, now);
         }
-        // After receiving: a leader that was heard while this replica was busy is not suspected.
-        driver.fire(now);
-        for (client, reply) in submitter.take_forwarded() {
-            driver.answer(client, reply);
-        }
-        has_more = take_submitted(&mut driver, submitted, batch, now);
+        has_more = driver.take_in(submitter, submitted, now);
         commit(&mut driver, &mut sockets, clock.now())?;
-        for (client, reply) in driver.take_strays() {
-            submitter.pass_on(client, reply);
-        }
-        submitter.announce();
+        driver.hand_out(submitter);
         if driver.work().steps == steps && driver.waiting() == 0 {
             driver.idle()?;
         }
-        submitter.set_waiting(driver.waiting());
         if now >= published + PUBLISHED_EVERY || audience.is_wanted() {
             published = now;
             audience.tell(driver.report(submitter, sockets.unsent));
@@ -221,21 +212,39 @@ pub fn run<P: Hosted, D: Disk>(
     }
 }
 
-/// Takes submissions of clients. Returns whether there may be more.
-fn take_submitted<P: Hosted, D: Disk>(
-    driver: &mut Driver<P, D>,
-    submitted: &Receiver<Submitted>,
-    batch: usize,
-    now: Moment,
-) -> bool {
-    for _ in 0..batch {
-        match submitted.try_recv() {
-            Ok(Submitted::Request(submission)) => driver.submit(submission, now),
-            Ok(Submitted::Inspection(inspection)) => driver.inspect(inspection),
-            Err(TryRecvError::Empty | TryRecvError::Disconnected) => return false,
+/// The two halves of a round, before and after its commit. A simulation takes them, too.
+#[doc(hidden)]
+impl<P: Hosted, D: Disk> Driver<P, D> {
+    /// Fires timers, and takes submissions of clients. Returns whether there may be more. Datagrams come first: a leader
+    /// that was heard while this replica was busy is not suspected.
+    pub fn take_in(
+        &mut self,
+        submitter: &Submitter,
+        submitted: &Receiver<Submitted>,
+        now: Moment,
+    ) -> bool {
+        self.fire(now);
+        for (client, reply) in submitter.take_forwarded() {
+            self.answer(client, reply);
         }
+        for _ in 0..self.settings.limits.batch {
+            match submitted.try_recv() {
+                Ok(Submitted::Request(submission)) => self.submit(submission, now),
+                Ok(Submitted::Inspection(inspection)) => self.inspect(inspection),
+                Err(TryRecvError::Empty | TryRecvError::Disconnected) => return false,
+            }
+        }
+        true
     }
-    true
+
+    /// Tells the gateway what a commit has released.
+    pub fn hand_out(&mut self, submitter: &Submitter) {
+        for (client, reply) in self.take_strays() {
+            submitter.pass_on(client, reply);
+        }
+        submitter.announce();
+        submitter.set_waiting(self.waiting());
+    }
 }
 
 fn commit<P: Hosted, D: Disk>(

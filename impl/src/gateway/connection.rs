@@ -4,13 +4,11 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use mio::net::TcpStream;
-
 use super::Config;
 use super::pipeline::Pipeline;
 use crate::config::Users;
 use crate::native::Failure;
-use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed};
+use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed, weight};
 use crate::redis::resp::{Decoder, Limits, Response};
 use crate::tls::Stream;
 
@@ -20,8 +18,8 @@ const OWN_OUTPUT: usize = 1 << 20;
 /// The number of bytes read from one connection before the others have their turn.
 const TURN: usize = 64 << 10;
 
-pub(super) struct Connection {
-    pub(super) stream: Stream<TcpStream>,
+pub(super) struct Connection<S> {
+    pub(super) stream: Stream<S>,
     pub(super) session: Session,
     access: Access,
     planner: Planner,
@@ -40,6 +38,8 @@ pub(super) struct Connection {
     sent: usize,
     /// The size of the output buffer. If it is full, no more commands are executed.
     room: usize,
+    /// Whether no other connection needs more than its guaranteed buffer.
+    is_alone: bool,
     state: State,
     /// The time of the last byte that was read or sent.
     moved: Instant,
@@ -73,10 +73,10 @@ pub(super) enum Taken {
     Foreign(String),
 }
 
-impl Connection {
+impl<S: Read + Write> Connection<S> {
     pub(super) fn new(
         id: u64,
-        stream: Stream<TcpStream>,
+        stream: Stream<S>,
         peer: SocketAddr,
         config: &Config,
         now: Instant,
@@ -86,7 +86,9 @@ impl Connection {
             stream,
             session: Session::new(id, peer),
             access: Access::new(config.users.as_ref()),
-            planner: Planner::new(config.transacts).expiring(config.expiry),
+            planner: Planner::new(config.transacts)
+                .expiring(config.expiry)
+                .limited(config.longest_value),
             pipeline: Pipeline::default(),
             is_active: false,
             is_readable: true,
@@ -97,6 +99,7 @@ impl Connection {
             output: Vec::new(),
             sent: 0,
             room: OWN_OUTPUT,
+            is_alone: false,
             state: State::Open,
             moved: now,
         }
@@ -184,9 +187,15 @@ impl Connection {
         self.unsent().saturating_sub(OWN_OUTPUT)
     }
 
-    /// Enlarges the output buffer by `more` bytes.
-    pub(super) const fn leave_room(&mut self, more: usize) {
-        self.room = OWN_OUTPUT + more;
+    /// Enlarges the output buffer by what is left of `shared` bytes, of which `others` are in use.
+    pub(super) const fn leave_room(&mut self, shared: usize, others: usize) {
+        (self.room, self.is_alone) = (OWN_OUTPUT + shared.saturating_sub(others), others == 0);
+    }
+
+    /// Whether a response of `length` bytes fits into the output buffer.
+    pub(super) const fn takes(&self, length: usize) -> bool {
+        // Where the buffers are smaller than the response, it goes alone.
+        self.unsent() + length <= self.room || self.unsent() == 0 && self.is_alone
     }
 
     /// Moves finished responses into the output. Returns their number.
@@ -196,6 +205,8 @@ impl Connection {
             && self.unsent() < self.room
             && let Some((response, ending)) = self.pipeline.pop()
         {
+            // At once: growing by halves would copy a long response, and take twice its room.
+            self.output.reserve(weight(&response) + TURN.min(weight(&response)));
             response.encode(self.session.version, &mut self.output);
             count += 1;
             if ending == Ending::Close {

@@ -4,12 +4,11 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use holdfast_models::vocabulary::{ClientId, Reply};
-use mio::Waker;
 
 use super::pipeline::Place;
 use crate::hosted::Contents;
 use crate::redis::commands::Look;
-use crate::submission::Submitter;
+use crate::submission::{Announcer, Submitter};
 
 /// A message from the driver's thread to the gateway's.
 pub(super) enum Letter {
@@ -46,7 +45,7 @@ impl Drop for Looking {
 /// A queue that wakes the gateway. The driver's limits bound its length.
 pub(super) struct Mailbox {
     inside: Mutex<Inside>,
-    waker: Arc<Waker>,
+    wake: Announcer,
     submitter: Submitter,
 }
 
@@ -58,10 +57,10 @@ struct Inside {
 }
 
 impl Mailbox {
-    /// A queue for a gateway with this waker. A driver that gives several answers at once wakes it after the last.
-    pub(super) fn new(waker: Arc<Waker>, submitter: &Submitter) -> Arc<Self> {
+    /// A queue for a gateway that `wake` wakes. A driver that gives several answers at once wakes it after the last.
+    pub(super) fn new(wake: Announcer, submitter: &Submitter) -> Arc<Self> {
         let (inside, submitter) = (Mutex::default(), submitter.clone());
-        let mailbox = Arc::new(Self { inside, waker, submitter });
+        let mailbox = Arc::new(Self { inside, wake, submitter });
         let announced = Arc::downgrade(&mailbox);
         mailbox.submitter.announce_by(Box::new(move || {
             announced.upgrade().iter().for_each(|mailbox| mailbox.announce());
@@ -85,8 +84,7 @@ impl Mailbox {
         let mut inside = self.inside();
         if !inside.letters.is_empty() && !std::mem::replace(&mut inside.is_announced, true) {
             drop(inside);
-            // If the wake-up fails, the gateway looks within a second.
-            let _ = self.waker.wake();
+            (self.wake)();
         }
     }
 

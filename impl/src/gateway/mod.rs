@@ -15,6 +15,7 @@ mod mailbox;
 mod native;
 mod overdue;
 mod pipeline;
+mod polling;
 mod requests;
 mod seals;
 mod server;
@@ -44,7 +45,11 @@ pub use crate::bounds::{CLIENTS_OF_A_REPLICA, is_given_out};
 pub(crate) use clients::latest_start;
 pub use counters::{Counter, Counters};
 pub use latencies::Latencies;
+#[doc(hidden)]
+pub use native::Datagrams;
 pub use seals::Seals;
+#[doc(hidden)]
+pub use server::{Ready, Server, Surroundings};
 
 /// The settings of a gateway.
 #[derive(Clone, Debug)]
@@ -188,10 +193,10 @@ impl Gateway {
         let counters = Arc::new(Counters::default());
         let is_stopping = Arc::new(AtomicBool::new(false));
         let shared = (Arc::clone(&counters), Arc::clone(&is_stopping));
-        let server = server::Server::new(sockets, config, submitter, shared)?;
-        let waker = server.waker();
+        let polling = polling::Polling::new(sockets, config, submitter, shared)?;
+        let waker = Arc::clone(&polling.waker);
         let thread = std::thread::Builder::new().name("gateway".to_owned());
-        let thread = thread.spawn(move || server.run()).map_err(io("start its thread"))?;
+        let thread = thread.spawn(move || polling.run()).map_err(io("start its thread"))?;
         Ok(Self { resp, client, counters, is_stopping, waker, thread: Some(thread) })
     }
 

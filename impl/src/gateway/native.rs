@@ -1,12 +1,12 @@
 //! The socket of the native protocol: for native clients, and for operations that this node forwards.
 
 use std::cell::RefCell;
+use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
 use holdfast_models::vocabulary::{ClientId, Outcome, ReplicaId, Reply, Request};
-use mio::net::UdpSocket;
 
 use super::clients::{ClientIds, gateway_of};
 use super::counters::{Counter, Counters};
@@ -17,13 +17,24 @@ use crate::bounds::is_given_out;
 use crate::hosted::Coordination;
 use crate::native::{Body, MAX_DATAGRAM, Parcels, Sending, Whom, fits_answer, fits_within};
 use crate::submission::{Submission, Submitter};
+use crate::time;
 
 /// The number of datagrams that are handled before connections have their turn.
 const MOST_AT_ONCE: usize = 256;
 
+/// A socket for datagrams that does not block. Its methods are those of [`std::net::UdpSocket`].
+#[expect(missing_docs, clippy::missing_errors_doc, reason = "see there")]
+pub trait Datagrams: Send {
+    fn send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<usize>;
+
+    fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)>;
+
+    fn local_addr(&self) -> io::Result<SocketAddr>;
+}
+
 pub(super) struct Native {
     me: ReplicaId,
-    socket: Option<UdpSocket>,
+    socket: Option<Box<dyn Datagrams>>,
     seals: Seals,
     coordination: Coordination,
     submitter: Submitter,
@@ -39,7 +50,7 @@ pub(super) struct Native {
 impl Native {
     pub(super) fn new(
         me: ReplicaId,
-        socket: Option<UdpSocket>,
+        socket: Option<Box<dyn Datagrams>>,
         (coordination, config): (Coordination, &Config),
         submitter: Submitter,
         mailbox: Arc<Mailbox>,
@@ -65,7 +76,7 @@ impl Native {
     pub(super) fn send(&self, to: SocketAddr, replica: Option<ReplicaId>, body: &Body) {
         if let Some(datagram) = self.seals.seal(replica, body) {
             let mut parcels = self.parcels.borrow_mut();
-            parcels.send((to, replica), body, &datagram, Instant::now(), |whom, sending| {
+            parcels.send((to, replica), body, &datagram, time::now(), |whom, sending| {
                 self.transmit(whom, &sending);
             });
         }
@@ -103,7 +114,7 @@ impl Native {
         for _ in 0..MOST_AT_ONCE {
             let (length, from) = match socket.recv_from(buffer) {
                 Ok(received) => received,
-                Err(error) => return error.kind() != std::io::ErrorKind::WouldBlock,
+                Err(error) => return error.kind() != io::ErrorKind::WouldBlock,
             };
             let Ok((body, sender)) = self.seals.open(&buffer[..length]) else {
                 self.counters.count(Counter::DatagramsDropped);
@@ -115,7 +126,7 @@ impl Native {
                 self.counters.count(Counter::DatagramsDropped);
                 continue;
             }
-            let bodies = self.parcels.borrow_mut().take_in((from, sender), body, Instant::now());
+            let bodies = self.parcels.borrow_mut().take_in((from, sender), body, time::now());
             for body in bodies {
                 self.take_in((from, sender), body, ids, &mut on_answer);
             }

@@ -3,12 +3,16 @@
 //!
 //! A command about keys may start before earlier ones have finished if all of them read, or all update, and they have
 //! no key in common. Any other command waits for all earlier ones.
+//!
+//! A short command can name a long value many times. Its answers share their values, and a response copies them. So a long
+//! response is made only when it is the next, and there is room for it.
 
 use std::collections::VecDeque;
 use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, LogPosition, Operation};
 
+use super::wanted::longest_in;
 use crate::redis::commands::{
     Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched,
 };
@@ -19,6 +23,9 @@ pub(super) const MOST_COMMANDS: usize = 128;
 
 /// The greatest number of their keys. A command with more keys runs alone.
 const MOST_KEYS: usize = 2048;
+
+/// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a MiB.
+const SHORT: usize = (1 << 20) / MOST_COMMANDS;
 
 /// The number of a command, counted from the start of its connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -65,6 +72,8 @@ struct Running {
     task: Task,
     answers: Vec<Option<Answered>>,
     missing: usize,
+    /// The length of the longest value in its answers so far.
+    longest: usize,
 }
 
 /// The work for a command that starts.
@@ -184,12 +193,27 @@ impl Pipeline {
         let stage = &mut self.entries.get_mut(at)?.stage;
         let Stage::Running(running) = stage else { return None };
         let answer = running.answers.get_mut(index)?;
+        running.longest = running.longest.max(answered.as_ref().map_or(0, longest_in));
         if answer.replace(answered).is_none() {
             running.missing -= 1;
         }
-        if running.missing > 0 {
+        if running.missing > 0 || running.task.weight(running.longest) > SHORT {
             return None;
         }
+        self.resume(place)
+    }
+
+    /// The first command, if it has all its answers and waits for room, with the bytes that its response may take.
+    pub(super) fn postponed(&self) -> Option<(Place, usize)> {
+        let Stage::Running(running) = &self.entries.front()?.stage else { return None };
+        (running.missing == 0).then(|| (Place(self.first), running.task.weight(running.longest)))
+    }
+
+    /// Lets a command go on that has all its answers. Returns its next work, if there is more.
+    pub(super) fn resume(&mut self, place: Place) -> Option<Vec<Operation>> {
+        let at = self.index(place)?;
+        let stage = &mut self.entries.get_mut(at)?.stage;
+        let Stage::Running(running) = stage else { return None };
         let answers = std::mem::take(&mut running.answers).into_iter().flatten().collect();
         match running.task.resume(answers) {
             Step::Ask(operations) => {
@@ -297,7 +321,7 @@ impl Pipeline {
 
 impl Running {
     fn new(task: Task, operations: usize) -> Self {
-        Self { task, answers: vec![None; operations], missing: operations }
+        Self { task, answers: vec![None; operations], missing: operations, longest: 0 }
     }
 }
 

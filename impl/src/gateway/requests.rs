@@ -5,20 +5,29 @@ use std::collections::{BTreeSet, BinaryHeap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::{Context, Epoch, ReplicaId, Reply, Request, RequestId, Token};
+use holdfast_models::vocabulary::{
+    Context, Epoch, Key, Operation, ReplicaId, Reply, Request, RequestId, Terms, Token,
+};
 
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
-use super::wanted::{Finished, Owner, Wanted, changes};
+use super::wanted::{Finished, Owner, Wanted, changes, longest_in};
 use crate::hosted::Coordination;
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
 use crate::redis::commands::{Answered, Updated};
 use crate::submission::{Submission, Submitter};
+use crate::time;
 
 /// The greatest number of operations that wait for a client id.
 const MOST_WAITING: usize = 65_536;
+
+/// The longest outcome that may stay in the replicas' table of clients, in bytes.
+const KEPT: usize = 64;
+
+/// A key that is never written. Its deletion is an update that every protocol records, also in a full store.
+const NO_KEY: &[u8] = b"\0expires\0holdfast-releases-an-answer";
 
 /// The data that comes with an outcome.
 struct Heard {
@@ -52,6 +61,8 @@ struct Slot {
     turn: u64,
     numbers: Numbers,
     pending: Option<Pending>,
+    /// Whether replicas may remember a long outcome for this id.
+    holds_value: bool,
 }
 
 struct Pending {
@@ -137,12 +148,17 @@ impl Requests {
             }
             // A slot without further turns stays unused until the next start.
             if let Some(numbers) = ids.own(at, slot.turn + 1) {
-                *slot = Slot { turn: slot.turn + 1, numbers, pending: None };
+                *slot = Slot { turn: slot.turn + 1, numbers, pending: None, ..*slot };
                 return Some(at);
             }
         }
         let at = self.slots.len();
-        self.slots.push(Slot { turn: 0, numbers: ids.own(at, 0)?, pending: None });
+        self.slots.push(Slot {
+            turn: 0,
+            numbers: ids.own(at, 0)?,
+            pending: None,
+            holds_value: false,
+        });
         Some(at)
     }
 
@@ -285,6 +301,15 @@ impl Requests {
         }
         self.free.push(Reverse(at));
         let is_update = pending.request.operation.is_update();
+        let holds_value = &mut self.slots[at].holds_value;
+        match &answered {
+            Ok(outcome) if is_update => *holds_value = longest_in(outcome) > KEPT,
+            // A deletion may still take effect.
+            Err(Failure::Indeterminate) if !pending.request.operation.may_grow() => {
+                *holds_value = true
+            }
+            Ok(_) | Err(_) => {}
+        }
         let seen = answer.as_ref().map_or(Token::default(), |heard| heard.token);
         let context = answer.as_ref().and_then(|heard| heard.context.clone());
         let context = context.filter(|context| !context.is_empty());
@@ -299,7 +324,7 @@ impl Requests {
         if answered.is_err() {
             self.counters.count(Counter::Failures);
         }
-        self.counters.latencies().add(pending.since.elapsed());
+        self.counters.latencies().add(time::now().saturating_duration_since(pending.since));
         self.finished.push(Finished { owner: pending.owner, answered, seen, shown, updated });
     }
 
@@ -332,6 +357,21 @@ impl Requests {
                 Some(at) => self.begin(at, wanted, deadline, native, now),
                 None => self.fail(wanted.owner, Failure::Busy),
             }
+        }
+    }
+
+    /// Replaces long outcomes that replicas remember for idle ids, by one more update each. Replicas keep the last outcome of
+    /// every id for repetitions, and that of `DEL` is the deleted value: it would take its room until the id is used again.
+    pub(super) fn release_values(&mut self, native: &Native, now: Instant) {
+        let may_release = |slot: &Slot| slot.holds_value && !slot.numbers.are_used_up();
+        let (held, free) =
+            self.free.drain().partition::<Vec<_>, _>(|Reverse(at)| may_release(&self.slots[*at]));
+        self.free = free.into();
+        for Reverse(at) in held {
+            let (operation, terms) =
+                (Operation::Delete { key: Key::from(NO_KEY) }, Terms::default());
+            let wanted = Wanted { owner: Owner::NONE, operation, seen: Token::default(), terms };
+            self.begin(at, wanted, now + self.deadline, native, now);
         }
     }
 

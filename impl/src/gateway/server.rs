@@ -1,34 +1,26 @@
-//! The gateway's thread: it waits for sockets, answers and deadlines.
+//! The gateway without its thread: connections, answers and deadlines. It waits for nothing, so a simulation runs it, too.
 
 mod turns;
 
-use std::collections::{HashMap, VecDeque};
-use std::io::{ErrorKind, Write};
-use std::net::SocketAddr;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::io::{self, Read, Write};
+use std::net::{IpAddr, SocketAddr};
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant, SystemTime};
 
-use mio::event::Event;
-use mio::net::{TcpListener, TcpStream, UdpSocket};
-use mio::{Events, Interest, Poll, Token, Waker};
-
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
-use super::native::Native;
+use super::native::{Datagrams, Native};
 use super::requests::Requests;
 use super::work::Work;
-use super::{Config, GatewayError, Sockets, is_near};
+use super::{Config, GatewayError, is_near};
 use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
-use crate::submission::Submitter;
+use crate::submission::{Announcer, Submitter};
+use crate::time;
 use crate::tls::Stream;
-
-const WAKE: Token = Token(0);
-const LISTENER: Token = Token(1);
-const NATIVE: Token = Token(2);
-/// The first token for connections.
-const FIRST_CONNECTION: usize = 3;
 
 /// The longest sleep, in case a wake-up failed.
 const LONGEST_SLEEP: Duration = Duration::from_secs(1);
@@ -44,19 +36,44 @@ const DENIED: &[u8] =
     b"-DENIED no users are set up, so that only clients on the machine of the node are served. \
     Name a file of users under [clients] of the cluster file: see running.md\r\n";
 
-pub(super) struct Server {
-    poll: Poll,
-    waker: Arc<Waker>,
+/// What a server shares with the loop that runs it.
+pub struct Surroundings {
+    /// The socket of the native protocol.
+    pub native: Option<Box<dyn Datagrams>>,
+    /// The port of the Redis protocol.
+    pub port: u16,
+    /// Asks for a [round](Server::round), from the driver's thread.
+    pub wake: Announcer,
+    /// The counters.
+    pub counters: Arc<Counters>,
+    /// Set once the driver has ended.
+    pub is_stopping: Arc<AtomicBool>,
+}
+
+/// News about the socket of a connection.
+#[derive(Clone, Copy, Debug)]
+pub struct Ready {
+    /// It may have data to read.
+    pub is_readable: bool,
+    /// The client has closed its side.
+    pub is_closed: bool,
+    /// It may accept data.
+    pub is_writable: bool,
+}
+
+/// A gateway whose connections are sockets of type `S`, which do not block.
+pub struct Server<S> {
     is_stopping: Arc<AtomicBool>,
     /// When a stopping gateway closes all connections.
     stops_at: Option<Instant>,
-    listener: Option<TcpListener>,
-    connections: HashMap<u64, Connection>,
+    connections: BTreeMap<u64, Connection<S>>,
     next_connection: u64,
     /// Connections that have work now.
     active: VecDeque<u64>,
     /// Connections that wait for followers.
     waiting: Vec<u64>,
+    /// Connections that wait for room for a long response.
+    crowded: BTreeSet<u64>,
     work: Work,
     /// Whether datagrams may be waiting although the system reports no new ones.
     has_datagrams: bool,
@@ -69,34 +86,17 @@ pub(super) struct Server {
     datagram: Box<[u8; MAX_DATAGRAM]>,
 }
 
-impl Server {
-    pub(super) fn new(
-        sockets: Sockets,
+impl<S: Read + Write> Server<S> {
+    /// A server without connections.
+    ///
+    /// # Errors
+    /// If the node was started too often.
+    pub fn new(
         config: Config,
         submitter: Submitter,
-        (counters, is_stopping): (Arc<Counters>, Arc<AtomicBool>),
+        Surroundings { native, port, wake, counters, is_stopping }: Surroundings,
     ) -> Result<Self, GatewayError> {
-        let io = |what| move |error| GatewayError::Io(what, error);
-        let poll = Poll::new().map_err(io("wait for its sockets"))?;
-        let waker = Waker::new(poll.registry(), WAKE).map_err(io("be woken"))?;
-        let waker = Arc::new(waker);
-        let mailbox = Mailbox::new(Arc::clone(&waker), &submitter);
-        let mut listener = None;
-        if let Some(socket) = sockets.resp {
-            socket.set_nonblocking(true).map_err(io("use its TCP socket"))?;
-            let mut socket = TcpListener::from_std(socket);
-            let registered = poll.registry().register(&mut socket, LISTENER, Interest::READABLE);
-            registered.map_err(io("wait for its TCP socket"))?;
-            listener = Some(socket);
-        }
-        let mut native = None;
-        if let Some(socket) = sockets.client {
-            socket.set_nonblocking(true).map_err(io("use its UDP socket"))?;
-            let mut socket = UdpSocket::from_std(socket);
-            let registered = poll.registry().register(&mut socket, NATIVE, Interest::READABLE);
-            registered.map_err(io("wait for its UDP socket"))?;
-            native = Some(socket);
-        }
+        let mailbox = Mailbox::new(wake, &submitter);
         let me = submitter.status().replica;
         let (deadline, coordination) = (config.deadline, config.service.coordination);
         let longest = config.longest_value;
@@ -105,22 +105,18 @@ impl Server {
         let native = Native::new(me, native, (coordination, &config), to, letters, counts);
         let (to, letters, counts) = shared();
         let requests = Requests::new(me, (deadline, coordination, longest), to, letters, counts);
-        let port = listener.as_ref().and_then(|socket| socket.local_addr().ok());
-        let port = port.map_or(0, |address| address.port());
         let work = Work::new(config, submitter, mailbox, counters, native, requests, port)?;
         Ok(Self {
-            poll,
-            waker,
             is_stopping,
             stops_at: None,
-            listener,
-            connections: HashMap::new(),
+            connections: BTreeMap::new(),
             next_connection: 1,
             active: VecDeque::new(),
             waiting: Vec::new(),
+            crowded: BTreeSet::new(),
             work,
             has_datagrams: false,
-            swept: Instant::now(),
+            swept: time::now(),
             unread: 0,
             users_changed: None,
             chunk: vec![0; 16 << 10].into(),
@@ -128,51 +124,40 @@ impl Server {
         })
     }
 
-    pub(super) fn waker(&self) -> Arc<Waker> {
-        Arc::clone(&self.waker)
-    }
-
-    /// Serves clients until the node stops.
-    pub(super) fn run(mut self) {
-        let mut events = Events::with_capacity(1024);
-        loop {
-            self.work.requests.wake_for(1);
-            let timeout = self.timeout(Instant::now());
-            match self.poll.poll(&mut events, Some(timeout)) {
-                Ok(()) => {}
-                Err(error) if error.kind() == ErrorKind::Interrupted => continue,
-                // Waiting for sockets has failed, so nothing can be served.
-                Err(_) => return,
-            }
-            let now = Instant::now();
-            self.work.look_at_status();
-            self.work.counters.set_open(self.connections.len());
-            for event in &events {
-                self.on_event(event, now);
-            }
-            self.on_letters(now);
-            if self.has_datagrams {
-                self.on_datagrams(now);
-            }
-            self.work.on_time(now);
-            self.work.native.flush(now);
-            self.deliver(now);
-            for _ in 0..self.active.len() {
-                let Some(id) = self.active.pop_front() else { break };
-                self.give_turn(id, now);
-                self.work.requests.wake_for(AT_ONCE);
-            }
-            self.look_at_followers(now);
-            if now >= self.swept + LONGEST_SLEEP {
-                self.sweep(now);
-            }
-            if self.stop_if_asked(now) {
-                return;
-            }
+    /// Does all that can be done now, up to a turn for each connection. Breaks once the gateway has stopped.
+    pub fn round(&mut self, now: Instant) -> ControlFlow<()> {
+        self.work.look_at_status();
+        self.work.counters.set_open(self.connections.len());
+        self.on_letters(now);
+        if self.has_datagrams {
+            self.on_datagrams(now);
         }
+        self.work.on_time(now);
+        self.work.native.flush(now);
+        self.deliver(now);
+        for _ in 0..self.active.len() {
+            let Some(id) = self.active.pop_front() else { break };
+            self.give_turn(id, now);
+            self.work.requests.wake_for(AT_ONCE);
+        }
+        self.look_at_followers(now);
+        if now >= self.swept + LONGEST_SLEEP {
+            self.sweep(now);
+        }
+        self.look_at_room();
+        let has_stopped = self.stop_if_asked(now);
+        self.work.requests.wake_for(1);
+        if has_stopped { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 
-    fn timeout(&self, now: Instant) -> Duration {
+    /// Whether it is stopping, and takes no more connections.
+    pub(super) const fn is_draining(&self) -> bool {
+        self.stops_at.is_some()
+    }
+
+    /// The time until the next round, unless something happens before.
+    #[must_use]
+    pub fn timeout(&self, now: Instant) -> Duration {
         if !self.active.is_empty() || self.has_datagrams {
             return Duration::ZERO;
         }
@@ -184,20 +169,18 @@ impl Server {
         self.stops_at.map_or(timeout, |at| timeout.min(until(at)))
     }
 
-    fn on_event(&mut self, event: &Event, now: Instant) {
-        match event.token() {
-            WAKE => {}
-            LISTENER => self.accept(now),
-            NATIVE => self.has_datagrams = true,
-            Token(token) => {
-                let id = (token - FIRST_CONNECTION) as u64;
-                if let Some(connection) = self.connections.get_mut(&id) {
-                    connection.is_readable |= event.is_readable() || event.is_read_closed();
-                    connection.is_closed |= event.is_read_closed();
-                    connection.is_writable |= event.is_writable() || event.is_write_closed();
-                    self.activate(id);
-                }
-            }
+    /// Notes that datagrams have arrived at the socket of the native protocol.
+    pub const fn expect_datagrams(&mut self) {
+        self.has_datagrams = true;
+    }
+
+    /// Notes what the socket of a connection is ready for.
+    pub fn on_ready(&mut self, id: u64, ready: Ready) {
+        if let Some(connection) = self.connections.get_mut(&id) {
+            connection.is_readable |= ready.is_readable;
+            connection.is_closed |= ready.is_closed;
+            connection.is_writable |= ready.is_writable;
+            self.activate(id);
         }
     }
 
@@ -209,34 +192,25 @@ impl Server {
         }
     }
 
-    /// Accepts all waiting connections. After an error, the next sweep tries again.
-    fn accept(&mut self, now: Instant) {
-        while let Some(listener) = &self.listener {
-            match listener.accept() {
-                Ok((stream, peer)) => self.open(stream, peer, now),
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(_) => return,
-            }
-        }
-    }
-
-    fn open(&mut self, mut stream: TcpStream, peer: SocketAddr, now: Instant) {
+    /// Takes or refuses a connection from `peer` to the address `asked`. `register` gets its id before it is used.
+    pub fn open(
+        &mut self,
+        mut stream: S,
+        (peer, asked): (SocketAddr, Option<IpAddr>),
+        now: Instant,
+        register: impl FnOnce(u64, &mut S) -> io::Result<()>,
+    ) {
         if self.connections.len() >= self.work.config.connections {
             self.refuse(stream, b"-ERR max number of clients reached\r\n");
             return;
         }
-        let asked = stream.local_addr().ok().map(|asked| asked.ip());
         if self.work.config.is_guarded && !is_near(peer.ip(), asked) {
             self.refuse(stream, DENIED);
             return;
         }
         let id = self.next_connection;
         self.next_connection += 1;
-        let both = Interest::READABLE | Interest::WRITABLE;
-        let token = Token(FIRST_CONNECTION + id as usize);
-        // Responses are written as a whole, so Nagle's algorithm would only delay them.
-        let is_ready = stream.set_nodelay(true).is_ok();
-        if !is_ready || self.poll.registry().register(&mut stream, token, both).is_err() {
+        if register(id, &mut stream).is_err() {
             return;
         }
         let certificates = self.work.config.certificates.as_deref();
@@ -248,7 +222,7 @@ impl Server {
     }
 
     /// Refuses a connection, with an answer unless its client expects TLS.
-    fn refuse(&self, mut stream: TcpStream, answer: &[u8]) {
+    fn refuse(&self, mut stream: S, answer: &[u8]) {
         self.work.counters.count(Counter::ConnectionsRefused);
         if self.work.config.certificates.is_none() {
             // Best effort: the connection is refused anyway.

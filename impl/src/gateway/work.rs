@@ -1,7 +1,8 @@
 //! Execution of commands for all connections.
 
+use std::io::{Read, Write};
 use std::sync::Arc;
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::Instant;
 
 use holdfast_models::vocabulary::{ClientId, Operation, Refusal, Reply, Terms, Token};
 
@@ -20,6 +21,7 @@ use crate::native::Failure;
 use crate::redis::commands::{Cursors, Ending, Expiry, Facts, Look, Wait, failed};
 use crate::redis::resp::Response;
 use crate::submission::{Status, Submitter};
+use crate::time;
 
 pub(super) struct Work {
     pub(super) config: Config,
@@ -48,12 +50,12 @@ impl Work {
         port: u16,
     ) -> Result<Self, GatewayError> {
         let status = submitter.status();
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let now = time::of_day();
         let ids = ClientIds::new(status.replica, status.boot)?.started_at(now.as_secs());
         let settings = settings(&config);
         // Below 2^53, since some clients store cursors as floating-point numbers.
         let first = u64::from(status.replica.0) << 48 | (status.boot & 0xFFFF) << 32;
-        let started = Instant::now();
+        let started = time::now();
         let letters = Arc::clone(&mailbox);
         submitter.forward_by(Box::new(move |client, reply| {
             letters.put(Letter::Stray(client, reply));
@@ -120,7 +122,7 @@ impl Work {
     }
 
     /// Moves the finished responses of a connection into its output. Returns whether there were any.
-    pub(super) fn respond(&self, connection: &mut Connection) -> bool {
+    pub(super) fn respond(&self, connection: &mut Connection<impl Read + Write>) -> bool {
         let responses = connection.respond();
         self.counters.add(Counter::Commands, responses);
         responses > 0
@@ -129,11 +131,19 @@ impl Work {
     /// Starts all commands of a connection that may start. Returns whether there were any.
     pub(super) fn begin(
         &mut self,
-        connection: &mut Connection,
+        connection: &mut Connection<impl Read + Write>,
         connections: usize,
         now: Instant,
     ) -> bool {
         let mut begun = false;
+        if let Some((place, length)) = connection.pipeline.postponed()
+            && connection.takes(length)
+        {
+            begun = true;
+            if let Some(operations) = connection.pipeline.resume(place) {
+                self.ask(connection, place, operations, now);
+            }
+        }
         while let Some(start) = connection.pipeline.start(now) {
             begun = true;
             match start {
@@ -167,7 +177,7 @@ impl Work {
 
     fn ask(
         &mut self,
-        connection: &mut Connection,
+        connection: &mut Connection<impl Read + Write>,
         place: Place,
         operations: Vec<Operation>,
         now: Instant,
@@ -186,7 +196,7 @@ impl Work {
     /// Handles a finished operation of a connection.
     pub(super) fn on_finished(
         &mut self,
-        connection: &mut Connection,
+        connection: &mut Connection<impl Read + Write>,
         finished: Finished,
         now: Instant,
     ) {
@@ -212,7 +222,7 @@ impl Work {
     /// Handles the local store for a command that reads it.
     pub(super) fn on_store(
         &mut self,
-        connection: &mut Connection,
+        connection: &mut Connection<impl Read + Write>,
         place: Place,
         look: &Look,
         store: Option<&Contents>,
@@ -226,7 +236,11 @@ impl Work {
 
     /// Answers a connection that waits for followers, if they have caught up or the deadline has passed. Returns
     /// whether it did.
-    pub(super) fn wait_is_over(&self, connection: &mut Connection, now: Instant) -> bool {
+    pub(super) fn wait_is_over(
+        &self,
+        connection: &mut Connection<impl Read + Write>,
+        now: Instant,
+    ) -> bool {
         let Some((place, wait, until)) = connection.pipeline.waiting() else { return false };
         let guaranteed = self.config.service.guaranteed_followers;
         let held = Wait::held(&self.status, guaranteed, connection.session.updated);

@@ -11,6 +11,7 @@ mod cursor;
 mod datagram;
 mod document;
 mod failure;
+mod membership;
 mod numbers;
 mod parcels;
 mod sealing;
@@ -22,6 +23,8 @@ pub use context::{context_token, known_by};
 pub use datagram::{Body, MAX_DATAGRAM, MAX_OUTCOME, fits, fits_answer, fits_within};
 pub use document::{Document, Typed};
 pub use failure::{ClientError, Failure};
+#[doc(hidden)]
+pub use membership::{Operator, Procedure};
 pub use numbers::Numbers;
 pub(crate) use parcels::{Parcels, Sending, Whom};
 pub use sealing::{ClientKey, DatagramError};

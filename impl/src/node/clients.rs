@@ -10,7 +10,7 @@ use super::StartError;
 use crate::config::{ANYBODY, Chosen, Clients, Cluster, ConfigError, Keys, Member, Secret, Users};
 use crate::disk::Label;
 use crate::gateway::{Config, Gateway, Seals, Sockets};
-use crate::hosted::Service;
+use crate::hosted::Hosted;
 use crate::native::ClientKey;
 use crate::redis::commands::Expiry;
 use crate::room::make_room;
@@ -75,11 +75,26 @@ impl Welcome {
     }
 }
 
-pub(super) fn serve_clients(
+/// The settings of a gateway that serves every client.
+pub fn gateway_config<P: Hosted>(
+    protocol: &P,
     cluster: &Cluster<impl Chosen>,
     keys: &Keys,
+    me: ReplicaId,
+) -> Config {
+    let expiry = match (P::EXPIRES, cluster.timers.tick == Duration::from_millis(1)) {
+        (true, true) => Expiry::Possible,
+        (true, false) => Expiry::OtherTicks,
+        (false, _) => Expiry::NoLog,
+    };
+    let usual = Config::new(seals(cluster, keys, me), protocol.service());
+    Config { transacts: P::TRANSACTS, expiry, longest_value: cluster.longest_value(), ..usual }
+}
+
+pub(super) fn serve_clients(
+    cluster: &Cluster<impl Chosen>,
     member: &Member,
-    ((service, transacts, expires), welcome): ((Service, bool, bool), Welcome),
+    (mut config, welcome): (Config, Welcome),
     submitter: Submitter,
 ) -> Result<Option<Gateway>, StartError> {
     if member.resp.is_none() && member.client.is_none() {
@@ -92,21 +107,13 @@ pub(super) fn serve_clients(
     client.iter().flatten().for_each(make_room);
     let sockets = Sockets { resp: resp.transpose()?, client: client.transpose()? };
     let Welcome { users, secret, certificates, are_certified, is_guarded, .. } = welcome;
-    let seals = seals(cluster, keys, secret.as_ref(), submitter.status().replica);
-    let mut config = Config::new(seals, service);
+    config.seals.clients = client_key(cluster, secret.as_ref());
     config.is_guarded = is_guarded;
     // Otherwise a client could avoid its password or certificate by using the native protocol.
     config.takes_native_clients = users.is_none() && !are_certified || secret.is_some();
     config.certificates = certificates;
     config.users_file.clone_from(&cluster.clients.users);
     config.users = users;
-    config.transacts = transacts;
-    config.expiry = match (expires, cluster.timers.tick == Duration::from_millis(1)) {
-        (true, true) => Expiry::Possible,
-        (true, false) => Expiry::OtherTicks,
-        (false, _) => Expiry::NoLog,
-    };
-    config.longest_value = cluster.longest_value();
     if let Some(room) = room_for_connections()
         && room < config.connections
     {
@@ -118,7 +125,7 @@ pub(super) fn serve_clients(
 
 /// The keys of the gateway. Without a secret, the cluster's name is enough for native clients, but never for
 /// replicas.
-fn seals<F>(cluster: &Cluster<F>, keys: &Keys, secret: Option<&Secret>, me: ReplicaId) -> Seals {
+fn seals<F>(cluster: &Cluster<F>, keys: &Keys, me: ReplicaId) -> Seals {
     // Otherwise the network between nodes would show what TLS hides.
     let encrypts = cluster.tls.is_some();
     let others = (0..cluster.members.len() as u8).map(ReplicaId).filter(|other| *other != me);
@@ -127,11 +134,12 @@ fn seals<F>(cluster: &Cluster<F>, keys: &Keys, secret: Option<&Secret>, me: Repl
         let key = ClientKey::between(&cluster.name, &secret.0, me, other);
         Some((other, key.encrypting(encrypts)))
     };
-    Seals {
-        clients: ClientKey::derive(&cluster.name, secret.map(|secret| &secret.0[..]))
-            .encrypting(encrypts),
-        replicas: others.filter_map(key).collect(),
-    }
+    Seals { clients: client_key(cluster, None), replicas: others.filter_map(key).collect() }
+}
+
+fn client_key<F>(cluster: &Cluster<F>, secret: Option<&Secret>) -> ClientKey {
+    ClientKey::derive(&cluster.name, secret.map(|secret| &secret.0[..]))
+        .encrypting(cluster.tls.is_some())
 }
 
 /// The number of connections that leaves the node enough open files, if the limit is known: a node that cannot open

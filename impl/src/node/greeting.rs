@@ -7,14 +7,11 @@
 //!
 //! A replica whose disk was restored asks in the same way which of its starts they know: they drop messages of earlier ones.
 
-use std::net::UdpSocket;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::StartError;
-use crate::config::{LONGEST_DATAGRAM, Member};
-use crate::driver::Clock;
 use crate::moment::Moment;
 use crate::wire::{Header, VERSION, Wire};
 
@@ -31,87 +28,74 @@ const HASTE: usize = 4;
 /// The wait after each.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(50);
 
-/// Greets the other replicas as a new one. `wire` is for this alone.
-///
-/// # Errors
-/// If one has another configuration or has heard of this replica, or the address cannot be bound.
-pub(super) fn greet(
-    mut wire: Wire,
-    (me, member): (ReplicaId, &Member),
-    members: &[Member],
-) -> Result<(), StartError> {
-    exchange(&mut wire, member, members, 1, &Wire::is_outlived)?;
-    if wire.is_outlived() { Err(StartError::NotNew { me }) } else { Ok(()) }
+/// What a starting replica asks the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Question {
+    /// Whether they have its configuration, and have not heard of it.
+    IsNew,
+    /// How many records its disk has synced. Only those that it has `met` can know.
+    Synced { met: ReplicaSet },
+    /// The latest of its starts.
+    LatestStart,
 }
 
-/// The latest start of this replica that a running one knows; 0 if none does. `wire` is for this alone.
-pub(super) fn latest_known_start(mut wire: Wire, member: &Member, members: &[Member]) -> u64 {
-    // Ignored: the start reports an address that cannot be bound, and the node another configuration.
-    let _ = exchange(&mut wire, member, members, 1, &|_| false);
-    wire.latest_known_start().unwrap_or_default()
+/// Greetings until all replicas have answered, the answers are enough, or enough time has passed.
+pub(super) struct Greeting {
+    pub(super) question: Question,
+    /// It has the answers.
+    pub(super) wire: Wire,
+    others: usize,
+    sent: usize,
+    heard: ReplicaSet,
+    /// When the next greeting is due.
+    pub(super) due: Moment,
 }
 
-/// The most records that a running replica has heard this one's disk has synced. Only those that it has `met` can know.
-pub(super) fn heard_synced(
-    wire: &mut Wire,
-    member: &Member,
-    members: &[Member],
-    met: ReplicaSet,
-) -> u64 {
-    // Ignored, as above.
-    let _ = exchange(wire, member, members, HASTE, &|wire| met.is_subset(wire.answered()));
-    wire.heard_synced()
-}
-
-/// Greets the other replicas until all have answered, the answers are `enough`, or enough time has passed.
-fn exchange(
-    wire: &mut Wire,
-    member: &Member,
-    members: &[Member],
-    haste: usize,
-    enough: &dyn Fn(&Wire) -> bool,
-) -> Result<(), StartError> {
-    let own = member.own(member.peers);
-    let bound = |error| StartError::Bind { what: "peers", address: own, error };
-    let socket = UdpSocket::bind(own).map_err(bound)?;
-    let now = Clock::new().now();
-    let mut datagram = vec![0; LONGEST_DATAGRAM];
-    let (mut heard, mut answered) = (ReplicaSet::EMPTY, ReplicaSet::EMPTY);
-    for greeting in 0..GREETINGS_TO_BUSY / haste {
-        let is_last = greeting >= GREETINGS / haste && heard == answered;
-        if is_last || enough(wire) || answered.len() + 1 == members.len() {
-            break;
-        }
-        wire.greet();
-        wire.flush(now, |to, datagram| {
-            let to = members.get(usize::from(to.0));
-            // Ignored: it may be lost.
-            let _ = to.map(|to| socket.send_to(datagram, to.peers));
-        });
-        let until = Instant::now() + ANSWERED_WITHIN;
-        while let Some(left) = until.checked_duration_since(Instant::now())
-            && !left.is_zero()
-            && answered.len() + 1 < members.len()
-        {
-            socket.set_read_timeout(Some(left)).map_err(bound)?;
-            let Ok(length) = socket.recv(&mut datagram) else { break };
-            heard = heard.union(listen(wire, &mut datagram[..length], now)?);
-            // Others send messages before they answer: those say nothing of an earlier start.
-            answered = wire.answered();
-            if enough(wire) {
-                return Ok(());
-            }
-        }
+impl Greeting {
+    pub(super) const fn new(question: Question, wire: Wire, replicas: usize) -> Self {
+        let (sent, heard, due) = (0, ReplicaSet::EMPTY, Moment(0));
+        Self { question, wire, others: replicas - 1, sent, heard, due }
     }
-    Ok(())
-}
 
-/// The sender of a datagram, if it agrees.
-fn listen(wire: &mut Wire, datagram: &mut [u8], now: Moment) -> Result<ReplicaSet, StartError> {
-    if let Some(with) = wire.disagreeing(datagram) {
-        return Err(StartError::Disagreement { with });
+    /// Handles a datagram, of any origin.
+    ///
+    /// # Errors
+    /// If a new replica hears one with another configuration. Others report that once they run.
+    pub(super) fn datagram(&mut self, datagram: &mut [u8], now: Moment) -> Result<(), StartError> {
+        if let Some(with) = self.wire.disagreeing(datagram) {
+            (self.sent, self.due) = (GREETINGS_TO_BUSY, now);
+            let is_new = self.question == Question::IsNew;
+            return if is_new { Err(StartError::Disagreement { with }) } else { Ok(()) };
+        }
+        let from = Header::read(datagram, VERSION).map(|header| header.from);
+        if let (Ok(from), Ok(())) = (from, self.wire.open(datagram, now, &mut Vec::new())) {
+            self.heard = self.heard.with(from);
+        }
+        Ok(())
     }
-    let from = Header::read(datagram, VERSION).map(|header| header.from);
-    let is_authentic = wire.open(datagram, now, &mut Vec::new()).is_ok();
-    Ok(from.ok().filter(|_| is_authentic).into_iter().collect())
+
+    /// Greets the others again if that is due. Returns whether the exchange goes on.
+    pub(super) fn go_on(&mut self, now: Moment, transmit: impl FnMut(ReplicaId, &[u8])) -> bool {
+        // Others send messages before they answer: those say nothing of an earlier start.
+        let answered = self.wire.answered();
+        let (is_enough, haste) = match self.question {
+            Question::IsNew => (self.wire.is_outlived(), 1),
+            Question::Synced { met } => (met.is_subset(answered), HASTE),
+            Question::LatestStart => (false, 1),
+        };
+        if is_enough || answered.len() == self.others {
+            return false;
+        }
+        if now < self.due {
+            return true;
+        }
+        let most = if self.heard == answered { GREETINGS } else { GREETINGS_TO_BUSY };
+        if self.sent >= most / haste {
+            return false;
+        }
+        self.wire.greet();
+        self.wire.flush(now, transmit);
+        (self.sent, self.due) = (self.sent + 1, now + ANSWERED_WITHIN);
+        true
+    }
 }

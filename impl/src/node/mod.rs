@@ -6,20 +6,28 @@ mod greeting;
 mod members;
 mod names;
 mod rejoin;
+#[doc(hidden)]
+pub mod restoring;
+mod starting;
 
-use std::net::TcpListener;
+use std::net::{TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::Receiver;
+use std::time::Duration;
 
 use holdfast_models::vocabulary::ReplicaId;
 
+#[doc(hidden)]
+pub use clients::gateway_config;
 pub use error::StartError;
-pub(crate) use rejoin::{RESTORED, blank_in_doubt, starts_before};
+pub(crate) use rejoin::RESTORED;
+#[doc(hidden)]
+pub use starting::{Origin, Started, Starting};
 
 use crate::admin::{Board, serve_encrypted};
-use crate::config::{Chosen, Cluster, Keys, Member, Secret, with_protocol};
+use crate::config::{Chosen, Cluster, Keys, LONGEST_DATAGRAM, Member, Secret, with_protocol};
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Store, Writing, is_unused, label, label_members,
 };
@@ -30,7 +38,7 @@ use crate::private;
 use crate::submission::{Status, Submitted, Submitter};
 use crate::tls::{self, Certificates};
 use crate::trace::Tracer;
-use crate::wire::{Boot, GREETED_AT, Identity, Wire};
+use crate::wire::{Boot, VERSION};
 
 /// The settings of a node besides its cluster file.
 #[derive(Clone, Debug)]
@@ -141,15 +149,15 @@ impl Node {
         let is_witness = cluster.family.is_witness(me);
         label_members(directory, members::first_of(cluster), is_witness).map_err(disk(options))?;
         let identity = DiskIdentity { cluster: cluster.id(), replica: me.0 };
-        let mut store =
-            Store::open(directory.clone(), identity, cluster.limits.log, Writing::Aside)
-                .map_err(disk(options))?
-                .limited(cluster.limits.store);
+        let store = Store::open(directory.clone(), identity, cluster.limits.log, Writing::Aside)
+            .map_err(disk(options))?
+            .limited(cluster.limits.store);
         // A longer loss is reported below.
         if store.cut() > 0 && store.evidence().is_none() {
             tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
         }
-        let (wire, boot) = Self::announce(&protocol, cluster, options, (member, keys), &mut store)?;
+        let Started { store, wire, boot } =
+            Self::announce(&protocol, cluster, options, (member, keys), store)?;
         let addresses = cluster.members.iter().map(|member| member.peers).collect();
         let bound = |what, address| move |error| StartError::Bind { what, address, error };
         let own = member.own(member.peers);
@@ -168,7 +176,7 @@ impl Node {
             Some(folder) => Some(tracer(folder, cluster, options, boot)?),
             None => None,
         };
-        let service = (protocol.service(), P::TRANSACTS, P::EXPIRES);
+        let config = gateway_config(&protocol, cluster, keys, me);
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };
         let mut driver = Driver::start(protocol, settings, store, wire, tracer, Clock::new().now());
@@ -180,7 +188,7 @@ impl Node {
         let drive = drive(driver, sockets, submitted);
         let welcome = welcome.to(member, label);
         let gateway =
-            clients::serve_clients(cluster, keys, member, (service, welcome), submitter.clone())?;
+            clients::serve_clients(cluster, member, (config, welcome), submitter.clone())?;
         if let Some(gateway) = &gateway {
             board.watch(gateway.counters());
         }
@@ -193,34 +201,33 @@ impl Node {
         cluster: &Cluster<impl Chosen>,
         options: &Options,
         (member, keys): (&Member, &Keys),
-        store: &mut Store<Directory, P::Durable>,
-    ) -> Result<(Wire, Boot), StartError> {
-        let (me, salt, met) = (options.me, random_word()?, members::met(options));
-        let wire_of = |count| {
-            let mut wire = wire(cluster, keys, me, Boot { count, salt });
-            wire.remember(met);
-            wire
+        store: Store<Directory, P::Durable>,
+    ) -> Result<Started<P, Directory>, StartError> {
+        let (me, is_new, restored) = (options.me, options.is_new, options.data.join(RESTORED));
+        let (met, salt) = (members::met(options), random_word()?);
+        let origin =
+            Origin { me, is_new, is_restored: restored.exists(), met, salt, version: VERSION };
+        let mut starting = Starting::new(cluster, keys, origin, store);
+        let own = member.own(member.peers);
+        let bound = |error| StartError::Bind { what: "peers", address: own, error };
+        let socket = UdpSocket::bind(own).map_err(bound)?;
+        let transmit = |to: ReplicaId, datagram: &[u8]| {
+            // Ignored: it may be lost.
+            let _ = cluster.member(to).map(|to| socket.send_to(datagram, to.peers));
         };
-        let (counted, restored) = (store.boot(), options.data.join(RESTORED));
-        // It goes on after its greetings: a new one would use their nonces again.
-        let mut wire = wire_of(counted);
-        let is_restored = restored.exists();
-        if options.is_new {
-            greeting::greet(wire_of(GREETED_AT), (me, member), &cluster.members)?;
-        } else if store.evidence().is_none() && !is_restored {
-            store.was_heard_at(greeting::heard_synced(&mut wire, member, &cluster.members, met));
+        let (clock, mut datagram) = (Clock::new(), vec![0; LONGEST_DATAGRAM]);
+        while let Some(due) = starting.go_on(clock.now(), transmit)? {
+            // A timeout of zero would mean to wait for ever.
+            let left = (due - clock.now()).max(Duration::from_micros(100));
+            socket.set_read_timeout(Some(left)).map_err(bound)?;
+            if let Ok(length) = socket.recv(&mut datagram) {
+                starting.datagram(&mut datagram[..length], clock.now())?;
+            }
         }
-        let known = if store.evidence().is_some() || is_restored {
-            greeting::latest_known_start(wire_of(GREETED_AT), member, &cluster.members)
-        } else {
-            wire.latest_known_start().unwrap_or_default()
-        };
-        store.count_from(known + 1).map_err(disk(options))?;
+        let started = starting.finish(protocol, random_word()?).map_err(disk(options))?;
         // Ignored: it is not there, or the next start asks again.
         let _ = std::fs::remove_file(restored);
-        rejoin::rejoin(protocol, me, store, random_word()?).map_err(disk(options))?;
-        let count = store.boot();
-        Ok((if count == counted { wire } else { wire_of(count) }, Boot { count, salt }))
+        Ok(started)
     }
 
     /// The queue for requests.
@@ -278,17 +285,6 @@ fn drive<P: Hosted>(
     submitted: Receiver<Submitted>,
 ) -> Drive {
     Box::new(move |submitter, board, stop| run(driver, sockets, submitter, &submitted, board, stop))
-}
-
-fn wire(cluster: &Cluster<impl Chosen>, keys: &Keys, me: ReplicaId, boot: Boot) -> Wire {
-    let identity = Identity {
-        me,
-        replicas: cluster.members.len() as u8,
-        cluster: cluster.id(),
-        configuration: cluster.configuration(),
-        boot,
-    };
-    Wire::new(identity, keys, cluster.limits.datagram, cluster.limits.message)
 }
 
 fn submitter<F>(

@@ -1,12 +1,13 @@
 //! Restart on a disk that may have lost writes.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use holdfast_models::protocol::Effects;
 use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use crate::disk::{Disk, DiskError, Store};
 use crate::hosted::Hosted;
+use crate::time;
 
 /// An empty file in a folder that `node restore` has made, until its first start.
 pub(crate) const RESTORED: &str = "restored";
@@ -51,7 +52,7 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
 
 /// The durable state with which a replica returns that has lost its disk, if the protocol can doubt one. It is the oldest
 /// copy of that disk, which the models put back like any other.
-pub(crate) fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
+pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
     doubting.filter(|doubting| !protocol.is_needed(me, doubting))
 }
@@ -65,14 +66,14 @@ fn first<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
 
 /// More starts than a disk that is gone can have counted: one for each hour since 1970. Other replicas accept messages
 /// of the highest start only, and the numbers of requests begin with it.
-pub(crate) fn starts_before() -> u64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or(Duration::ZERO);
+pub(super) fn starts_before() -> u64 {
+    let since = time::of_day();
     since.as_secs() / 3_600
 }
 
 /// A nonce for this restart.
 fn nonce(random: u64) -> u64 {
-    nonce_at(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default(), random)
+    nonce_at(time::of_day(), random)
 }
 
 /// It is greater than earlier ones, also of the same second: the others ignore what a replica said before its latest

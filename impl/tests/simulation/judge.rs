@@ -1,14 +1,16 @@
 //! The judge of a simulated run.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use holdfast_models::consistency::{Guarantee, History};
-use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
+use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaSet, Value};
 use holdfast_node::config::Timers;
 use holdfast_node::trace::join;
 
+use crate::simulation::phases;
 use crate::simulation::plan::{Plan, TROUBLE};
-use crate::simulation::site::{CONFIGURATION, Site};
+use crate::simulation::site::{CONFIGURATION, Site, differing};
 use crate::simulation::subject::Subject;
 use crate::simulation::world::World;
 
@@ -30,7 +32,7 @@ const CONVERGENCE: Duration = Duration::from_secs(15);
 pub(crate) fn history<P: Subject>(plan: &Plan<P>) -> History {
     let mut world = World::new(plan);
     world.run(TROUBLE + RECOVERY);
-    world.history
+    world.history.clone()
 }
 
 /// Judges only whether the history satisfies the guarantees in `promised`.
@@ -51,11 +53,20 @@ fn broken<P: Subject>(plan: &Plan<P>, history: &History, promised: &[Guarantee])
 /// Judges a whole run: replicas with intact disks start, clients finish after the last fault, replicas converge, the
 /// history satisfies the guarantees in `promised`, and the traces are one run of the cluster.
 pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
+    let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, promised)));
+    verdict.unwrap_or_else(|_| Verdict::Broken("panic: see above".to_owned()))
+}
+
+fn run_unguarded<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
     let fails = |reason: String| Verdict::Broken(reason);
     let mut world = World::new(plan);
+    if plan.clients.is_empty() {
+        phases::run(&mut world);
+        return world.violation.take().map_or(Verdict::Kept, fails);
+    }
     let all_answered = world.run(TROUBLE + RECOVERY);
-    if let Some(refused) = &world.refused {
-        return fails(refused.clone());
+    if let Some(reason) = world.violation.take() {
+        return fails(reason);
     }
     if let Some(reason) = broken(plan, &world.history, promised) {
         return fails(reason);
@@ -69,7 +80,10 @@ pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict
             return fails("a client has had no answer, long after the last fault".to_owned());
         }
         world.settle(TROUBLE + CONVERGENCE);
-        if let Some(reason) = differing(&world.sites) {
+        if let Some(reason) = differing(&world.sites, ReplicaSet::first(plan.policy.replicas())) {
+            world.violate(reason);
+        }
+        if let Some(reason) = world.violation.take() {
             return fails(reason);
         }
         let replicas: Vec<_> = world.sites.iter().filter_map(Site::replica).collect();
@@ -102,15 +116,6 @@ fn refused_and_read(history: &History) -> Option<&Value> {
         }
         _ => None,
     })
-}
-
-fn differing<P: Subject>(sites: &[Site<P>]) -> Option<String> {
-    let pairs = sites.iter().flat_map(|one| sites.iter().map(move |other| (one, other)));
-    let (one, other) = pairs.into_iter().find(|(one, other)| !one.agrees(other))?;
-    let (first, other) = (one.me, other.me);
-    let told: Vec<_> = sites.iter().map(Site::<P>::told).collect();
-    let told = told.join("\n");
-    Some(format!("in the end {first} and {other} show different things:\n{told}"))
 }
 
 fn told(guarantee: Guarantee, history: &History) -> String {

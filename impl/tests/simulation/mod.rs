@@ -15,35 +15,38 @@
 
 mod certification;
 mod client;
+mod commands;
 mod convergent;
+mod draw;
+mod faults;
 mod home_region;
 mod judge;
 mod leaderless;
 mod locking;
+mod nodes;
+mod operator;
+mod phases;
 mod plan;
+mod reference;
+mod session;
 mod shrink;
 mod site;
+mod sockets;
 mod subject;
 mod terms;
 mod world;
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Mutex;
 
 use holdfast_models::consistency::Guarantee;
-use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::{
     AckRule, Election, Persistence, ReadRule, SingleLeader, Visibility,
 };
 use judge::Verdict;
 use plan::Plan;
 use shrink::shrunk;
-use subject::Subject;
-
-/// What `nodes` run with the `chosen` settings in their file.
-fn deployed<P: Deployed>(nodes: u8, chosen: &[(&str, &str)]) -> P {
-    Deployment::of().read(nodes, chosen).expect("nodes run that")
-}
+use subject::{Subject, deployed};
 
 /// Configurations whose histories are always linearizable.
 fn linearizable() -> [(&'static str, SingleLeader); 9] {
@@ -81,15 +84,16 @@ fn assert_kept(seeds: Range<u64>) {
 }
 
 /// Runs all seeds on all cores, and fails with the first violation.
-fn assert_each(seeds: Range<u64>, broken: impl Fn(u64) -> Option<String> + Sync) {
-    let next = AtomicU64::new(seeds.start);
+fn assert_each(
+    seeds: impl Iterator<Item = u64> + Send,
+    broken: impl Fn(u64) -> Option<String> + Sync,
+) {
+    let seeds = Mutex::new(Some(seeds));
+    let seeds = || seeds.lock().expect("no iterator panics");
     let run = || loop {
-        let seed = next.fetch_add(1, Ordering::Relaxed);
-        if seed >= seeds.end {
-            return None;
-        }
+        let seed = seeds().as_mut()?.next()?;
         if let Some(reason) = broken(seed) {
-            next.store(seeds.end, Ordering::Relaxed);
+            *seeds() = None;
             return Some(reason);
         }
     };

@@ -3,11 +3,14 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{Key, Operation, ReplicaId, Value};
-use holdfast_node::config::Limits;
+use holdfast_node::config::{Limits, Timers};
 use holdfast_node::disk::{CrashDamage, Injected};
+use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 
-use crate::simulation::subject::Subject;
+use super::faults::Fault;
+use super::session::Habits;
+use super::subject::Subject;
 
 /// A complete plan: the same plan gives the same run.
 #[derive(Clone)]
@@ -20,10 +23,19 @@ pub(crate) struct Plan<P> {
     pub(crate) duplicated: u64,
     /// The greatest delay of a datagram.
     pub(crate) slow: Duration,
+    /// Syncs in a thousand that take much longer than a round trip.
+    pub(crate) slow_syncs: u64,
+    /// For each replica, what its place adds to the delay of datagrams from it, and to it.
+    pub(crate) distances: Vec<(Duration, Duration)>,
+    pub(crate) timers: Timers,
     /// The limits of the replicas. Small ones make them compact by bytes, send snapshots in pieces, or fill their store.
     pub(crate) limits: Limits,
-    /// The operations of each client, in order.
+    /// The operations of each native client, in order.
     pub(crate) clients: Vec<Vec<Asked>>,
+    /// The Redis clients, in a plan without native ones.
+    pub(crate) sessions: Vec<Habits>,
+    /// What the operator does, with the earliest time of each.
+    pub(crate) procedures: Vec<(Duration, Procedure)>,
     /// Faults with their times.
     pub(crate) faults: Vec<(Duration, Fault)>,
 }
@@ -55,33 +67,11 @@ impl Asked {
     }
 }
 
-/// A fault.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Fault {
-    /// A crash of the process, or of the machine if unsynced data is damaged. The replica restarts after a while.
-    Crash { replica: ReplicaId, damage: CrashDamage, down: Duration },
-    /// The same at all replicas at once.
-    CrashAll { damage: CrashDamage, down: Duration },
-    /// An error of a disk operation, after a number of others. The process stops.
-    Disk {
-        replica: ReplicaId,
-        operation: u64,
-        fault: Injected,
-        damage: CrashDamage,
-        down: Duration,
-    },
-    /// A partition of the link from one replica to another, or in both directions.
-    Cut { from: ReplicaId, to: ReplicaId, both_ways: bool, lasts: Duration },
-    /// An isolated replica.
-    Isolate { replica: ReplicaId, lasts: Duration },
-    /// A replica that pauses, and continues without noticing.
-    Pause { replica: ReplicaId, lasts: Duration },
-}
-
 /// All faults happen within this time.
 pub(crate) const TROUBLE: Duration = Duration::from_secs(8);
 
 impl<P: Subject> Plan<P> {
+    /// A plan with few operations of native clients, so that their history can be judged by any guarantee.
     pub(crate) fn random(seed: u64, policy: P) -> Self {
         let mut random = Random::new(seed.wrapping_mul(0x2545_f491_4f6c_dd1d) ^ 1);
         let clients = (0..3).map(|client| {
@@ -100,32 +90,89 @@ impl<P: Subject> Plan<P> {
             duplicated: [0, 100][random.below(2) as usize],
             slow: Duration::from_millis([1, 5, 60][random.below(3) as usize]),
             limits: limits(&mut random),
+            distances: vec![Default::default(); usize::from(policy.replicas())],
+            slow_syncs: 30,
+            timers: Timers::default(),
             clients,
+            sessions: Vec::new(),
+            procedures: Vec::new(),
             faults,
         }
     }
 
-    /// A short description of the plan.
+    /// The longest round trip between two replicas, without random delays.
+    pub(crate) fn round_trip(&self) -> Duration {
+        let mut both_ways: Vec<_> = self.distances.iter().map(|(out, back)| *out + *back).collect();
+        both_ways.sort_unstable();
+        both_ways.iter().rev().take(2).sum()
+    }
+
+    /// The plan in words.
     pub(crate) fn told(&self) -> String {
-        let Self { lost, duplicated, slow, limits, .. } = self;
-        let mut text = format!(
-            "{:?}\n{limits:?}\nof a thousand datagrams {lost} are lost, {duplicated} sent twice, slowest {slow:?}\n",
-            self.policy
-        );
+        let Self {
+            lost,
+            duplicated,
+            slow,
+            slow_syncs,
+            limits: Limits { log, message, store, .. },
+            ..
+        } = self;
+        let mut lines = vec![
+            self.told_policy(),
+            format!("limits in bytes: log {log}, message {message}, store {store}"),
+            format!(
+                "of a thousand datagrams {lost} are lost, {duplicated} sent twice, slowest {slow:?}; {slow_syncs} syncs are slow"
+            ),
+        ];
+        let far =
+            self.distances.iter().enumerate().filter(|(_, both)| **both != Default::default());
+        lines.extend(far.map(|(id, (out, back))| {
+            format!("datagrams from replica {id} take {out:?} more, those to it {back:?}")
+        }));
         for (id, asked) in self.clients.iter().enumerate() {
             let asked: Vec<_> = asked.iter().map(Asked::told).collect();
-            text += &format!("client {id}: {}\n", asked.join("; "));
+            lines.push(format!("client {id}: {}", asked.join("; ")));
         }
-        for (at, fault) in &self.faults {
-            text += &format!("{at:?}: {fault:?}\n");
+        lines.extend(self.sessions.iter().map(ToString::to_string));
+        let mut events: Vec<_> =
+            self.faults.iter().map(|(at, fault)| (at, fault.to_string())).collect();
+        events.extend(self.procedures.iter().map(|(at, procedure)| (at, told(*procedure))));
+        events.sort_by_key(|(at, _)| **at);
+        lines.extend(events.into_iter().map(|(at, event)| format!("after {at:?}: {event}")));
+        lines.join("\n")
+    }
+
+    fn told_policy(&self) -> String {
+        let (replicas, members) = (self.policy.replicas(), self.policy.members().len());
+        if self.clients.is_empty() {
+            format!("{replicas} nodes, of which {members} begin as members")
+        } else {
+            format!("{:?}", self.policy)
         }
-        text
     }
 
     /// The size of the plan, for shrinking.
     pub(crate) fn size(&self) -> usize {
         self.faults.len() + self.clients.iter().map(Vec::len).sum::<usize>()
     }
+}
+
+/// A procedure as it is typed.
+pub(crate) fn told(procedure: Procedure) -> String {
+    match procedure {
+        Procedure::Join(new) => format!("kv join {}", new.0),
+        Procedure::Leave { member, .. } => format!("kv leave {}", member.0),
+        Procedure::Replace { lost, new } => format!("kv replace {} {}", lost.0, new.0),
+    }
+}
+
+pub(crate) fn any<T: Copy>(random: &mut Random, among: &[T]) -> T {
+    among[random.below(among.len() as u64) as usize]
+}
+
+/// A duration below so many milliseconds.
+pub(crate) fn millis(random: &mut Random, below: u64) -> Duration {
+    Duration::from_millis(random.below(below))
 }
 
 /// Random operations of a client.
@@ -157,7 +204,7 @@ fn limits(random: &mut Random) -> Limits {
     }
 }
 
-fn fault(replicas: u8, random: &mut Random) -> (Duration, Fault) {
+pub(crate) fn fault(replicas: u8, random: &mut Random) -> (Duration, Fault) {
     let at = Duration::from_millis(random.below(TROUBLE.as_millis() as u64));
     let mut any = || ReplicaId(random.below(u64::from(replicas)) as u8);
     let (replica, other) = (any(), any());

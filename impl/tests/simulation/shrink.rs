@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_models::consistency::Guarantee;
+use holdfast_node::config::Limits;
 
 use crate::simulation::judge::{Verdict, judged, run};
 use crate::simulation::plan::Plan;
@@ -16,16 +17,30 @@ pub(crate) fn shrunk<P: Subject>(
 ) -> (Plan<P>, String) {
     // If the history alone shows the violation, the faster judge is enough.
     let judge: fn(&Plan<P>, &[Guarantee]) -> Verdict =
-        if matches!(judged(&plan, promised), Verdict::Broken(_)) { judged } else { run };
+        if !plan.clients.is_empty() && matches!(judged(&plan, promised), Verdict::Broken(_)) {
+            judged
+        } else {
+            run
+        };
     let (mut plan, mut reason) = (plan, reason);
+    let kind = |reason: &str| reason.split_once(':').map(|(kind, _)| kind.to_owned());
+    // A round goes on where the last one has found something: earlier candidates seldom begin to fail.
+    let (mut from, mut has_shrunk) = (0, false);
     loop {
         let smaller =
-            candidates(&plan).into_iter().find_map(|candidate| match judge(&candidate, promised) {
-                Verdict::Broken(reason) => Some((candidate, reason)),
-                Verdict::Kept => None,
+            candidates(&plan).into_iter().enumerate().skip(from).find_map(|(at, candidate)| {
+                match judge(&candidate, promised) {
+                    Verdict::Broken(found) if kind(&found) == kind(&reason) => {
+                        Some((at, candidate, found))
+                    }
+                    Verdict::Broken(_) | Verdict::Kept => None,
+                }
             });
-        let Some(found) = smaller else { return (plan, reason) };
-        (plan, reason) = found;
+        match smaller {
+            Some(found) => ((from, plan, reason), has_shrunk) = (found, true),
+            None if has_shrunk => (from, has_shrunk) = (0, false),
+            None => return (plan, reason),
+        }
     }
 }
 
@@ -54,6 +69,33 @@ fn candidates<P: Subject>(plan: &Plan<P>) -> Vec<Plan<P>> {
         with(&|plan| {
             plan.faults.remove(fault);
         });
+    }
+    if plan.slow_syncs > 0 {
+        with(&|plan| plan.slow_syncs = 0);
+    }
+    if !plan.procedures.is_empty() {
+        with(&|plan| plan.procedures.truncate(plan.procedures.len() - 1));
+    }
+    if plan.limits != Limits::default() {
+        with(&|plan| plan.limits = Limits::default());
+    }
+    for replica in (0..plan.distances.len()).filter(|at| plan.distances[*at] != Default::default())
+    {
+        with(&|plan| plan.distances[replica] = Default::default());
+    }
+    for (at, habits) in plan.sessions.iter().enumerate() {
+        with(&|plan| drop(plan.sessions.remove(at)));
+        if (habits.pipelined, habits.padding) != (1, 0) {
+            with(&|plan| (plan.sessions[at].pipelined, plan.sessions[at].padding) = (1, 0));
+        }
+        let mut names: Vec<_> = habits.commands.iter().map(|command| command.name).collect();
+        names.sort_unstable();
+        names.dedup();
+        for dropped in names.chunks(names.len().div_ceil(6)).filter(|_| names.len() > 1) {
+            with(&|plan| {
+                plan.sessions[at].commands.retain(|command| !dropped.contains(&command.name))
+            });
+        }
     }
     for client in 0..plan.clients.len() {
         for operation in 0..plan.clients[client].len() {

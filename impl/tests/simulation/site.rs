@@ -1,39 +1,51 @@
-//! A simulated replica with its disk and clock.
+//! A simulated machine: a whole node, from its greeting to its gateway, with its disk and clock.
 
 use std::io::Write;
+use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use holdfast_models::vocabulary::ReplicaId;
-use holdfast_node::config::{Keys, Limits, Secret, Timers};
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
     CrashDamage, DiskError, DiskIdentity, FaultyDisk, Injected, Store, Writing,
 };
 use holdfast_node::driver::{Driver, Settings};
+use holdfast_node::gateway::{Ready, Server, Surroundings};
 use holdfast_node::moment::Moment;
+use holdfast_node::node::{Origin, Started, Starting, gateway_config};
 use holdfast_node::random::Random;
-use holdfast_node::submission::Submission;
+use holdfast_node::submission::{Status, Submission, Submitted, Submitter};
 use holdfast_node::trace::Tracer;
-use holdfast_node::wire::{Boot, Identity, VERSION_OLDEST, Wire};
+use holdfast_node::wire::{VERSION, VERSION_OLDEST};
 
-use crate::simulation::plan::Plan;
-use crate::simulation::subject::Subject;
-
-type Node<P> = Driver<P, FaultyDisk>;
+use super::plan::Plan;
+use super::sockets::{Address, Alarm, Connection, NativeSocket, Sent, instant, set_clock};
+use super::subject::Subject;
 
 pub(crate) struct Site<P: Subject> {
     pub(crate) me: ReplicaId,
     policy: P,
-    limits: Limits,
-    node: Option<Node<P>>,
-    disk: FaultyDisk,
+    cluster: Arc<Cluster>,
+    process: Process<P>,
+    pub(crate) disk: FaultyDisk,
+    /// Whether its first start has not ended yet, and whether `node restore` has made its disk.
+    is_new: bool,
+    pub(crate) is_restored: bool,
+    /// The replicas that it has ever heard, as in the label of a folder.
+    pub(crate) met: Arc<Mutex<ReplicaSet>>,
     /// The clock's skew.
     ahead: Duration,
     pub(crate) paused_until: Moment,
-    pub(crate) isolated_until: Moment,
+    /// Until when it cannot send, and cannot receive.
+    pub(crate) mute_until: Moment,
+    pub(crate) deaf_until: Moment,
     pub(crate) cut_to: Vec<Moment>,
+    /// Whether it is not started, and whether that is for good.
+    pub(crate) stays_down: bool,
+    pub(crate) is_gone: bool,
     /// The damage to its disk and its downtime, if a disk operation fails.
-    after_failure: (CrashDamage, Duration),
+    pub(crate) after_failure: (CrashDamage, Duration),
     /// Whether its disk has failed, so that it may refuse to start.
     may_refuse: bool,
     pub(crate) has_refused: bool,
@@ -42,11 +54,39 @@ pub(crate) struct Site<P: Subject> {
     is_upgraded: bool,
     /// The step traces of all its starts.
     pub(crate) traces: Vec<Trace>,
-    /// Datagrams that arrived during a pause.
-    held: Vec<Vec<u8>>,
+    /// Datagrams of other replicas that it has not read yet.
+    arrived: Vec<Vec<u8>>,
+    /// Whether it has something to do now.
+    woken: Alarm,
+    /// When it has something to do at the latest.
+    due: Option<Moment>,
     /// Whether the end of the present sync is planned, and whether it has come.
     is_sync_planned: bool,
     is_sync_over: bool,
+}
+
+enum Process<P: Subject> {
+    Down,
+    Greeting(Box<Starting<P, FaultyDisk>>),
+    Running(Box<Node<P>>),
+}
+
+struct Node<P: Subject> {
+    driver: Driver<P, FaultyDisk>,
+    submitter: Submitter,
+    submitted: Receiver<Submitted>,
+    gateway: Server<Connection>,
+    native: NativeSocket,
+    /// Why it cannot serve clients, as `/readyz` says.
+    hindrance: Option<&'static str>,
+}
+
+/// Why a process has ended.
+pub(crate) enum Stopped {
+    /// A disk operation has failed. It is started again.
+    Failed,
+    /// It refuses to start, although it should.
+    Refused(String),
 }
 
 /// A step trace in memory.
@@ -64,85 +104,121 @@ impl Write for Trace {
     }
 }
 
-/// The identifier of the configuration.
+/// The identifier of the configuration in traces.
 pub(crate) const CONFIGURATION: u64 = 2;
 
+const KEYS: Keys = Keys::Cluster(Secret([7; 32]));
+
 impl<P: Subject> Site<P> {
-    pub(crate) fn new(id: u8, plan: &Plan<P>, random: &mut Random) -> Self {
-        let policy = plan.policy;
+    pub(crate) fn new(id: u8, plan: &Plan<P>, cluster: Arc<Cluster>, random: &mut Random) -> Self {
         Self {
             me: ReplicaId(id),
-            policy,
-            limits: plan.limits,
-            node: None,
+            policy: plan.policy,
+            process: Process::Down,
             disk: FaultyDisk::default(),
+            is_new: true,
+            is_restored: false,
+            met: Arc::default(),
             ahead: Duration::from_millis(random.below(60_000)),
             paused_until: Moment(0),
-            isolated_until: Moment(0),
-            cut_to: vec![Moment(0); usize::from(policy.replicas())],
+            mute_until: Moment(0),
+            deaf_until: Moment(0),
+            cut_to: vec![Moment(0); cluster.members.len()],
+            cluster,
+            stays_down: false,
+            is_gone: false,
             after_failure: (CrashDamage::Lost, Duration::from_secs(1)),
             may_refuse: false,
             has_refused: false,
             // Digests of every state take longer than the rest of the run.
-            is_traced: plan.seed.is_multiple_of(16),
+            is_traced: plan.seed.is_multiple_of(16) && plan.sessions.is_empty(),
             is_upgraded: plan.seed.is_multiple_of(3) && id != 0,
             traces: Vec::new(),
-            held: Vec::new(),
+            arrived: Vec::new(),
+            woken: Alarm::default(),
+            due: None,
             is_sync_planned: false,
             is_sync_over: false,
         }
     }
 
-    /// Starts the replica on its disk. Returns whether the start has to be repeated, because of a disk error.
-    pub(crate) fn start(&mut self, now: Moment, salt: u64) -> Result<bool, DiskError> {
-        (self.is_sync_planned, self.is_sync_over) = (false, false);
-        match self.try_start(now, salt) {
-            Ok(node) => self.node = Some(node),
-            Err(DiskError::Failed { .. }) => return Ok(true),
-            Err(_) if self.may_refuse => self.has_refused = true,
-            Err(refusal) => return Err(refusal),
-        }
-        Ok(false)
+    pub(crate) fn identity(&self) -> DiskIdentity {
+        DiskIdentity { cluster: self.cluster.id(), replica: self.me.0 }
     }
 
-    fn try_start(&mut self, now: Moment, salt: u64) -> Result<Node<P>, DiskError> {
-        let identity = DiskIdentity { cluster: 1, replica: self.me.0 };
-        // A short log, so that snapshots are written.
-        let store = Store::open(
-            self.disk.clone(),
-            identity,
-            self.limits.log.min(20_000),
-            Writing::WhenTold,
-        )?;
-        let boot = Boot { count: store.boot(), salt };
-        let wire = Identity {
-            me: self.me,
-            replicas: self.policy.replicas(),
-            cluster: 1,
-            configuration: CONFIGURATION,
-            boot,
-        };
-        let mut wire = Wire::new(wire, &Keys::Cluster(Secret([7; 32])), 1_200, 1 << 24);
-        if self.is_upgraded && boot.count == 1 {
-            wire.forget_versions_after(VERSION_OLDEST);
+    /// Starts the process, unless it runs or stays down.
+    pub(crate) fn start(&mut self, now: Moment, salt: u64) -> Result<(), Stopped> {
+        if self.stays_down || self.has_refused || !matches!(self.process, Process::Down) {
+            return Ok(());
         }
+        set_clock(now + self.ahead);
+        (self.is_sync_planned, self.is_sync_over) = (false, false);
+        let limits = self.cluster.limits;
+        // A short log, so that snapshots are written.
+        match Store::open(
+            self.disk.clone(),
+            self.identity(),
+            limits.log.min(20_000),
+            Writing::WhenTold,
+        ) {
+            Ok(store) => {
+                let Self { me, is_new, is_restored, .. } = *self;
+                let met = *self.met.lock().expect("there is one thread");
+                let version = if self.is_upgraded && is_new { VERSION_OLDEST } else { VERSION };
+                let origin = Origin { me, is_new, is_restored, met, salt, version };
+                let starting =
+                    Starting::new(&self.cluster, &KEYS, origin, store.limited(limits.store));
+                self.process = Process::Greeting(Box::new(starting));
+                self.woken.set();
+            }
+            Err(DiskError::Failed { .. }) => return Err(Stopped::Failed),
+            Err(_) if self.may_refuse => self.has_refused = true,
+            Err(refusal) => return Err(Stopped::Refused(refusal.to_string())),
+        }
+        Ok(())
+    }
+
+    /// The node after its greeting.
+    fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
+        let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
+        (self.is_new, self.is_restored) = (false, false);
         let settings =
-            Settings { me: self.me, timers: Timers::default(), limits: self.limits, seed: salt };
+            Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };
         let tracer = self.is_traced.then(|| {
             let trace = Trace::default();
             self.traces.push(trace.clone());
             Tracer::new(Box::new(trace), CONFIGURATION, 8)
         });
-        Ok(Driver::start(self.policy, settings, store, wire, tracer, now + self.ahead))
+        let mut driver = Driver::start(self.policy, settings, store, wire, tracer, own);
+        let met = Arc::clone(&self.met);
+        driver.meet_by(move |other| {
+            let mut met = met.lock().expect("there is one thread");
+            *met = met.with(other);
+        });
+        let status = Status::new(cluster.name.clone(), me, boot.count);
+        let (submitter, submitted) =
+            Submitter::new(cluster.limits.queue, cluster.directory(), status, self.woken.setter());
+        let native = NativeSocket::of(Address::Gateway(me));
+        let surroundings = Surroundings {
+            native: Some(Box::new(native.clone())),
+            port: 0,
+            wake: Box::new(self.woken.setter()),
+            counters: Arc::default(),
+            is_stopping: Arc::default(),
+        };
+        let config = gateway_config(&self.policy, cluster, &KEYS, me);
+        let gateway = Server::new(config, submitter.clone(), surroundings);
+        let gateway = gateway.map_err(|error| Stopped::Refused(error.to_string()))?;
+        Ok(Node { driver, submitter, submitted, gateway, native, hindrance: Some("starting") })
     }
 
-    /// Crashes the replica. Returns whether it was running.
+    /// Crashes the machine. Returns whether the process was running.
     pub(crate) fn crash(&mut self, damage: CrashDamage, random: &mut Random) -> bool {
-        let was_up = self.node.take().is_some();
+        let was_up = !matches!(std::mem::replace(&mut self.process, Process::Down), Process::Down);
         if was_up || damage != CrashDamage::Kept {
             self.disk.crash(damage, random);
         }
-        self.held.clear();
+        self.arrived.clear();
         was_up
     }
 
@@ -151,96 +227,136 @@ impl<P: Subject> Site<P> {
         &mut self,
         operation: u64,
         fault: Injected,
-        damage: CrashDamage,
-        down: Duration,
+        after: (CrashDamage, Duration),
     ) {
         self.disk.inject(self.disk.operations() + operation, fault);
-        self.after_failure = (damage, down);
+        self.after_failure = after;
         // A failed sync may have lost data that other replicas rely on.
         self.may_refuse |= fault == Injected::Failed;
     }
 
-    pub(crate) const fn failed(&self) -> Option<(CrashDamage, Duration)> {
-        if self.has_refused { None } else { Some(self.after_failure) }
-    }
-
-    pub(crate) fn reaches(&self, to: usize, now: Moment) -> bool {
-        now >= self.isolated_until && now >= self.cut_to[to]
-    }
-
-    pub(crate) fn is_reached(&self, now: Moment) -> bool {
-        now >= self.isolated_until
-    }
-
-    fn own(&self, now: Moment) -> Moment {
-        now + self.ahead
-    }
-
-    pub(crate) fn datagram(&mut self, bytes: &mut [u8], now: Moment) {
-        let own = self.own(now);
-        if now < self.paused_until {
-            self.held.push(bytes.to_vec());
-        } else if let Some(node) = &mut self.node {
-            node.datagram(bytes, own);
+    /// Takes a datagram for its replica or its gateway.
+    pub(crate) fn receive(&mut self, Sent { from, to, bytes }: Sent) {
+        match (&mut self.process, to) {
+            (Process::Greeting(_) | Process::Running(_), Address::Replica(_)) => {
+                self.arrived.push(bytes)
+            }
+            (Process::Running(node), Address::Gateway(_)) => {
+                node.native.arrive(from, bytes);
+                node.gateway.expect_datagrams();
+            }
+            (Process::Down | Process::Greeting(_), _) | (_, Address::Operator) => return,
         }
+        self.woken.set();
     }
 
-    pub(crate) fn submit(&mut self, submission: Submission, now: Moment) {
-        let own = self.own(now);
-        if let Some(node) = self.node.as_mut().filter(|_| now >= self.paused_until) {
-            node.submit(submission, own);
-        }
+    /// Takes a request as its gateway takes that of a native client.
+    pub(crate) fn submit(&self, submission: Submission) {
+        // A node that is busy loses it.
+        let _ = self.node().map(|node| node.submitter.submit(submission));
     }
 
-    /// When its next timer is due.
-    pub(crate) fn deadline(&self, now: Moment) -> Option<Moment> {
-        let own = self.node.as_ref()?.deadline()?;
-        let wait = own - self.own(now);
-        Some((now + wait).max(self.paused_until))
-    }
-
-    /// Fires its timers and commits. Returns whether it still runs.
-    pub(crate) fn commit(&mut self, now: Moment, transmit: impl FnMut(ReplicaId, &[u8])) -> bool {
-        let own = self.own(now);
-        if now < self.paused_until {
-            return true;
-        }
-        let Some(node) = &mut self.node else { return true };
-        for mut bytes in self.held.drain(..) {
-            node.datagram(&mut bytes, own);
-        }
-        node.fire(own);
-        let synced = if std::mem::take(&mut self.is_sync_over) {
-            self.is_sync_planned = false;
-            node.end_sync()
-        } else {
+    /// A new connection of the Redis protocol with its id, if the node listens.
+    pub(crate) fn connect(&mut self, now: Moment) -> Option<(u64, Connection)> {
+        let Process::Running(node) = &mut self.process else { return None };
+        let (connection, mut opened) = (Connection::default(), None);
+        let peer = (Address::Operator.socket(), None);
+        node.gateway.open(connection.clone(), peer, instant(now + self.ahead), |id, _| {
+            opened = Some(id);
             Ok(())
-        };
-        let result = synced.and_then(|()| node.commit(own, transmit)).and_then(|()| node.idle());
-        if result.is_err() {
-            self.node = None;
+        });
+        Some((opened?, connection))
+    }
+
+    /// Tells the gateway that a client has written to its connection, or closed it.
+    pub(crate) fn poke(&mut self, id: u64) {
+        if let Process::Running(node) = &mut self.process {
+            node.gateway
+                .on_ready(id, Ready { is_readable: true, is_closed: true, is_writable: true });
+            self.woken.set();
         }
-        result.is_ok()
+    }
+
+    /// When it has something to do.
+    pub(crate) fn deadline(&self) -> Option<Moment> {
+        let due = if self.woken.is_set() { Some(Moment(0)) } else { self.due };
+        due.filter(|_| !matches!(self.process, Process::Down)).map(|due| due.max(self.paused_until))
+    }
+
+    /// Lets the process do all that it can do now. Its datagrams are added to `sent`.
+    pub(crate) fn work(
+        &mut self,
+        now: Moment,
+        random: &mut Random,
+        sent: &mut Vec<Sent>,
+    ) -> Result<(), Stopped> {
+        let (own, from) = (now + self.ahead, Address::Replica(self.me));
+        set_clock(own);
+        self.woken.clear();
+        let mut transmit = |to, bytes: &[u8]| {
+            sent.push(Sent { from, to: Address::Replica(to), bytes: bytes.to_vec() })
+        };
+        let (process, wait) = match std::mem::replace(&mut self.process, Process::Down) {
+            Process::Down => return Ok(()),
+            Process::Greeting(mut starting) => {
+                let heard = self
+                    .arrived
+                    .drain(..)
+                    .try_for_each(|mut bytes| starting.datagram(&mut bytes, own));
+                let due = heard.and_then(|()| starting.go_on(own, &mut transmit));
+                if let Some(due) = due.map_err(|error| Stopped::Refused(error.to_string()))? {
+                    (Process::Greeting(starting), due - own)
+                } else {
+                    let started = starting
+                        .finish(&self.policy, random.next())
+                        .map_err(|_| Stopped::Failed)?;
+                    (Process::Running(Box::new(self.host(started, own)?)), Duration::ZERO)
+                }
+            }
+            Process::Running(mut node) => {
+                self.arrived.drain(..).for_each(|mut bytes| node.driver.datagram(&mut bytes, own));
+                let ends_sync = std::mem::take(&mut self.is_sync_over);
+                self.is_sync_planned &= !ends_sync;
+                let wait = node.round(own, ends_sync, transmit).map_err(|_| Stopped::Failed)?;
+                sent.append(&mut node.native.take_sent());
+                (Process::Running(node), wait)
+            }
+        };
+        (self.process, self.due) = (process, Some(now + wait));
+        Ok(())
     }
 
     /// Whether it has begun to sync its log since the last call.
     pub(crate) fn begins_sync(&mut self) -> bool {
-        let is_syncing = self.node.as_ref().is_some_and(Driver::is_syncing);
+        let is_syncing = self.node().is_some_and(|node| node.driver.is_syncing());
         is_syncing && !std::mem::replace(&mut self.is_sync_planned, true)
     }
 
     /// Ends the sync that it began after this start.
     pub(crate) fn end_sync(&mut self, boot: Option<u64>) {
         self.is_sync_over |= self.boot() == boot;
+        self.woken.set();
+    }
+
+    fn node(&self) -> Option<&Node<P>> {
+        match &self.process {
+            Process::Running(node) => Some(node),
+            Process::Down | Process::Greeting(_) => None,
+        }
     }
 
     /// The number of starts on its disk, if it runs.
     pub(crate) fn boot(&self) -> Option<u64> {
-        self.node.as_ref().map(Driver::boot)
+        self.node().map(|node| node.driver.boot())
+    }
+
+    /// Whether `/readyz` answers 200.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.node().is_some_and(|node| node.hindrance.is_none())
     }
 
     /// Whether it agrees with another replica, if both run.
-    pub(crate) fn agrees(&self, other: &Self) -> bool {
+    fn agrees(&self, other: &Self) -> bool {
         match (self.replica(), other.replica()) {
             (Some(one), Some(two)) => self.policy.agree((self.me, one), (other.me, two)),
             (None, _) | (_, None) => true,
@@ -249,11 +365,47 @@ impl<P: Subject> Site<P> {
 
     /// The state of the state machine, if it runs.
     pub(crate) fn replica(&self) -> Option<&P::Replica> {
-        self.node.as_ref().map(Driver::replica)
+        self.node().map(|node| node.driver.replica())
     }
 
+    /// What `/state` and `/readyz` say.
     pub(crate) fn told(&self) -> String {
-        let observe = |replica| self.policy.observe(replica, &mut P::Observer::default());
-        self.replica().map_or("down".to_owned(), |replica| format!("{:?}", observe(replica)))
+        let told = |node: &Node<P>| {
+            let state = serde_json::to_string(&node.submitter.status().observation);
+            format!("{}: {}", node.hindrance.unwrap_or("ready"), state.expect("it is plain data"))
+        };
+        format!("{}: {}", self.me, self.node().map_or("down".to_owned(), told))
     }
+}
+
+impl<P: Subject> Node<P> {
+    /// A round of the driver's thread between two of the gateway's. Returns the time until the next.
+    fn round(
+        &mut self,
+        now: Moment,
+        ends_sync: bool,
+        transmit: impl FnMut(ReplicaId, &[u8]),
+    ) -> Result<Duration, DiskError> {
+        let Self { driver, submitter, submitted, gateway, .. } = self;
+        let _ = gateway.round(instant(now));
+        let has_more = driver.take_in(submitter, submitted, now);
+        if ends_sync {
+            driver.end_sync()?;
+        }
+        driver.commit(now, transmit)?;
+        driver.hand_out(submitter);
+        driver.idle()?;
+        self.hindrance = driver.report(submitter, 0).hindrance;
+        let _ = gateway.round(instant(now));
+        let wait = driver.deadline().map_or(Duration::MAX, |at| at - now);
+        Ok(if has_more { Duration::ZERO } else { wait.min(gateway.timeout(instant(now))) })
+    }
+}
+
+/// Two replicas that have not converged, if there are any.
+pub(crate) fn differing<P: Subject>(sites: &[Site<P>], among: ReplicaSet) -> Option<String> {
+    let sites = || sites.iter().filter(|site| among.contains(site.me));
+    let mut pairs = sites().flat_map(|one| sites().map(move |other| (one, other)));
+    let (one, other) = pairs.find(|(one, other)| !one.agrees(other))?;
+    Some(format!("no convergence: in the end {} and {} show different things", one.me, other.me))
 }

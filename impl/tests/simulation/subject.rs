@@ -3,22 +3,66 @@
 use std::time::Duration;
 
 use holdfast_models::consistency::{Guarantee, History};
-use holdfast_models::leaderless::{Leaderless, Register};
+use holdfast_models::leaderless::{AntiEntropy, Leaderless, Register};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::{Durable, HomeRegion};
 use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
+use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::{Participant, SingleLeader};
-use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value};
+use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
+use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
+use holdfast_node::node::restoring::{blank_in_doubt, successor};
 use holdfast_node::random::Random;
 
 use crate::simulation::plan::{self, Asked, Plan};
 use crate::simulation::{convergent, terms};
 
 /// A protocol under simulation.
-pub(crate) trait Subject: Hosted + Copy {
+pub(crate) trait Subject: Hosted + Deployed + Copy {
+    /// Whether reads at any node are linearizable with the defaults of nodes. Otherwise those of one connection are in order.
+    const IS_LINEARIZABLE: bool = true;
+
+    /// Whether a write is acknowledged that only one disk has.
+    const ACKNOWLEDGES_ALONE: bool = false;
+
+    /// Whether a replica that has lost its disk returns under its id.
+    const IS_RESTORED: bool = true;
+
+    fn family(self) -> Family;
+
+    /// What so many nodes run by default.
+    fn by_default(replicas: u8, _: &mut Random) -> Self {
+        deployed(replicas, &[])
+    }
+
+    /// The first members.
+    fn members(&self) -> ReplicaSet {
+        self.family().first_members(self.replicas())
+    }
+
+    /// Whether writes succeed while only `core` is connected.
+    fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
+        self.outlives(members.difference(core).len())
+    }
+
+    /// Whether the others make up for a disk that has forgotten something.
+    fn doubts(&self) -> bool {
+        self.replicas() >= 3
+    }
+
+    /// Whether replicas converge without reads.
+    fn converges(&self) -> bool {
+        true
+    }
+
+    /// What `node restore` writes for a lost replica, given the disks of all others, if it can now.
+    fn restored(&self, lost: ReplicaId, _: Vec<Self::Durable>) -> Option<(Self::Durable, u64)> {
+        Some((blank_in_doubt(self, lost)?, 0))
+    }
+
     /// Whether two replicas have converged.
     fn agree(&self, one: Of<'_, Self>, other: Of<'_, Self>) -> bool;
 
@@ -70,6 +114,11 @@ pub(crate) trait Subject: Hosted + Copy {
     }
 }
 
+/// What `nodes` run with the `chosen` settings in their file.
+pub(crate) fn deployed<P: Deployed>(nodes: u8, chosen: &[(&str, &str)]) -> P {
+    Deployment::of().read(nodes, chosen).expect("nodes run that")
+}
+
 /// A history with the guarantees that it has to satisfy.
 pub(crate) type Judged = (History, Vec<Guarantee>);
 
@@ -77,6 +126,24 @@ pub(crate) type Judged = (History, Vec<Guarantee>);
 pub(crate) type Of<'a, P> = (ReplicaId, &'a <P as Protocol>::Replica);
 
 impl Subject for SingleLeader {
+    const IS_RESTORED: bool = false;
+
+    fn family(self) -> Family {
+        Family::SingleLeader(self)
+    }
+
+    /// Some of the replicas wait to join.
+    fn by_default(replicas: u8, random: &mut Random) -> Self {
+        let waiting = random.below(3) as u8;
+        let members: Vec<_> =
+            (0..replicas.saturating_sub(waiting).max(1)).map(|id| id.to_string()).collect();
+        deployed(replicas, &[("members", &members.join(","))])
+    }
+
+    fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
+        is_majority(core, members)
+    }
+
     fn changes(&self) -> Option<[Operation; 2]> {
         let new = ReplicaSet::first(self.replicas).iter().find(|id| !self.members.contains(*id))?;
         Some([Operation::AddReplica(new), Operation::RemoveReplica(ReplicaId(0))])
@@ -102,6 +169,21 @@ impl Subject for SingleLeader {
 }
 
 impl Subject for Leaderless {
+    const IS_RESTORED: bool = false;
+
+    fn family(self) -> Family {
+        Family::Leaderless(self)
+    }
+
+    /// Half of the clusters have anti-entropy, which the manual recommends.
+    fn by_default(replicas: u8, random: &mut Random) -> Self {
+        deployed(replicas, &[("anti-entropy", "ranges")][..random.below(2) as usize])
+    }
+
+    fn converges(&self) -> bool {
+        self.anti_entropy == AntiEntropy::Ranges
+    }
+
     fn agree(&self, (me, one): Of<'_, Self>, (you, other): Of<'_, Self>) -> bool {
         let (one, other) = (&one.durable.registers, &other.durable.registers);
         let keys = one.iter().chain(other.iter()).map(|(key, _)| key);
@@ -133,6 +215,30 @@ impl Subject for Leaderless {
 }
 
 impl Subject for Convergent {
+    const IS_LINEARIZABLE: bool = false;
+
+    const ACKNOWLEDGES_ALONE: bool = true;
+
+    fn family(self) -> Family {
+        Family::Convergent(self)
+    }
+
+    fn serves(&self, core: ReplicaSet, _: ReplicaSet) -> bool {
+        !core.is_empty()
+    }
+
+    /// Once all others have the same updates.
+    fn restored(
+        &self,
+        lost: ReplicaId,
+        others: Vec<Self::Durable>,
+    ) -> Option<(Self::Durable, u64)> {
+        let first = others
+            .first()
+            .filter(|first| others.iter().all(|other| other.delivered == first.delivered))?;
+        successor(lost, first.clone())
+    }
+
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
         one.durable.delivered == other.durable.delivered && one.durable.cells == other.durable.cells
     }
@@ -153,6 +259,12 @@ impl Subject for Convergent {
 }
 
 impl Subject for Certification {
+    const IS_LINEARIZABLE: bool = false;
+
+    fn family(self) -> Family {
+        Family::Certification(self)
+    }
+
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
         one.copy().map(|copy| &copy.exposed) == other.copy().map(|copy| &copy.exposed)
     }
@@ -186,6 +298,14 @@ impl Subject for Certification {
 }
 
 impl Subject for HomeRegion {
+    const IS_LINEARIZABLE: bool = false;
+
+    const ACKNOWLEDGES_ALONE: bool = true;
+
+    fn family(self) -> Family {
+        Family::HomeRegion(self)
+    }
+
     /// Compares visible values and home regions.
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
         let (one, other) = (&one.durable, &other.durable);
@@ -206,6 +326,10 @@ impl Subject for HomeRegion {
 }
 
 impl Subject for Locking {
+    fn family(self) -> Family {
+        Family::Locking(self)
+    }
+
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
         let shown = |replica: &locking::Replica| {
             let cells = replica.durable.cells.iter();

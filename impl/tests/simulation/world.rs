@@ -1,35 +1,54 @@
-//! The simulated cluster: replicas, network and time.
+//! The simulated cluster: machines, network and time.
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request};
+use holdfast_node::config::Cluster;
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
 use holdfast_node::submission::Submission;
+use holdfast_node::time;
 
-use crate::simulation::client::{Client, Step};
-use crate::simulation::plan::{Fault, Plan};
-use crate::simulation::site::Site;
-use crate::simulation::subject::Subject;
+use super::client::{Client, Step};
+use super::faults::Repair;
+use super::plan::Plan;
+use super::reference::Reference;
+use super::session::Session;
+use super::site::{Site, Stopped};
+use super::sockets::{Address, BEGINNING, Sent};
+use super::subject::Subject;
 
 pub(crate) struct World<P: Subject> {
-    plan: Plan<P>,
-    random: Random,
-    now: Moment,
+    pub(crate) plan: Plan<P>,
+    pub(crate) random: Random,
+    pub(crate) now: Moment,
+    /// When all nodes had started for the first time. The times of a plan count from there.
+    pub(crate) began: Moment,
     pub(crate) sites: Vec<Site<P>>,
-    /// Replies to clients.
-    mailbox: Arc<Mutex<Vec<(usize, Reply)>>>,
+    /// Native clients, their replies, and their history.
     clients: Vec<Client>,
+    mailbox: Arc<Mutex<Vec<(usize, Reply)>>>,
+    pub(crate) history: History,
+    /// Redis clients, and what the store has to hold by their responses.
+    pub(crate) sessions: Vec<Session>,
+    pub(crate) reference: Reference,
+    /// Datagrams that have arrived at the operator.
+    pub(crate) for_operator: Vec<Vec<u8>>,
+    /// The disk that is being put back or replaced: one at a time, as the manual says.
+    pub(crate) repair: Option<Repair>,
+    /// Whether faults have ended.
+    pub(crate) is_calm: bool,
     events: BinaryHeap<Reverse<Event>>,
     /// The number of events so far: it orders events at the same time.
     numbered: u64,
-    pub(crate) history: History,
-    /// Why a replica with an intact disk did not start.
-    pub(crate) refused: Option<String>,
+    /// The first violation that was noticed on the way. Time stops there.
+    pub(crate) violation: Option<String>,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -40,12 +59,8 @@ struct Event {
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum What {
-    Datagram {
-        from: usize,
-        to: usize,
-        bytes: Vec<u8>,
-    },
+pub(crate) enum What {
+    Datagram(Sent),
     /// A request, with the start of `to` that has issued its number.
     Request {
         to: usize,
@@ -58,6 +73,8 @@ enum What {
         reply: Reply,
     },
     Fault(usize),
+    /// The next step of the repair of a disk.
+    Repair,
     Start(usize),
     /// The end of a sync that a replica began after a start.
     Synced {
@@ -65,6 +82,12 @@ enum What {
         boot: Option<u64>,
     },
     Client(usize),
+    Session(usize),
+}
+
+thread_local! {
+    /// The time of all runs on this thread.
+    pub(crate) static SIMULATED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
 }
 
 /// Datagrams that arrive within such a span are handled together, as on a node.
@@ -74,90 +97,128 @@ const SPAN: Duration = Duration::from_micros(200);
 const FAST_SYNC: Duration = Duration::from_millis(1);
 const SLOW_SYNC: Duration = Duration::from_millis(300);
 
-/// The pause before a failed start is repeated.
-const RESTARTED_AFTER: Duration = Duration::from_secs(1);
+/// The time limit for the first start of all nodes.
+const STARTED_WITHIN: Duration = Duration::from_secs(20);
 
 impl<P: Subject> World<P> {
+    /// A cluster whose nodes have just started.
     pub(crate) fn new(plan: &Plan<P>) -> Self {
         let mut random = Random::new(plan.seed);
-        let count = plan.policy.replicas();
-        let coordination = plan.policy.service().coordination;
-        let sites = (0..count).map(|id| Site::new(id, plan, &mut random)).collect();
-        let scripts = plan.clients.iter().enumerate();
+        let (count, cluster) = (plan.policy.replicas(), Arc::new(cluster(plan)));
+        let site = |id| Site::new(id, plan, Arc::clone(&cluster), &mut random);
         let client = |(id, script): (usize, &Vec<_>)| {
             let first = if P::ALL_ARE_ASKED { id as u8 % count } else { 0 };
-            let target = (ReplicaId(first), count);
-            Client::new(ClientId(id as u64), script.clone(), target, coordination)
+            let coordination = plan.policy.service().coordination;
+            Client::new(
+                ClientId(id as u64),
+                script.clone(),
+                (ReplicaId(first), count),
+                coordination,
+            )
         };
         let mut world = Self {
             plan: plan.clone(),
+            sites: (0..count).map(site).collect(),
             random,
-            now: Moment(1_000_000_000),
-            sites,
+            now: BEGINNING,
+            began: BEGINNING,
+            clients: plan.clients.iter().enumerate().map(client).collect(),
             mailbox: Arc::default(),
-            clients: scripts.map(client).collect(),
+            history: History::new(plan.clients.len()),
+            sessions: plan.sessions.iter().map(Session::new).collect(),
+            reference: Reference::default(),
+            for_operator: Vec::new(),
+            repair: None,
+            is_calm: false,
             events: BinaryHeap::new(),
             numbered: 0,
-            history: History::new(plan.clients.len()),
-            refused: None,
+            violation: None,
         };
         (0..usize::from(count)).for_each(|site| world.start(site));
+        if !world
+            .run_until(STARTED_WITHIN, |world| world.sites.iter().all(|site| site.boot().is_some()))
+        {
+            world.violate("no start: a new cluster does not begin".to_owned());
+        }
+        world.began = world.now;
         for (index, (at, _)) in plan.faults.iter().enumerate() {
             world.after(*at, What::Fault(index));
         }
         (0..plan.clients.len()).for_each(|client| world.after(SPAN, What::Client(client)));
+        (0..plan.sessions.len()).for_each(|session| world.after(SPAN, What::Session(session)));
         world
     }
 
-    /// Runs until `until` or until every client is done. Returns whether all are.
-    pub(crate) fn run(&mut self, until: Duration) -> bool {
-        let until = Moment(1_000_000_000) + until;
-        while self.now < until && self.refused.is_none() {
-            if self.clients.iter_mut().all(|client| matches!(client.step(self.now), Step::Done)) {
+    /// Runs until every native client is done, for at most `limit`. Returns whether all are.
+    pub(crate) fn run(&mut self, limit: Duration) -> bool {
+        self.run_until(limit, |World { clients, now, .. }| {
+            clients.iter_mut().all(|client| matches!(client.step(*now), Step::Done))
+        })
+    }
+
+    /// Runs for `duration`.
+    pub(crate) fn settle(&mut self, duration: Duration) {
+        self.run_until(duration, |_| false);
+    }
+
+    /// Runs until something is so, for at most `limit`. Returns whether it is.
+    pub(crate) fn run_until(
+        &mut self,
+        limit: Duration,
+        mut is_so: impl FnMut(&mut Self) -> bool,
+    ) -> bool {
+        let until = self.now + limit;
+        while self.now < until && self.violation.is_none() {
+            if is_so(self) {
                 return true;
             }
             self.advance(until);
         }
+        // So that loops with a deadline end.
+        self.now = self.now.max(until);
         false
     }
 
-    /// Runs for `duration`, even if all clients have finished earlier.
-    pub(crate) fn settle(&mut self, duration: Duration) {
-        let until = self.now + duration;
-        while self.now < until {
-            self.advance(until);
-        }
+    /// Notes a violation, unless there is an earlier one. Its words up to the first colon are its kind.
+    pub(crate) fn violate(&mut self, reason: String) {
+        let sites: Vec<_> = self.sites.iter().map(Site::told).collect();
+        let at = self.now - self.began;
+        self.violation
+            .get_or_insert_with(|| format!("{reason}\nafter {at:.1?}:\n  {}", sites.join("\n  ")));
     }
 
     fn advance(&mut self, until: Moment) {
         let event = self.events.peek().map(|Reverse(event)| event.at);
-        let alarms = self.sites.iter().filter_map(|site| site.deadline(self.now));
-        let next = alarms.chain(event).min().unwrap_or(until);
-        self.now = next.clamp(self.now, until) + SPAN;
+        let next = self.sites.iter().filter_map(Site::deadline).chain(event).min().unwrap_or(until);
+        let next = next.clamp(self.now, until) + SPAN;
+        SIMULATED.set(SIMULATED.get() + (next - self.now));
+        self.now = next;
         while self.events.peek().is_some_and(|Reverse(event)| event.at <= self.now) {
             if let Some(Reverse(event)) = self.events.pop() {
                 self.happen(event.what);
             }
         }
         for site in 0..self.sites.len() {
-            self.commit(site);
+            if self.sites[site].deadline().is_some_and(|due| due <= self.now) {
+                self.work(site);
+            }
         }
+        (0..self.sessions.len()).for_each(|session| self.read_responses(session));
     }
 
-    fn after(&mut self, duration: Duration, what: What) {
+    pub(crate) fn after(&mut self, duration: Duration, what: What) {
         self.numbered += 1;
         let (at, number) = (self.now + duration, self.numbered);
         self.events.push(Reverse(Event { at, number, what }));
     }
 
     fn happen(&mut self, what: What) {
-        let now = self.now;
         match what {
-            What::Datagram { from, to, mut bytes } => {
-                if self.sites[from].reaches(to, now) && self.sites[to].is_reached(now) {
-                    self.sites[to].datagram(&mut bytes, now);
-                }
-            }
+            What::Datagram(sent) if self.is_cut(&sent) => {}
+            What::Datagram(sent) => match sent.to.site() {
+                Some(site) => self.sites[site].receive(sent),
+                None => self.for_operator.push(sent.bytes),
+            },
             What::Request { to, boot, client, request } => {
                 let own_only = self.clients[client.0 as usize].is_coordinated(&request);
                 if own_only && self.sites[to].boot() != boot {
@@ -168,7 +229,7 @@ impl<P: Subject> World<P> {
                 let answer = Box::new(move |reply| {
                     mailbox.lock().expect("there is one thread").push((index, reply));
                 });
-                self.sites[to].submit(Submission { client, request, answer }, now);
+                self.sites[to].submit(Submission { client, request, answer });
             }
             What::Reply { client, reply } => {
                 if let Some((record, outcome)) =
@@ -182,14 +243,17 @@ impl<P: Subject> World<P> {
                     }
                 }
             }
+            What::Fault(_) if self.is_calm => {}
             What::Fault(index) => self.fail(self.plan.faults[index].1),
+            What::Repair => self.go_on_repairing(),
             What::Start(site) => self.start(site),
             What::Synced { site, boot } => self.sites[site].end_sync(boot),
             What::Client(client) => self.go_on(client),
+            What::Session(session) => self.send_commands(session),
         }
     }
 
-    /// Executes the next step of a client.
+    /// Executes the next step of a native client.
     fn go_on(&mut self, index: usize) {
         let now = self.now;
         let (target, request) = match self.clients[index].step(now) {
@@ -213,11 +277,29 @@ impl<P: Subject> World<P> {
         }
     }
 
-    /// The delays of a datagram that is sent now: none if it is lost, two if it is duplicated.
+    /// Puts a datagram on the network.
+    pub(crate) fn send(&mut self, sent: Sent) {
+        let out = sent.from.site().map_or(Duration::ZERO, |site| self.plan.distances[site].0);
+        let back = sent.to.site().map_or(Duration::ZERO, |site| self.plan.distances[site].1);
+        for delay in self.delays() {
+            self.after(out + back + delay, What::Datagram(sent.clone()));
+        }
+    }
+
+    fn is_cut(&self, Sent { from, to, .. }: &Sent) -> bool {
+        let sender = from.site().map(|site| &self.sites[site]);
+        sender.is_some_and(|sender| self.now < sender.mute_until)
+            || to.site().is_some_and(|to| {
+                self.now < self.sites[to].deaf_until
+                    || sender.is_some_and(|sender| self.now < sender.cut_to[to])
+            })
+    }
+
+    /// The random delays of a datagram that is sent now: none if it is lost, two if it is duplicated.
     fn delays(&mut self) -> Vec<Duration> {
         let Plan { lost, duplicated, slow, .. } = self.plan;
         let random = &mut self.random;
-        if random.per_mille(lost) {
+        if !self.is_calm && random.per_mille(lost) {
             return Vec::new();
         }
         let copies = 1 + u64::from(random.per_mille(duplicated));
@@ -229,74 +311,41 @@ impl<P: Subject> World<P> {
         (0..copies).map(delay).collect()
     }
 
-    /// How long a sync takes: now and then much longer than a round trip.
     fn sync_time(&mut self) -> Duration {
-        let longest = if self.random.per_mille(970) { FAST_SYNC } else { SLOW_SYNC };
+        let longest =
+            if self.random.per_mille(self.plan.slow_syncs) { SLOW_SYNC } else { FAST_SYNC };
         Duration::from_nanos(self.random.below(longest.as_nanos() as u64))
     }
 
-    fn start(&mut self, site: usize) {
-        let (now, salt) = (self.now, self.random.next());
-        match self.sites[site].start(now, salt) {
-            Ok(false) => {}
-            Ok(true) => self.after(RESTARTED_AFTER, What::Start(site)),
-            Err(refusal) => {
-                self.refused = Some(format!("replica {site} does not start: {refusal}"));
-            }
+    pub(crate) fn start(&mut self, site: usize) {
+        let salt = self.random.next();
+        if let Err(stopped) = self.sites[site].start(self.now, salt) {
+            self.on_stopped(site, stopped);
         }
     }
 
-    fn fail(&mut self, fault: Fault) {
-        let now = self.now;
-        match fault {
-            Fault::Crash { replica, damage, down } => {
-                let site = usize::from(replica.0);
-                if self.sites[site].crash(damage, &mut self.random) {
-                    self.after(down, What::Start(site));
-                }
+    fn on_stopped(&mut self, site: usize, stopped: Stopped) {
+        match stopped {
+            Stopped::Failed => {
+                let (damage, down) = self.sites[site].after_failure;
+                self.sites[site].crash(damage, &mut self.random);
+                self.after(down, What::Start(site));
             }
-            Fault::CrashAll { damage, down } => {
-                for replica in (0..self.plan.policy.replicas()).map(ReplicaId) {
-                    self.fail(Fault::Crash { replica, damage, down });
-                }
-            }
-            Fault::Disk { replica, operation, fault, damage, down } => {
-                self.sites[usize::from(replica.0)].spoil(operation, fault, damage, down);
-            }
-            Fault::Cut { from, to, both_ways, lasts } => {
-                let (from, to) = (usize::from(from.0), usize::from(to.0));
-                self.sites[from].cut_to[to] = now + lasts;
-                if both_ways {
-                    self.sites[to].cut_to[from] = now + lasts;
-                }
-            }
-            Fault::Isolate { replica, lasts } => {
-                self.sites[usize::from(replica.0)].isolated_until = now + lasts;
-            }
-            Fault::Pause { replica, lasts } => {
-                self.sites[usize::from(replica.0)].paused_until = now + lasts;
-            }
+            Stopped::Refused(reason) => self.violate(format!("no start: replica {site}: {reason}")),
         }
     }
 
-    /// Commits a replica's effects, and sends its messages.
-    fn commit(&mut self, site: usize) {
+    /// Lets a node work, and sends its messages.
+    fn work(&mut self, site: usize) {
         let mut sent = Vec::new();
-        let is_up = self.sites[site].commit(self.now, |to, bytes| sent.push((to, bytes.to_vec())));
-        if !is_up && let Some((damage, down)) = self.sites[site].failed() {
-            self.sites[site].crash(damage, &mut self.random);
-            self.after(down, What::Start(site));
+        if let Err(stopped) = self.sites[site].work(self.now, &mut self.random, &mut sent) {
+            self.on_stopped(site, stopped);
         }
         if self.sites[site].begins_sync() {
             let (after, boot) = (self.sync_time(), self.sites[site].boot());
             self.after(after, What::Synced { site, boot });
         }
-        for (to, bytes) in sent {
-            let to = usize::from(to.0);
-            for delay in self.delays() {
-                self.after(delay, What::Datagram { from: site, to, bytes: bytes.clone() });
-            }
-        }
+        sent.into_iter().for_each(|sent| self.send(sent));
         let replies = std::mem::take(&mut *self.mailbox.lock().expect("there is one thread"));
         for (client, reply) in replies {
             for delay in self.delays() {
@@ -304,4 +353,25 @@ impl<P: Subject> World<P> {
             }
         }
     }
+}
+
+impl<P: Subject> Drop for World<P> {
+    fn drop(&mut self) {
+        time::simulate(None);
+    }
+}
+
+/// The name of every simulated cluster.
+pub(crate) const NAME: &str = "simulated";
+
+/// The cluster file of a plan.
+fn cluster<P: Subject>(plan: &Plan<P>) -> Cluster {
+    let mut text = format!("name = \"{NAME}\"\nprotocol = \"single-leader\"\nkey = \"unused\"\n");
+    for id in (0..plan.policy.replicas()).map(ReplicaId) {
+        let (peers, client) = (Address::Replica(id).socket(), Address::Gateway(id).socket());
+        text +=
+            &format!("[[replicas]]\nid = {}\npeers = \"{peers}\"\nclient = \"{client}\"\n", id.0);
+    }
+    let usual = Cluster::parse(Path::new("simulated.toml"), &text).expect("it is valid");
+    Cluster { family: plan.policy.family(), timers: plan.timers, limits: plan.limits, ..usual }
 }

@@ -2,20 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use crate::native::Client;
 use clap::Args;
-use holdfast_models::vocabulary::{Context, Operation, Outcome, Refusal, ReplicaId, Terms};
+use holdfast_models::vocabulary::{Operation, ReplicaId};
 
 use super::Problem;
-
-/// The time limit for one replica's answer.
-const PATIENCE: Duration = Duration::from_secs(1);
-
-/// The first time limit for a replica that may have left long ago. It doubles once none has answered.
-const FIRST_PROBE: Duration = Duration::from_millis(100);
-
-/// The pause after a temporary refusal.
-const PAUSE: Duration = Duration::from_millis(100);
+use crate::native::{Client, Procedure};
 
 /// Options of `kv replace`.
 #[derive(Args, Debug)]
@@ -27,17 +18,14 @@ pub(crate) struct Replace {
 }
 
 impl Replace {
-    /// Removes the old member before it adds the new one: so majorities never grow. Both steps may be repeated.
     pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
         if self.lost == self.new {
             let problem = "a replica that has lost its disk does not come back under its id: the new one has \
                            another";
             return Err(Problem::Usage(problem.to_owned()));
         }
-        let deadline = Instant::now() + patience;
-        change(client, &Operation::RemoveReplica(ReplicaId(self.lost)), &usual(), deadline)?;
-        println!("replica {} decides no more", self.lost);
-        join(client, self.new, deadline)
+        let (lost, new) = (ReplicaId(self.lost), ReplicaId(self.new));
+        execute(Procedure::Replace { lost, new }, client, patience)
     }
 }
 
@@ -50,7 +38,7 @@ pub(crate) struct Join {
 
 impl Join {
     pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
-        join(client, self.new, Instant::now() + patience)
+        execute(Procedure::Join(ReplicaId(self.new)), client, patience)
     }
 }
 
@@ -66,71 +54,20 @@ pub(crate) struct Leave {
 
 impl Leave {
     pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
-        let deadline = Instant::now() + patience;
-        let terms = if self.force { usual().forced() } else { usual() };
-        change(client, &Operation::RemoveReplica(ReplicaId(self.member)), &terms, deadline)?;
-        println!("replica {} decides no more: its node can be stopped", self.member);
-        Ok(())
+        let (member, is_forced) = (ReplicaId(self.member), self.force);
+        execute(Procedure::Leave { member, is_forced }, client, patience)
     }
 }
 
-fn join(client: &mut Client, new: u8, deadline: Instant) -> Result<(), Problem> {
-    change(client, &Operation::AddReplica(ReplicaId(new)), &usual(), deadline).map_err(
-        |problem| match problem {
-            Problem::No(reason) => Problem::No(format!(
-                "{reason}. Replica {new} has to run, and to copy the data first"
-            )),
-            other @ (Problem::Usage(_) | Problem::Failed(_)) => other,
-        },
-    )?;
-    println!("replica {new} decides from now on");
-    Ok(())
-}
-
-fn usual() -> Terms {
-    Terms::knowing(Context::default())
-}
-
-/// Sends a membership change to the leader until it is done. Repeating one changes nothing.
-fn change(
-    client: &mut Client,
-    change: &Operation,
-    terms: &Terms,
-    deadline: Instant,
-) -> Result<(), Problem> {
-    let mut whom = ReplicaId(0);
-    let mut heard = "no replica answered".to_owned();
-    let (mut silent, mut is_named) = (0, false);
-    while Instant::now() < deadline {
-        let rounds = silent / u32::from(client.replicas());
-        let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
-        let patience = if is_named { PATIENCE } else { probe };
-        let next = ReplicaId((whom.0 + 1) % client.replicas());
-        let Ok(reply) = client.ask_once_on(terms.clone(), whom, change.clone(), patience) else {
-            (whom, silent, is_named) = (next, silent + 1, false);
-            continue;
-        };
-        heard = reply.outcome.to_string();
-        if let (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) =
-            (change, &reply.outcome)
-        {
-            heard += &format!(
-                ". Without replica {}, a majority has to answer: remove a lost member first, or see `kv leave --force`",
-                member.0
-            );
+fn execute(procedure: Procedure, client: &mut Client, patience: Duration) -> Result<(), Problem> {
+    let is_leaving = matches!(procedure, Procedure::Leave { .. });
+    let advice = if is_leaving { ": its node can be stopped" } else { "" };
+    let mut tell = |step: &Operation| {
+        if let Operation::AddReplica(new) = step {
+            println!("replica {} decides from now on", new.0);
+        } else if let Operation::RemoveReplica(member) = step {
+            println!("replica {} decides no more{advice}", member.0);
         }
-        is_named = reply.outcome != Outcome::Refused(Refusal::NotLeader { leader: None });
-        whom = match reply.outcome {
-            Outcome::Done => return Ok(()),
-            Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {
-                leader
-            }
-            Outcome::Refused(Refusal::NotLeader { .. }) => next,
-            Outcome::Refused(Refusal::ChangeUnderWay | Refusal::Unavailable)
-            | Outcome::Indeterminate => whom,
-            other => return Err(Problem::No(other.to_string())),
-        };
-        std::thread::sleep(PAUSE);
-    }
-    Err(Problem::No(format!("not done until the deadline, and may be repeated: {heard}")))
+    };
+    procedure.execute(client, Instant::now() + patience, &mut tell).map_err(Problem::No)
 }

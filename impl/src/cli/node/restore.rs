@@ -12,11 +12,12 @@ use holdfast_models::vocabulary::{LogPosition, ReplicaId};
 use super::Failure;
 use crate::config::{Cluster, Family};
 use crate::disk::{
-    Directory, DiskError, DiskIdentity, Journal, Store, Writing, inspect, is_unused, label, succeed,
+    Directory, DiskError, DiskIdentity, Journal, Store, Writing, inspect, is_unused, label,
 };
 use crate::gateway::latest_start;
 use crate::hosted::Hosted;
-use crate::node::{RESTORED, blank_in_doubt, starts_before};
+use crate::node::RESTORED;
+use crate::node::restoring::{self, blank_in_doubt, fill};
 use crate::private::{self, rename_folder};
 
 pub(super) fn restore(
@@ -40,9 +41,8 @@ pub(super) fn restore(
             Err(Failure("anti-entropy copies the data from other replicas: --from is not needed".to_owned()))
         }
         (Family::Convergent(_), Some(from)) => {
-            let durable = successor(lost, from)?;
-            let last = |client| durable.answered.get(&client).map(|last| last.request);
-            make((lost, protocol), Some(&durable), latest_start(replica, last), to)
+            let (durable, started) = successor(lost, from)?;
+            make((lost, protocol), Some(&durable), started, to)
         }
         (Family::Convergent(_), None) => Err(Failure(
             "it would number updates a second time: --from the folder of another replica, which knows the \
@@ -156,9 +156,8 @@ fn check_others_suffice(policy: &Leaderless) -> Result<(), Failure> {
     }
 }
 
-/// The durable state of another replica, changed into one for the lost replica. It continues after the last update of
-/// the lost replica that arrived there.
-fn successor(lost: DiskIdentity, from: &Path) -> Result<convergent::Durable, Failure> {
+/// [`restoring::successor`] of the replica whose folder is `from`.
+fn successor(lost: DiskIdentity, from: &Path) -> Result<(convergent::Durable, u64), Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", from.display()));
     let directory = Directory::open(from).map_err(failed)?;
     let identity = inspect(&directory).map_err(failed)?.identity;
@@ -169,19 +168,15 @@ fn successor(lost: DiskIdentity, from: &Path) -> Result<convergent::Durable, Fai
     })?;
     let store: Store<_, convergent::Durable> =
         Store::open(directory, other, u64::MAX, Writing::AtOnce).map_err(failed)?;
-    let mut durable = store.durable().cloned().unwrap_or_default();
-    let lost = ReplicaId(lost.replica);
-    if durable.seen.latest(lost) != durable.delivered.counter(lost) {
+    let durable = store.durable().cloned().unwrap_or_default();
+    restoring::successor(ReplicaId(lost.replica), durable).ok_or_else(|| {
         let problem =
             "it lacks updates of the lost replica that others have: wait, or take another";
-        return Err(Failure(format!("{}: {problem}", from.display())));
-    }
-    durable.taken = durable.delivered.counter(lost);
-    Ok(durable)
+        Failure(format!("{}: {problem}", from.display()))
+    })
 }
 
-/// Makes the folder completely or not at all. `durable` has request numbers of the replica's starts up to `started`: it
-/// ignores lower ones.
+/// Makes the folder completely or not at all.
 fn make<J: Journal>(
     (lost, protocol): (DiskIdentity, &str),
     durable: Option<&J>,
@@ -202,12 +197,8 @@ fn make<J: Journal>(
     }
     // As in the folder of a new replica, so that clients of other machines need a password here, too.
     label(&directory, protocol, true).map_err(failed)?;
-    succeed(&directory, lost, starts_before().max(started)).map_err(failed)?;
     private::new_file().open(unfinished.join(RESTORED)).map_err(Failure::of)?;
-    if let Some(durable) = durable {
-        let mut store = Store::open(directory, lost, u64::MAX, Writing::AtOnce).map_err(failed)?;
-        store.write(durable).and_then(|()| store.close()).map_err(failed)?;
-    }
+    fill(directory, lost, durable, started).map_err(failed)?;
     rename_folder(&unfinished, to).map_err(Failure::of)
 }
 

@@ -1,5 +1,6 @@
 //! Turns of connections: bounded work for each before the next, and their end.
 
+use std::io::{Read, Write};
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
@@ -8,20 +9,21 @@ use crate::config::Users;
 use crate::gateway::Config;
 use crate::gateway::connection::Taken;
 use crate::gateway::counters::Counter;
+use crate::hosted::Coordination;
 use crate::redis::resp::Response;
 use crate::refusals;
 
 /// The number of times a connection reads and answers in one turn.
 const ROUNDS: usize = 8;
 
-impl Server {
+impl<S: Read + Write> Server<S> {
     /// Lets a connection read requests, start commands and send responses.
     pub(super) fn give_turn(&mut self, id: u64, now: Instant) {
         let connections = self.connections.len();
         let Some(connection) = self.connections.get_mut(&id) else { return };
         connection.is_active = false;
         let others = self.unread - connection.excess();
-        connection.leave_room(self.work.config.unread.saturating_sub(others));
+        connection.leave_room(self.work.config.unread, others);
         let mut is_more = true;
         for _ in 0..ROUNDS {
             let taken = connection.take_in(&mut self.chunk, self.work.config.users.as_ref(), now);
@@ -33,6 +35,8 @@ impl Server {
             }
             let mut moved = self.work.respond(connection);
             moved |= self.work.begin(connection, connections, now);
+            // A long response counts as soon as it is made.
+            moved |= self.work.respond(connection);
             moved |= connection.send(now);
             is_more = moved || taken == Taken::More;
             if !moved {
@@ -40,6 +44,9 @@ impl Server {
             }
         }
         self.unread = others + connection.excess();
+        if connection.pipeline.postponed().is_some() {
+            self.crowded.insert(id);
+        }
         if connection.is_over() {
             self.close(id);
             return;
@@ -57,8 +64,20 @@ impl Server {
         if let Some(mut connection) = self.connections.remove(&id) {
             self.unread -= connection.excess();
             connection.stream.finish();
-            // Ignored: dropping the socket closes it in any case.
-            let _ = self.poll.registry().deregister(connection.stream.socket());
+        }
+    }
+
+    /// Gives connections a turn whose next response has found room.
+    pub(super) fn look_at_room(&mut self) {
+        for id in std::mem::take(&mut self.crowded) {
+            let Some(connection) = self.connections.get_mut(&id) else { continue };
+            let Some((_, length)) = connection.pipeline.postponed() else { continue };
+            connection.leave_room(self.work.config.unread, self.unread - connection.excess());
+            if connection.takes(length) {
+                self.activate(id);
+            } else {
+                self.crowded.insert(id);
+            }
         }
     }
 
@@ -74,17 +93,20 @@ impl Server {
         }
     }
 
-    /// Closes stale connections, and accepts waiting ones.
+    /// Does what is due once a second, such as closing stale connections.
     pub(super) fn sweep(&mut self, now: Instant) {
         self.swept = now;
         self.look_at_users();
+        // Leaderless coordinators keep no outcome on disk.
+        if self.work.config.service.coordination != Coordination::Anyone && !self.is_draining() {
+            self.work.requests.release_values(&self.work.native, now);
+        }
         let Config { idle, stalled, .. } = self.work.config;
         let stale = self.connections.iter().filter(|(_, c)| c.is_stale(idle, stalled, now));
         for id in stale.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.work.counters.count(Counter::ConnectionsStalled);
             self.close(id);
         }
-        self.accept(now);
     }
 
     /// Reads the file of users again if it has changed. Changed permissions hold at once, and connections of removed users
@@ -135,11 +157,10 @@ impl Server {
         true
     }
 
-    /// Refuses new connections and commands. Returns the deadline for the others.
+    /// Refuses new commands. Returns the deadline for the others.
     fn take_no_more(&mut self, now: Instant) -> Instant {
         let stops_at = now + self.work.config.drain;
         self.stops_at = Some(stops_at);
-        self.listener = None;
         let response =
             Response::Error("BUSY this node is stopping, nothing was changed".to_owned());
         for id in self.connections.keys().copied().collect::<Vec<_>>() {

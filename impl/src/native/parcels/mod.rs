@@ -10,12 +10,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::{Body, MAX_DATAGRAM, MAX_OUTCOME, MAX_VALUE};
 use crate::moment::Moment;
+use crate::time;
 use crate::wire::{Arriving, Leaving};
 
 /// The longest datagram that is sent whole: the least MTU of IPv6, without headers.
@@ -61,7 +62,7 @@ struct Peer {
 
 impl Parcels {
     pub(crate) fn new() -> Self {
-        Self { started: Instant::now(), peers: BTreeMap::new(), active: BTreeSet::new() }
+        Self { started: time::now(), peers: BTreeMap::new(), active: BTreeSet::new() }
     }
 
     fn moment(&self, now: Instant) -> Moment {
@@ -200,7 +201,7 @@ impl Parcels {
 }
 
 fn nanoseconds() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
+    time::of_day().as_nanos() as u64
 }
 
 /// A message with its checksum.

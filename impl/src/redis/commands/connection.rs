@@ -1,7 +1,6 @@
 //! Commands about the connection or the node.
 
 use std::net::SocketAddr;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_models::vocabulary::{Context, Operation, Terms, Token, decimal};
 
@@ -12,6 +11,7 @@ use super::shown::Shown;
 use super::table::{Command, Meaning, wrong_number};
 use crate::hosted::Coordination;
 use crate::redis::resp::{Arguments, Response, Version};
+use crate::time;
 
 /// What happens to the connection after a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -210,7 +210,7 @@ pub(super) fn pong(arguments: &[Vec<u8>]) -> Response {
 
 /// `TIME`: seconds and microseconds since 1970, by this machine's clock.
 fn time() -> Response {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    let since = time::of_day();
     let parts = [since.as_secs(), since.subsec_micros().into()];
     Response::Array(parts.map(|part| Response::bulk(part.to_string())).into())
 }

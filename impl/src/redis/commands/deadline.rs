@@ -1,10 +1,9 @@
 //! Deadlines of keys: where there are any, and how clients give them.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use holdfast_models::vocabulary::{Timestamp, Until, Value, decimal};
 
 use crate::redis::resp::Response;
+use crate::time;
 
 /// Whether keys can have deadlines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,7 +103,7 @@ impl TimeForm {
 /// The time of this node, in milliseconds since 1970.
 #[must_use]
 pub fn present_time() -> Timestamp {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    let since = time::of_day();
     Timestamp(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
 }
 

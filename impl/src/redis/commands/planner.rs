@@ -4,10 +4,12 @@ use holdfast_models::vocabulary::{Key, decimal};
 
 use super::connection::{no_such_database, pong};
 use super::deadline::Expiry;
+use super::failure::failed;
 use super::plan::{Plan, Planned, plan_alone};
 use super::table::Meaning;
 use super::task::Task;
 use super::transaction::Queued;
+use crate::native::{Failure, MAX_VALUE};
 use crate::redis::resp::{Arguments, Response};
 
 /// The greatest number of commands in a transaction.
@@ -24,6 +26,8 @@ const MOST_BYTES: usize = 1 << 20;
 pub struct Planner {
     transacts: bool,
     expiry: Expiry,
+    /// The longest value that may be written.
+    longest: usize,
     queue: Option<Queue>,
     /// Whether a database other than 0 is selected: commands about keys are refused then.
     is_elsewhere: bool,
@@ -49,13 +53,24 @@ impl Planner {
     /// A planner for a store with or without transactions.
     #[must_use]
     pub const fn new(transacts: bool) -> Self {
-        Self { transacts, expiry: Expiry::NoLog, queue: None, is_elsewhere: false }
+        Self {
+            transacts,
+            expiry: Expiry::NoLog,
+            longest: MAX_VALUE,
+            queue: None,
+            is_elsewhere: false,
+        }
     }
 
     /// The same for a store where keys can have deadlines, or not.
     #[must_use]
     pub fn expiring(self, expiry: Expiry) -> Self {
         Self { expiry, ..self }
+    }
+
+    /// The same for a store whose values are at most so long.
+    pub(crate) fn limited(self, longest: usize) -> Self {
+        Self { longest, ..self }
     }
 
     /// Answers an invalid command. An open transaction fails, too.
@@ -85,6 +100,10 @@ impl Planner {
         }
         if self.expiry == Expiry::Possible && names_reserved(&planned) {
             planned = Planned::Plan(Plan::Answer(Response::error(RESERVED)));
+        }
+        // Before any of its operations is executed.
+        if matches!(&planned, Planned::Plan(Plan::Task(task)) if !task.fits(self.longest)) {
+            planned = Planned::Plan(Plan::Answer(failed(Failure::TooLong)));
         }
         if !self.transacts {
             return alone(planned);

@@ -15,11 +15,11 @@ use holdfast_models::vocabulary::{
 use super::deadline::Expiry;
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
-use super::gather::{Gather, all, members, unexpected, value};
+use super::gather::{Gather, MAX_RESPONSE, all, members, unexpected, value};
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
 use super::transaction::Exec;
-use crate::native::{Failure, fits};
+use crate::native::{Failure, MAX_KEY, fits, fits_within};
 use crate::redis::resp::Response;
 
 /// The number of attempts of a compare-and-set loop.
@@ -138,6 +138,30 @@ impl Task {
     #[must_use]
     pub const fn keys(&self) -> usize {
         self.keys.len()
+    }
+
+    /// Whether all its keys, and the values that it names, are within the limits.
+    pub(super) fn fits(&self, longest: usize) -> bool {
+        let are_short = self.keys.iter().all(|key| key.as_bytes().len() <= MAX_KEY);
+        are_short
+            && match &self.form {
+                Form::Each(each) => each.operations.iter().all(|one| fits_within(one, longest)),
+                Form::Include { members, .. } => {
+                    members.iter().all(|member| member.as_bytes().len() <= longest)
+                }
+                // Each has one update, which is checked when it is known.
+                Form::Together(_)
+                | Form::Change { .. }
+                | Form::Watch { .. }
+                | Form::Unwatch(_)
+                | Form::Exec(_) => true,
+            }
+    }
+
+    /// The greatest length of its response in bytes, if no value that it has read is longer than `longest`.
+    pub(crate) fn weight(&self, longest: usize) -> usize {
+        let values = if let Form::Exec(exec) = &self.form { exec.keys() } else { self.keys.len() };
+        longest.saturating_mul(values).min(MAX_RESPONSE)
     }
 
     /// The first step.

@@ -56,6 +56,11 @@ pub(super) struct Exec {
 }
 
 impl Exec {
+    /// The number of keys that its commands name, repetitions included.
+    pub(super) fn keys(&self) -> usize {
+        self.commands.iter().map(Queued::keys).sum()
+    }
+
     pub(super) fn new(commands: Vec<Queued>, expiry: Expiry) -> Self {
         let tasks = commands.iter().filter_map(|command| match command {
             Queued::Task(task) => Some(task),

@@ -1,0 +1,144 @@
+//! The gateway's thread: it waits for the sockets of the operating system, and tells the [`Server`] what is ready.
+
+use std::io::{self, ErrorKind};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Instant;
+
+use mio::event::Event;
+use mio::net::{TcpListener, TcpStream, UdpSocket};
+use mio::{Events, Interest, Poll, Token, Waker};
+
+use super::native::Datagrams;
+use super::server::{Ready, Server, Surroundings};
+use super::{Config, Counters, GatewayError, Sockets};
+use crate::submission::Submitter;
+
+const WAKE: Token = Token(0);
+const LISTENER: Token = Token(1);
+const NATIVE: Token = Token(2);
+
+/// The first token for connections.
+const FIRST_CONNECTION: usize = 3;
+
+pub(super) struct Polling {
+    poll: Poll,
+    pub(super) waker: Arc<Waker>,
+    listener: Option<TcpListener>,
+    /// Whether connections may be waiting: after an error, the system does not report them again.
+    has_connections: bool,
+    server: Server<TcpStream>,
+}
+
+impl Polling {
+    pub(super) fn new(
+        sockets: Sockets,
+        config: Config,
+        submitter: Submitter,
+        (counters, is_stopping): (Arc<Counters>, Arc<AtomicBool>),
+    ) -> Result<Self, GatewayError> {
+        let io = |what| move |error| GatewayError::Io(what, error);
+        let poll = Poll::new().map_err(io("wait for its sockets"))?;
+        let waker = Arc::new(Waker::new(poll.registry(), WAKE).map_err(io("be woken"))?);
+        let mut listener = None;
+        if let Some(socket) = sockets.resp {
+            socket.set_nonblocking(true).map_err(io("use its TCP socket"))?;
+            let mut socket = TcpListener::from_std(socket);
+            let registered = poll.registry().register(&mut socket, LISTENER, Interest::READABLE);
+            registered.map_err(io("wait for its TCP socket"))?;
+            listener = Some(socket);
+        }
+        let mut native: Option<Box<dyn Datagrams>> = None;
+        if let Some(socket) = sockets.client {
+            socket.set_nonblocking(true).map_err(io("use its UDP socket"))?;
+            let mut socket = UdpSocket::from_std(socket);
+            let registered = poll.registry().register(&mut socket, NATIVE, Interest::READABLE);
+            registered.map_err(io("wait for its UDP socket"))?;
+            native = Some(Box::new(socket));
+        }
+        let port = listener.as_ref().and_then(|socket| socket.local_addr().ok());
+        let port = port.map_or(0, |address| address.port());
+        let woken = Arc::clone(&waker);
+        // If a wake-up fails, the gateway looks within a second.
+        let wake = Box::new(move || drop(woken.wake()));
+        let surroundings = Surroundings { native, port, wake, counters, is_stopping };
+        let server = Server::new(config, submitter, surroundings)?;
+        Ok(Self { poll, waker, listener, has_connections: false, server })
+    }
+
+    /// Serves clients until the node stops.
+    pub(super) fn run(mut self) {
+        let mut events = Events::with_capacity(1024);
+        loop {
+            match self.poll.poll(&mut events, Some(self.server.timeout(Instant::now()))) {
+                Ok(()) => {}
+                Err(error) if error.kind() == ErrorKind::Interrupted => continue,
+                // Waiting for sockets has failed, so nothing can be served.
+                Err(_) => return,
+            }
+            let now = Instant::now();
+            events.iter().for_each(|event| self.on_event(event));
+            self.accept(now);
+            if self.server.round(now).is_break() {
+                return;
+            }
+            if self.server.is_draining() {
+                self.listener = None;
+            }
+        }
+    }
+
+    fn on_event(&mut self, event: &Event) {
+        match event.token() {
+            WAKE => {}
+            LISTENER => self.has_connections = true,
+            NATIVE => self.server.expect_datagrams(),
+            Token(token) => {
+                let ready = Ready {
+                    is_readable: event.is_readable() || event.is_read_closed(),
+                    is_closed: event.is_read_closed(),
+                    is_writable: event.is_writable() || event.is_write_closed(),
+                };
+                self.server.on_ready((token - FIRST_CONNECTION) as u64, ready);
+            }
+        }
+    }
+
+    /// Accepts all waiting connections. After an error, the next round tries again.
+    fn accept(&mut self, now: Instant) {
+        while let Some(listener) = self.listener.as_ref().filter(|_| self.has_connections) {
+            match listener.accept() {
+                Ok((stream, peer)) => {
+                    let asked = stream.local_addr().ok().map(|asked| asked.ip());
+                    self.server.open(stream, (peer, asked), now, |id, stream| {
+                        // Responses are written as a whole, so Nagle's algorithm would only delay them.
+                        stream.set_nodelay(true)?;
+                        let both = Interest::READABLE | Interest::WRITABLE;
+                        self.poll.registry().register(
+                            stream,
+                            Token(FIRST_CONNECTION + id as usize),
+                            both,
+                        )
+                    });
+                }
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => return self.has_connections = error.kind() != ErrorKind::WouldBlock,
+            }
+        }
+    }
+}
+
+impl Datagrams for UdpSocket {
+    fn send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<usize> {
+        Self::send_to(self, datagram, to)
+    }
+
+    fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+        Self::recv_from(self, buffer)
+    }
+
+    fn local_addr(&self) -> io::Result<SocketAddr> {
+        Self::local_addr(self)
+    }
+}

@@ -1,0 +1,157 @@
+//! An operator's changes of the members: the procedures of `kv join`, `kv leave` and `kv replace`.
+
+use std::time::{Duration, Instant};
+
+use holdfast_models::vocabulary::{Context, Operation, Outcome, Refusal, ReplicaId, Reply, Terms};
+
+use super::Client;
+
+/// The time limit for one replica's answer.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// The first time limit for a replica that may have left long ago. It doubles once none has answered.
+const FIRST_PROBE: Duration = Duration::from_millis(100);
+
+/// The pause after a temporary refusal.
+const PAUSE: Duration = Duration::from_millis(100);
+
+/// The operator's way to a cluster: a [`Client`], or a simulation.
+pub trait Operator {
+    /// The number of replicas in the cluster file.
+    fn replicas(&self) -> u8;
+
+    /// Sends a request to one replica, once. Returns its answer, if that arrives within `patience`.
+    fn ask(
+        &mut self,
+        whom: ReplicaId,
+        asked: (&Operation, &Terms),
+        patience: Duration,
+    ) -> Option<Reply>;
+
+    /// The present time.
+    fn now(&self) -> Instant;
+
+    /// Lets time pass.
+    fn pause(&mut self, duration: Duration);
+}
+
+/// A change of the members. Each may be repeated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Procedure {
+    /// A new replica copies the data, and becomes a member.
+    Join(ReplicaId),
+    /// A member leaves.
+    Leave {
+        /// The member.
+        member: ReplicaId,
+        /// Whether it does so although no majority of the others answers.
+        is_forced: bool,
+    },
+    /// A new replica takes the place of a member.
+    Replace {
+        /// The member.
+        lost: ReplicaId,
+        /// The new replica.
+        new: ReplicaId,
+    },
+}
+
+impl Procedure {
+    /// Makes the change, and gives each of its steps to `done` once it is committed.
+    ///
+    /// # Errors
+    /// With the reason in words, if it is refused for good or `deadline` passes.
+    pub fn execute(
+        self,
+        operator: &mut dyn Operator,
+        deadline: Instant,
+        done: &mut dyn FnMut(&Operation),
+    ) -> Result<(), String> {
+        let usual = Terms::knowing(Context::default());
+        let mut step = |operation: Operation, terms: &Terms| {
+            change(operator, (&operation, terms), deadline).inspect(|()| done(&operation))
+        };
+        let has_to_copy = |new: ReplicaId| {
+            move |reason| {
+                format!("{reason}. Replica {} has to run, and to copy the data first", new.0)
+            }
+        };
+        match self {
+            Self::Join(new) => step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new)),
+            Self::Leave { member, is_forced } => step(
+                Operation::RemoveReplica(member),
+                &if is_forced { usual.forced() } else { usual },
+            ),
+            Self::Replace { lost, new } => {
+                step(Operation::RemoveReplica(lost), &usual)?;
+                step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new))
+            }
+        }
+    }
+}
+
+/// Sends a change to the leader until it is done. Repeating one changes nothing.
+fn change(
+    operator: &mut dyn Operator,
+    (change, terms): (&Operation, &Terms),
+    deadline: Instant,
+) -> Result<(), String> {
+    let mut whom = ReplicaId(0);
+    let mut heard = "no replica answered".to_owned();
+    let (mut silent, mut is_named) = (0, false);
+    while operator.now() < deadline {
+        let rounds = silent / u32::from(operator.replicas());
+        let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
+        let patience = if is_named { PATIENCE } else { probe };
+        let next = ReplicaId((whom.0 + 1) % operator.replicas());
+        let Some(reply) = operator.ask(whom, (change, terms), patience) else {
+            (whom, silent, is_named) = (next, silent + 1, false);
+            continue;
+        };
+        heard = reply.outcome.to_string();
+        if let (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) =
+            (change, &reply.outcome)
+        {
+            heard += &format!(
+                ". Without replica {}, a majority has to answer: remove a lost member first, or see `kv leave --force`",
+                member.0
+            );
+        }
+        is_named = reply.outcome != Outcome::Refused(Refusal::NotLeader { leader: None });
+        whom = match reply.outcome {
+            Outcome::Done => return Ok(()),
+            Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {
+                leader
+            }
+            Outcome::Refused(Refusal::NotLeader { .. }) => next,
+            Outcome::Refused(Refusal::ChangeUnderWay | Refusal::Unavailable)
+            | Outcome::Indeterminate => whom,
+            other => return Err(other.to_string()),
+        };
+        operator.pause(PAUSE);
+    }
+    Err(format!("not done until the deadline, and may be repeated: {heard}"))
+}
+
+impl Operator for Client {
+    fn replicas(&self) -> u8 {
+        Self::replicas(self)
+    }
+
+    fn ask(
+        &mut self,
+        whom: ReplicaId,
+        (operation, terms): (&Operation, &Terms),
+        patience: Duration,
+    ) -> Option<Reply> {
+        self.ask_once_on(terms.clone(), whom, operation.clone(), patience).ok()
+    }
+
+    fn now(&self) -> Instant {
+        Instant::now()
+    }
+
+    fn pause(&mut self, duration: Duration) {
+        std::thread::sleep(duration);
+    }
+}

@@ -1,0 +1,143 @@
+//! The start of a replica, between opening its disk and its first step: it settles with the others which start this is, and
+//! whether the disk has forgotten something. As the driver, it opens no socket.
+
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+
+use super::greeting::{Greeting, Question};
+use super::{StartError, rejoin};
+use crate::config::{Chosen, Cluster, Keys};
+use crate::disk::{Disk, DiskError, Store};
+use crate::hosted::Hosted;
+use crate::moment::Moment;
+use crate::wire::{Boot, GREETED_AT, Identity, Wire};
+
+/// What is known of a start before any other replica is heard.
+#[derive(Clone, Copy, Debug)]
+pub struct Origin {
+    /// The replica.
+    pub me: ReplicaId,
+    /// Whether the operator says that it never ran.
+    pub is_new: bool,
+    /// Whether `node restore` has made its folder.
+    pub is_restored: bool,
+    /// The replicas that it has heard before this start.
+    pub met: ReplicaSet,
+    /// A random number that tells this start from others with the same count.
+    pub salt: u64,
+    /// The newest version of the wire that it speaks.
+    pub version: u8,
+}
+
+/// A replica that greets the others.
+pub struct Starting<P: Hosted, D> {
+    origin: Origin,
+    store: Store<D, P::Durable>,
+    wire_of: Box<dyn Fn(u64) -> Wire>,
+    replicas: usize,
+    greeting: Option<Greeting>,
+    /// The wire of the counted start, if it has greeted. It goes on: a new one would use its nonces again.
+    greeted: Option<Wire>,
+    /// The latest start that another replica knows.
+    known: u64,
+}
+
+/// What a driver starts with.
+pub struct Started<P: Hosted, D> {
+    /// The disk, perhaps in doubt.
+    pub store: Store<D, P::Durable>,
+    /// The links to the other replicas.
+    pub wire: Wire,
+    /// This start.
+    pub boot: Boot,
+}
+
+impl<P: Hosted, D: Disk> Starting<P, D> {
+    /// Begins the start on an open disk.
+    pub fn new(
+        cluster: &Cluster<impl Chosen>,
+        keys: &Keys,
+        origin: Origin,
+        store: Store<D, P::Durable>,
+    ) -> Self {
+        let Origin { me, met, salt, version, .. } = origin;
+        let (replicas, limits, keys) = (cluster.members.len(), cluster.limits, keys.clone());
+        let (cluster, configuration) = (cluster.id(), cluster.configuration());
+        let wire_of = Box::new(move |count| {
+            let boot = Boot { count, salt };
+            let identity = Identity { me, replicas: replicas as u8, cluster, configuration, boot };
+            let mut wire = Wire::new(identity, &keys, limits.datagram, limits.message);
+            wire.remember(met);
+            wire.forget_versions_after(version);
+            wire
+        });
+        let mut starting =
+            Self { origin, store, wire_of, replicas, greeting: None, greeted: None, known: 0 };
+        starting.ask(if origin.is_new {
+            Question::IsNew
+        } else if origin.is_restored || starting.store.evidence().is_some() {
+            Question::LatestStart
+        } else {
+            Question::Synced { met }
+        });
+        starting
+    }
+
+    fn ask(&mut self, question: Question) {
+        let count = match question {
+            Question::IsNew | Question::LatestStart => GREETED_AT,
+            Question::Synced { .. } => self.store.boot(),
+        };
+        self.greeting = Some(Greeting::new(question, (self.wire_of)(count), self.replicas));
+    }
+
+    /// Handles a datagram, of any origin.
+    ///
+    /// # Errors
+    /// If the replica is new, and another one has another configuration.
+    pub fn datagram(&mut self, datagram: &mut [u8], now: Moment) -> Result<(), StartError> {
+        self.greeting.as_mut().map_or(Ok(()), |greeting| greeting.datagram(datagram, now))
+    }
+
+    /// Sends the greetings that are due. Returns when the next are, or nothing once the replica may [start](Self::finish).
+    ///
+    /// # Errors
+    /// If the replica is said to be new, and another one has heard of it.
+    pub fn go_on(
+        &mut self,
+        now: Moment,
+        mut transmit: impl FnMut(ReplicaId, &[u8]),
+    ) -> Result<Option<Moment>, StartError> {
+        let mut is_over = |greeting: &mut Greeting| !greeting.go_on(now, &mut transmit);
+        while let Some(Greeting { question, wire, .. }) = self.greeting.take_if(&mut is_over) {
+            self.known = wire.latest_known_start().unwrap_or_default();
+            match question {
+                Question::IsNew if wire.is_outlived() => {
+                    return Err(StartError::NotNew { me: self.origin.me });
+                }
+                Question::IsNew | Question::LatestStart => {}
+                Question::Synced { .. } => {
+                    self.store.was_heard_at(wire.heard_synced());
+                    self.greeted = Some(wire);
+                    if self.store.evidence().is_some() {
+                        self.ask(Question::LatestStart);
+                    }
+                }
+            }
+        }
+        Ok(self.greeting.as_ref().map(|greeting| greeting.due))
+    }
+
+    /// Counts the start, and lets the protocol doubt its disk. `random` is for the nonce of that doubt.
+    ///
+    /// # Errors
+    /// If the disk fails.
+    pub fn finish(self, protocol: &P, random: u64) -> Result<Started<P, D>, DiskError> {
+        let Self { origin, mut store, wire_of, greeted, known, .. } = self;
+        let counted = store.boot();
+        store.count_from(known + 1)?;
+        rejoin::rejoin(protocol, origin.me, &mut store, random)?;
+        let count = store.boot();
+        let wire = greeted.filter(|_| count == counted).unwrap_or_else(|| wire_of(count));
+        Ok(Started { store, wire, boot: Boot { count, salt: origin.salt } })
+    }
+}

@@ -1,0 +1,128 @@
+//! Random requests of Redis clients, for every command that nodes serve.
+
+use holdfast_node::bounds::MAX_KEY;
+use holdfast_node::random::Random;
+use holdfast_node::redis::commands::{Command, Meaning, TimeForm};
+
+use super::plan::any;
+
+/// A command as it is typed.
+pub(crate) type Words = Vec<String>;
+
+/// The counter that all clients increment, and the key that all write.
+pub(crate) const COUNTER: &str = "shared-counter";
+pub(crate) const CONTENDED: &str = "shared-value";
+
+/// A time to live that ends during a run, in milliseconds.
+pub(crate) const SOON: &str = "30";
+
+/// The keys that only one client names. It takes a new one where it no longer knows the value.
+pub(crate) struct Keys {
+    client: u64,
+    taken: u64,
+    /// Two for strings, one for a counter, and one for a set.
+    pub(crate) names: [String; 4],
+}
+
+impl Keys {
+    pub(crate) fn new(client: u64) -> Self {
+        let mut keys = Self { client, taken: 0, names: Default::default() };
+        keys.renew(|_| true);
+        keys
+    }
+
+    pub(crate) fn renew(&mut self, mut is_old: impl FnMut(&str) -> bool) {
+        for (name, kind) in self.names.iter_mut().zip(["text", "text", "number", "set"]) {
+            if is_old(name) {
+                self.taken += 1;
+                *name = format!("{kind}:{}.{}", self.client, self.taken);
+            }
+        }
+    }
+}
+
+pub(crate) fn words(line: &str) -> Words {
+    line.split(' ').map(str::to_owned).collect()
+}
+
+/// One command, or a transaction that has it. `value` is unique, and `token` the last that `SIBLINGS` has returned.
+pub(crate) fn request(
+    command: &Command,
+    keys: &Keys,
+    (value, token): (&str, &str),
+    random: &mut Random,
+) -> Vec<Words> {
+    let first = random.below(2) as usize;
+    let [key, other, number, set] = [first, 1 - first, 2, 3].map(|at| &keys.names[at]);
+    let (name, member) = (command.name, random.below(4));
+    let transaction = format!("multi\nappend {key} {value}\nincr {number}\nget {other}");
+    let arguments = match command.meaning {
+        Meaning::Get | Meaning::Set if random.per_mille(100) => {
+            if name == "get" {
+                CONTENDED.to_owned()
+            } else {
+                format!("{CONTENDED} {value}")
+            }
+        }
+        Meaning::Set if random.per_mille(700) => format!("{key} {value}"),
+        Meaning::Set => format!("{key} {value} {}", any(random, &["nx", "xx", "get", "keepttl"])),
+        Meaning::Append | Meaning::GetSet | Meaning::SetNx => format!("{key} {value}"),
+        Meaning::Get | Meaning::GetDel | Meaning::Persist | Meaning::StrLen | Meaning::Ttl(_) => {
+            key.clone()
+        }
+        Meaning::Type => key.clone(),
+        Meaning::GetEx => format!("{key} persist"),
+        Meaning::SetEx(form) => format!("{key} {} {value}", time(form, random)),
+        Meaning::Expire(form) => format!("{key} {}", time(form, random)),
+        Meaning::Del | Meaning::Unlink | Meaning::Exists | Meaning::Touch | Meaning::MGet => {
+            format!("{key} {other}")
+        }
+        Meaning::MSet if random.per_mille(100) => {
+            format!("{key} {value} {} 1", "k".repeat(MAX_KEY + 1))
+        }
+        Meaning::MSet => format!("{key} {value} {other} {value}"),
+        Meaning::Incr if random.per_mille(500) => COUNTER.to_owned(),
+        Meaning::Incr | Meaning::Decr => number.clone(),
+        Meaning::IncrBy | Meaning::DecrBy => format!("{number} {member}"),
+        Meaning::SAdd | Meaning::SRem | Meaning::SIsMember => format!("{set} {member}"),
+        Meaning::SCard | Meaning::SMembers => set.clone(),
+        Meaning::Multi | Meaning::Exec => return lines(&format!("{transaction}\nexec")),
+        Meaning::Discard => return lines(&format!("{transaction}\ndiscard")),
+        Meaning::Watch => return lines(&format!("watch {key}\n{transaction}\nexec")),
+        Meaning::Siblings => CONTENDED.to_owned(),
+        Meaning::Resolve => format!("{CONTENDED} {value} {token}"),
+        Meaning::Auth | Meaning::Call | Meaning::Echo => "text".to_owned(),
+        Meaning::Client => "id".to_owned(),
+        Meaning::Command => "count".to_owned(),
+        Meaning::Config => "get save".to_owned(),
+        Meaning::Hello => "2".to_owned(),
+        Meaning::Scan | Meaning::Select => "0".to_owned(),
+        Meaning::Wait => "1 50".to_owned(),
+        Meaning::DbSize
+        | Meaning::FlushAll
+        | Meaning::FlushDb
+        | Meaning::Info
+        | Meaning::Ping
+        | Meaning::Quit
+        | Meaning::Quorum
+        | Meaning::Reset
+        | Meaning::Role
+        | Meaning::Time
+        | Meaning::Unwatch => return lines(name),
+    };
+    lines(&format!("{name} {arguments}"))
+}
+
+fn lines(text: &str) -> Vec<Words> {
+    text.lines().map(words).collect()
+}
+
+/// A deadline long after the run, or now and then within it.
+fn time(form: TimeForm, random: &mut Random) -> &'static str {
+    match form {
+        TimeForm::Milliseconds if random.per_mille(500) => SOON,
+        TimeForm::Seconds | TimeForm::Milliseconds => "90000000",
+        TimeForm::AtSecond => "4000000000",
+        TimeForm::AtMillisecond => "4000000000000",
+    }
+}

@@ -1,0 +1,149 @@
+//! Worlds as users run them: a protocol with the defaults of nodes, Redis clients that never stop, and an operator.
+
+use std::time::Duration;
+
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_node::config::{Limits, Timers};
+use holdfast_node::disk::Injected;
+use holdfast_node::native::Procedure;
+use holdfast_node::random::Random;
+use holdfast_node::redis::commands::COMMANDS;
+
+use super::faults::Fault;
+use super::plan::{Plan, TROUBLE, any, fault, millis};
+use super::session::Habits;
+use super::subject::Subject;
+
+/// The longest round trip for which the default timers are meant.
+const USUAL_ROUND_TRIP: Duration = Duration::from_millis(250);
+
+impl<P: Subject> Plan<P> {
+    pub(crate) fn of_nodes(seed: u64) -> Self {
+        let random = &mut Random::new(Random::new(seed).next());
+        let replicas = any(random, &[1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7]);
+        let policy = P::by_default(replicas, random);
+        let mut plan = Self {
+            lost: any(random, &[0, 0, 20, 200]),
+            slow_syncs: any(random, &[0, 30]),
+            distances: distances(replicas, random),
+            limits: limits(random),
+            clients: Vec::new(),
+            sessions: (0..=random.below(3)).map(|id| habits(id, replicas, random)).collect(),
+            procedures: procedures(policy, random),
+            ..Self::random(seed, policy)
+        };
+        plan.timers = timers(plan.round_trip());
+        plan.faults = (0..random.below(7)).map(|_| plan.fault(random)).collect();
+        if let Some((at, _)) = plan.procedures.first()
+            && random.per_mille(500)
+        {
+            // A member misses the changes.
+            plan.faults.push((*at, Fault::Outage { replica: any_of(random, policy.members()) }));
+        }
+        plan.faults.sort_by_key(|(at, _)| *at);
+        plan
+    }
+
+    fn fault(&self, random: &mut Random) -> (Duration, Fault) {
+        let (at, usual) = fault(self.policy.replicas(), random);
+        let replica = any_of(random, self.policy.members());
+        // Disks are repaired only while the members stay.
+        let repairs = self.procedures.is_empty() && self.policy.doubts();
+        let fault = match (random.below(10), usual) {
+            (0, _) => Fault::Outage { replica },
+            (1, _) if repairs => Fault::PutBack { replica, after: millis(random, 3_000) },
+            (2, _) if repairs && P::IS_RESTORED => Fault::DiskLoss { replica },
+            // A device that fails is a lost disk.
+            (_, Fault::Disk { replica, operation, damage, down, .. }) => {
+                Fault::Disk { replica, operation, fault: Injected::Full, damage, down }
+            }
+            (_, usual) => usual,
+        };
+        (at, fault)
+    }
+}
+
+fn any_of(random: &mut Random, replicas: ReplicaSet) -> ReplicaId {
+    any(random, &replicas.iter().collect::<Vec<_>>())
+}
+
+/// A link takes up to 300 ms, and often more in one direction than in the other.
+fn distances(replicas: u8, random: &mut Random) -> Vec<(Duration, Duration)> {
+    let (far, longest) = any(random, &[(0, 1), (300, 20), (300, 100), (300, 100), (700, 150)]);
+    let distance = |_| {
+        let longest = if random.per_mille(far) { longest } else { 1 };
+        (millis(random, longest), millis(random, longest))
+    };
+    (0..replicas).map(distance).collect()
+}
+
+/// The default timers, or longer ones for far replicas, as the manual says.
+fn timers(round_trip: Duration) -> Timers {
+    let usual = Timers::default();
+    if round_trip <= USUAL_ROUND_TRIP {
+        return usual;
+    }
+    Timers {
+        suspect: round_trip * 2,
+        suspect_at_most: round_trip * 4,
+        deadline: round_trip * 4,
+        ..usual
+    }
+}
+
+fn limits(random: &mut Random) -> Limits {
+    let usual = Limits::default();
+    match random.below(4) {
+        0 => Limits { log: 2_000 + random.below(50_000), message: 1 << 20, ..usual },
+        1 => Limits { store: 60_000 + random.below(100_000), ..usual },
+        2 => Limits { log: 2_000, message: 1 << 17, store: 100_000, ..usual },
+        _ => usual,
+    }
+}
+
+/// Each client uses a random part of the commands (swarm testing; Groce et al., ISSTA 2012).
+fn habits(id: u64, replicas: u8, random: &mut Random) -> Habits {
+    let part = any(random, &[100, 300, 1_000]);
+    let mut commands: Vec<_> = COMMANDS.iter().filter(|_| random.per_mille(part)).collect();
+    let often = COMMANDS.iter().filter(|command| ["set", "get"].contains(&command.name));
+    commands.extend(often.cycle().take(2 + commands.len() / 2));
+    // It erases the evidence of lost writes, so most clients never send it.
+    if random.per_mille(700) {
+        commands.retain(|command| !command.name.starts_with("flush"));
+    }
+    let writes_steadily = random.per_mille(250);
+    commands.retain(|command| !writes_steadily || command.name == "set");
+    Habits {
+        moves: if writes_steadily { 0 } else { 20 },
+        id,
+        seed: random.next(),
+        first: ReplicaId(random.below(u64::from(replicas)) as u8),
+        commands,
+        pipelined: any(random, &[1, 1, 4, 16]),
+        pause: Duration::from_millis(if writes_steadily { 5 } else { any(random, &[5, 20, 100]) }),
+        padding: any(random, &[0, 40, 2_500]),
+    }
+}
+
+/// Changes of the members, if there are replicas that wait to join.
+fn procedures<P: Subject>(policy: P, random: &mut Random) -> Vec<(Duration, Procedure)> {
+    let (mut members, mut procedures) = (policy.members(), Vec::new());
+    let mut at = millis(random, TROUBLE.as_millis() as u64 / 2);
+    for new in ReplicaSet::first(policy.replicas()).difference(members).iter() {
+        let member = any_of(random, members);
+        members = members.with(new);
+        let kind = random.below(4);
+        procedures.push((
+            at,
+            if kind == 0 { Procedure::Replace { lost: member, new } } else { Procedure::Join(new) },
+        ));
+        if kind == 1 {
+            procedures.push((at, Procedure::Leave { member, is_forced: false }));
+        }
+        if kind < 2 {
+            members = members.without(member);
+        }
+        at += millis(random, 1_000);
+    }
+    procedures
+}

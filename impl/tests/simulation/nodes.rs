@@ -1,0 +1,73 @@
+//! Tests of whole nodes with their default settings, from the Redis command to the disk.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use holdfast_models::leaderless::Leaderless;
+use holdfast_models::multi_leader::certification::Certification;
+use holdfast_models::multi_leader::convergent::Convergent;
+use holdfast_models::multi_leader::home_region::HomeRegion;
+use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::single_leader::SingleLeader;
+
+use super::judge::{Verdict, run};
+use super::plan::Plan;
+use super::shrink::shrunk;
+use super::subject::Subject;
+use super::world::SIMULATED;
+use super::{assert_each, number};
+
+/// The violation in the world of a seed, if there is one. Half of the seeds are for the single leader, whose members change.
+fn broken(seed: u64, shrinks: bool) -> Option<String> {
+    let broken = match seed % 10 {
+        0 => broken_with::<Leaderless>,
+        2 => broken_with::<Convergent>,
+        4 => broken_with::<Certification>,
+        6 => broken_with::<HomeRegion>,
+        8 => broken_with::<Locking>,
+        _ => broken_with::<SingleLeader>,
+    };
+    broken(seed, shrinks)
+}
+
+fn broken_with<P: Subject>(seed: u64, shrinks: bool) -> Option<String> {
+    let plan = Plan::<P>::of_nodes(seed);
+    let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
+    let (plan, reason) = if shrinks { shrunk(plan, &[], reason) } else { (plan, reason) };
+    Some(format!("{}, {reason}\n{}\nSEED={seed}", P::PROTOCOL, plan.told()))
+}
+
+#[test]
+fn whole_nodes_keep_their_promises_and_make_progress() {
+    let usual = if cfg!(feature = "long-tests") { 0..120 } else { 0..10 };
+    assert_each(number("SEED").map_or(usual, |seed| seed..seed + 1), |seed| broken(seed, true));
+}
+
+/// Seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words.
+#[test]
+#[ignore = "an hour: `.ci/weekly nodes`"]
+fn whole_nodes_with_new_seeds() {
+    let (first, started) = (number("SEED").unwrap_or(1_000_000), Instant::now());
+    let limit = Duration::from_secs(number("SECONDS").unwrap_or(3_600));
+    let found = Mutex::new((0, Duration::ZERO, BTreeMap::<String, Vec<u64>>::new()));
+    let seeds = (first..).take_while(|_| started.elapsed() < limit);
+    assert_each(seeds, |seed| {
+        let reason = broken(seed, false);
+        let (runs, simulated, kinds) = &mut *found.lock().expect("a panic is a violation");
+        (*runs, *simulated) = (*runs + 1, *simulated + SIMULATED.take());
+        let (kind, _) = reason.as_ref()?.split_once(':')?;
+        let seeds = kinds.entry(kind.to_owned()).or_default();
+        seeds.push(seed);
+        if seeds.len() == 1 {
+            println!("{}\n", reason?);
+        }
+        None
+    });
+    let (runs, simulated, kinds) = found.into_inner().expect("a panic is a violation");
+    println!("{runs} seeds from {first}: {:.1} simulated hours", simulated.as_secs_f64() / 3_600.0);
+    kinds.iter().for_each(|(kind, seeds)| {
+        println!("{kind}: {} seeds, such as {:?}", seeds.len(), &seeds[..seeds.len().min(8)])
+    });
+    assert!(kinds.is_empty());
+}

@@ -1,0 +1,151 @@
+//! The simulated operator: the procedures of `kv`, through the native protocol.
+
+use std::time::{Duration, Instant};
+
+use holdfast_models::vocabulary::{Operation, ReplicaId, ReplicaSet, Reply, Request, Terms, Token};
+use holdfast_node::native::{Body, ClientKey, Numbers, Operator, Procedure};
+
+use super::plan::told;
+use super::sockets::{Address, Sent, instant};
+use super::subject::Subject;
+use super::world::{NAME, World};
+
+/// What the operator knows.
+pub(crate) struct Desk {
+    /// The members after the last step that was acknowledged.
+    pub(crate) members: ReplicaSet,
+    /// The procedure that has failed, and is repeated once faults end.
+    pub(crate) pending: Option<Procedure>,
+}
+
+/// One run of `kv`.
+struct Run<'a, P: Subject> {
+    world: &'a mut World<P>,
+    key: ClientKey,
+    numbers: Option<Numbers>,
+}
+
+impl Desk {
+    /// Runs a procedure for at most `patience`. Returns why it has failed, if it has.
+    pub(crate) fn execute<P: Subject>(
+        &mut self,
+        world: &mut World<P>,
+        procedure: Procedure,
+        patience: Duration,
+    ) -> Option<String> {
+        let live = |members: ReplicaSet, world: &World<P>| {
+            members.iter().filter(|id| !world.sites[usize::from(id.0)].is_gone).count()
+        };
+        let (found, deadline) = (live(self.members, world), instant(world.now + patience));
+        let mut run = Run { world, key: ClientKey::derive(NAME, None), numbers: None };
+        let done = procedure.execute(&mut run, deadline, &mut |step| {
+            if let Operation::AddReplica(new) = *step {
+                self.members = self.members.with(new);
+            } else if let Operation::RemoveReplica(member) = *step {
+                self.members = self.members.without(member);
+            }
+        });
+        if matches!(procedure, Procedure::Replace { .. }) && live(self.members, world) < found {
+            world.violate(format!(
+                "fewer members: `{}` leaves {} of {found} live ones",
+                told(procedure),
+                live(self.members, world)
+            ));
+        }
+        self.pending = done.is_err().then_some(procedure);
+        done.err()
+    }
+
+    /// The members that may count at some replica.
+    pub(crate) fn possible_members(&self) -> Vec<ReplicaSet> {
+        let members = self.members;
+        match self.pending {
+            None => vec![members],
+            Some(Procedure::Join(new)) => vec![members, members.with(new)],
+            Some(Procedure::Leave { member, .. }) => vec![members, members.without(member)],
+            Some(Procedure::Replace { lost, new }) => {
+                vec![
+                    members,
+                    members.with(new),
+                    members.without(lost),
+                    members.with(new).without(lost),
+                ]
+            }
+        }
+    }
+}
+
+impl<P: Subject> Run<'_, P> {
+    /// Sends a datagram, and waits for the answer that `wanted` takes.
+    fn exchange<T>(
+        &mut self,
+        whom: ReplicaId,
+        body: &Body,
+        patience: Duration,
+        wanted: impl Fn(Body) -> Option<T>,
+    ) -> Option<T> {
+        self.world.send(Sent {
+            from: Address::Operator,
+            to: Address::Gateway(whom),
+            bytes: self.key.seal(body),
+        });
+        let mut found = None;
+        self.world.run_until(patience, |world| {
+            found = world
+                .for_operator
+                .drain(..)
+                .filter_map(|bytes| self.key.open(&bytes).ok())
+                .find_map(&wanted);
+            found.is_some()
+        });
+        found
+    }
+}
+
+impl<P: Subject> Operator for Run<'_, P> {
+    fn replicas(&self) -> u8 {
+        self.world.plan.policy.replicas()
+    }
+
+    fn ask(
+        &mut self,
+        whom: ReplicaId,
+        (operation, terms): (&Operation, &Terms),
+        patience: Duration,
+    ) -> Option<Reply> {
+        if self.numbers.is_none() {
+            let nonce = self.world.random.next();
+            self.numbers =
+                self.exchange(whom, &Body::Open { nonce }, patience, |body| match body {
+                    Body::Opened { nonce: answered, numbers, .. } if answered == nonce => {
+                        Some(numbers)
+                    }
+                    _other => None,
+                });
+        }
+        let numbers = self.numbers.as_mut()?;
+        let (client, id) = (numbers.client(), numbers.take()?);
+        let request = Request {
+            id,
+            token: Token::default(),
+            operation: operation.clone(),
+            terms: terms.clone(),
+        };
+        self.exchange(whom, &Body::Ask { client, request }, patience, |body| match body {
+            Body::Answer { client: answered, reply, .. }
+                if (answered, reply.request) == (client, id) =>
+            {
+                Some(reply)
+            }
+            _other => None,
+        })
+    }
+
+    fn now(&self) -> Instant {
+        instant(self.world.now)
+    }
+
+    fn pause(&mut self, duration: Duration) {
+        self.world.settle(duration);
+    }
+}

@@ -1,0 +1,282 @@
+//! The phases of a run with Redis clients: trouble, liveness, audit, and emptying a full store.
+//!
+//! The liveness phase follows TigerBeetle, *Simulation Testing for Liveness* (2023): a core of replicas is healed, and the
+//! faults of the others last. Otherwise a stuck cluster would be freed by the next random restart.
+
+use std::time::Duration;
+
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_node::config::Limits;
+use holdfast_node::moment::Moment;
+use holdfast_node::native::Procedure;
+use holdfast_node::random::Random;
+use holdfast_node::redis::resp::Response;
+
+use super::commands::{CONTENDED, COUNTER, Words, words};
+use super::faults::Fault;
+use super::operator::Desk;
+use super::plan::{TROUBLE, any, told};
+use super::reference::{is_open, is_refusal, shown};
+use super::site::differing;
+use super::subject::Subject;
+use super::world::World;
+
+/// The time limit for each thing that has to happen once faults have ended.
+const BOUND: Duration = Duration::from_secs(60);
+
+/// The deadline of `kv` during faults.
+const KV_DEADLINE: Duration = Duration::from_secs(5);
+
+/// The pause before a refused command is repeated.
+const RETRIED_AFTER: Duration = Duration::from_millis(200);
+
+/// Runs all phases. The world has the violation, if there is one.
+pub(crate) fn run<P: Subject>(world: &mut World<P>) {
+    // Not the world's: the choices stay the same while a plan is shrunk.
+    let random = &mut Random::new(world.plan.seed ^ 0x5eed);
+    let mut desk = Desk { members: world.plan.policy.members(), pending: None };
+    trouble(world, &mut desk, random);
+    liveness(world, &mut desk, random);
+    audit(world, desk.members);
+    if world.plan.limits.store < Limits::default().store {
+        empty(world, desk.members, random);
+    }
+}
+
+/// Faults happen, while the operator changes the members.
+fn trouble<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Random) {
+    for (at, procedure) in world.plan.procedures.clone() {
+        world.settle(world.began + at - world.now);
+        let has_lost_one = desk.members.iter().any(|id| world.sites[index(id)].is_gone);
+        if let Procedure::Replace { lost, .. } = procedure
+            && desk.members.len() >= 3
+            && !has_lost_one
+            && random.per_mille(500)
+        {
+            world.keep_down(index(lost));
+            world.sites[index(lost)].is_gone = true;
+        }
+        if desk.execute(world, procedure, KV_DEADLINE).is_some() {
+            break;
+        }
+    }
+    world.settle(world.began + TROUBLE - world.now);
+}
+
+/// The core has to serve, whatever the others do. Clients go on.
+fn liveness<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Random) {
+    world.is_calm = true;
+    let core = core(world, desk, random);
+    let mut fates = Vec::new();
+    for id in ReplicaSet::first(world.plan.policy.replicas()).iter() {
+        let fate = if core.contains(id) {
+            "is healed"
+        } else {
+            any(random, &["is down", "is down", "cannot send", "cannot receive"])
+        };
+        heal(world, index(id), fate);
+        fates.push(format!(
+            "{id} {}",
+            if world.sites[index(id)].is_gone { "is lost" } else { fate }
+        ));
+    }
+    let fates = fates.join(", ");
+    if !world.run_until(BOUND, |world| world.repair.is_none()) {
+        world.violate(format!(
+            "no recovery: a replica whose disk was replaced is not ready; {fates}"
+        ));
+    }
+    if let Some(procedure) = desk.pending
+        && let Some(reason) = desk.execute(world, procedure, BOUND)
+    {
+        let command = told(procedure);
+        world.violate(format!(
+            "unfinished {}: `{command}`: {reason}; {fates}",
+            command.split(' ').nth(1).unwrap_or_default()
+        ));
+    }
+    // A store that may be full takes only deletions.
+    let is_limited = world.plan.limits.store < Limits::default().store;
+    let probe = |id: ReplicaId| {
+        words(&if is_limited {
+            format!("del probe-{}", id.0)
+        } else {
+            format!("set probe-{} 1", id.0)
+        })
+    };
+    let is_served = |response: &Response| !matches!(response, Response::Error(_));
+    for id in core.intersection(desk.members).iter() {
+        if let Err(last) = insist(world, id, &[probe(id)], is_served) {
+            world.violate(format!("no progress: a write at {id} gets {last}; {fates}"));
+        }
+    }
+}
+
+/// Replicas that are enough to serve, and mostly no more.
+fn core<P: Subject>(world: &World<P>, desk: &Desk, random: &mut Random) -> ReplicaSet {
+    let mut core: ReplicaSet =
+        world.sites.iter().filter(|site| !site.is_gone).map(|site| site.me).collect();
+    let joining = match desk.pending {
+        Some(Procedure::Join(new) | Procedure::Replace { new, .. }) => Some(new),
+        Some(Procedure::Leave { .. }) | None => None,
+    };
+    // A replica that may be in doubt needs all others, or a majority without it.
+    let repairs =
+        |(_, fault): &(_, Fault)| matches!(fault, Fault::PutBack { .. } | Fault::DiskLoss { .. });
+    let tries =
+        if world.plan.faults.iter().any(repairs) { 0 } else { any(random, &[0, 20, 20, 20]) };
+    for _ in 0..tries {
+        let id = ReplicaId(random.below(world.sites.len() as u64) as u8);
+        let rest = core.without(id);
+        if Some(id) != joining
+            && desk
+                .possible_members()
+                .into_iter()
+                .all(|members| world.plan.policy.serves(rest, members))
+        {
+            core = rest;
+        }
+    }
+    core
+}
+
+/// Ends the faults of a site, except its fate.
+fn heal<P: Subject>(world: &mut World<P>, site: usize, fate: &str) {
+    let until = |lasting: &str| Moment(if fate == lasting { u64::MAX } else { 0 });
+    let healed = &mut world.sites[site];
+    healed.cut_to.fill(Moment(0));
+    (healed.paused_until, healed.mute_until, healed.deaf_until) =
+        (Moment(0), until("cannot send"), until("cannot receive"));
+    if fate == "is down" { world.keep_down(site) } else { world.bring_up(site) }
+}
+
+/// Clients stop and all replicas return. They converge, and each member has what was acknowledged.
+fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
+    world.sessions.iter_mut().for_each(|session| session.is_stopped = true);
+    (0..world.sites.len()).for_each(|site| heal(world, site, "is healed"));
+    if !world
+        .run_until(BOUND * 10, |world| world.sessions.iter().all(|session| session.sent.is_empty()))
+    {
+        world.violate("no response: a client waits".to_owned());
+    }
+    let deadline = world.now + BOUND;
+    let differing = |world: &World<P>| {
+        let hindered = members.iter().find(|id| !world.sites[index(*id)].is_ready());
+        let hindered = hindered.map(|id| format!("not ready: {id}, long after the last fault"));
+        hindered
+            .or_else(|| differing(&world.sites, members).filter(|_| world.plan.policy.converges()))
+    };
+    world.settle(Duration::from_secs(1) + world.plan.round_trip() * 2);
+    while let Some(reason) = differing(world).filter(|_| world.violation.is_none()) {
+        if world.now > deadline {
+            return world.violate(reason);
+        }
+        world.settle(RETRIED_AFTER);
+    }
+    let read = |key: &String| {
+        words(&format!("{} {key}", if key.starts_with("set:") { "smembers" } else { "get" }))
+    };
+    let mut reads: Vec<_> = world.reference.keys().iter().map(read).collect();
+    reads.push(words(&format!("get {COUNTER}")));
+    let Some(id) = members.iter().last() else { return };
+    for reads in reads.chunks(16) {
+        let since = world.now;
+        let is_answer = |response: &Response| !is_refusal(response) && !is_open(response);
+        let responses = insist(world, id, reads, is_answer)
+            .map_err(|last| format!("no progress: a read at {id} gets {last}"));
+        let judged = responses.and_then(|responses| {
+            reads
+                .iter()
+                .zip(&responses)
+                .try_for_each(|(read, response)| judge_read(world, read, response, since))
+        });
+        if let Err(reason) = judged {
+            return world.violate(format!("{reason}, in the end"));
+        }
+    }
+}
+
+fn judge_read<P: Subject>(
+    world: &mut World<P>,
+    read: &Words,
+    response: &Response,
+    since: Moment,
+) -> Result<(), String> {
+    let reference = &mut world.reference;
+    if read[1] != COUNTER {
+        return reference.judge(std::slice::from_ref(read), response, since..world.now);
+    }
+    let (counted, (sure, open)) = (shown(response).parse().unwrap_or(0), reference.increments);
+    let may_lose = reference.is_void || reference.flushes.iter().any(|flush| !flush.is_empty());
+    let is_possible = counted <= sure + open && (may_lose || counted >= sure);
+    is_possible.then_some(()).ok_or_else(|| {
+        format!("miscounted: {counted}, of {sure} acknowledged increments and {open} open ones")
+    })
+}
+
+/// All keys are deleted, in one of the ways that users have. Then every member accepts writes.
+fn empty<P: Subject>(world: &mut World<P>, members: ReplicaSet, random: &mut Random) {
+    let Some(first) = members.iter().next() else { return };
+    let mut keys = Vec::new();
+    for id in members.iter() {
+        let scanned =
+            insist(world, id, &[words("scan 0 count 10000")], |response| !is_refusal(response));
+        if let Ok([Response::Array(parts)]) = scanned.as_deref()
+            && let [_, Response::Array(found)] = &parts[..]
+        {
+            keys.extend(
+                found.iter().map(shown).filter(|key| !keys.contains(key)).collect::<Vec<_>>(),
+            );
+        }
+    }
+    // Convergent counters and sets cannot be deleted. They are short.
+    keys.retain(|key| key.starts_with("text:") || key == CONTENDED);
+    let (each, pipelined) = any(random, &[(1, 1), (1, 128), (20, 1), (1_000, 1)]);
+    let deletions: Vec<_> =
+        keys.chunks(each).map(|keys| words(&format!("del {}", keys.join(" ")))).collect();
+    let how =
+        format!("{} keys were deleted, {each} a command, {pipelined} commands at once", keys.len());
+    for deletions in deletions.chunks(pipelined) {
+        if let Err(last) =
+            insist(world, first, deletions, |response| matches!(response, Response::Integer(_)))
+        {
+            return world.violate(format!("no deletion: {first} answers {last}"));
+        }
+    }
+    for id in members.iter() {
+        if let Err(last) =
+            insist(world, id, &[words(&format!("set last-{} 1", id.0))], |response| {
+                *response == Response::OK
+            })
+        {
+            return world.violate(format!("still full: {how}, and {id} answers {last}"));
+        }
+    }
+}
+
+/// Repeats commands until all their responses are good.
+///
+/// # Errors
+/// With the last bad one, after the [`BOUND`].
+fn insist<P: Subject>(
+    world: &mut World<P>,
+    id: ReplicaId,
+    commands: &[Words],
+    is_good: impl Fn(&Response) -> bool,
+) -> Result<Vec<Response>, String> {
+    let (deadline, mut last) = (world.now + BOUND, "no connection".to_owned());
+    while world.now < deadline {
+        if let Some(responses) = world.ask(index(id), commands) {
+            let Some(bad) = responses.iter().find(|response| !is_good(response)) else {
+                return Ok(responses);
+            };
+            last = shown(bad);
+        }
+        world.settle(RETRIED_AFTER);
+    }
+    Err(last)
+}
+
+fn index(id: ReplicaId) -> usize {
+    usize::from(id.0)
+}
