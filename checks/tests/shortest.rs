@@ -76,13 +76,15 @@ fn a_naive_search_finds_as_many_states_and_no_shorter_trace() {
         let cluster = cluster(scenario);
         let found = visit(&cluster);
         let entry = find(&FAMILIES, scenario.name).expect("the table has it");
+        // A trace begins with the stages that lead to the first state.
+        let prepared = holdfast_models::cluster::preparation(scenario.clients).len();
         for threads in [1, 2] {
             let name = format!("{}, {threads} threads", scenario.name);
             let exploration = explored(entry, threads);
             assert_eq!(exploration.states, found.states, "{name}");
             assert!(exploration.depth.is_none_or(|depth| depth == found.depth), "{name}");
             let steps = |trace: &Option<holdfast_check::explore::Trace>| {
-                trace.as_ref().map(holdfast_check::explore::Trace::steps)
+                trace.as_ref().map(|trace| trace.steps() - prepared)
             };
             let is_judged = |index: usize| !cluster.properties[index].is_liveness();
             let traces = exploration.traces.iter().enumerate();

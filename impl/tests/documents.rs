@@ -29,3 +29,26 @@ fn the_manual_has_the_reference_of_the_cluster_file() {
     let expected = reference();
     assert!(document.contains(&expected), "it should contain:\n{expected}");
 }
+
+/// A new method has to be put into one of the table's classes, and none of these has room for a decision.
+#[test]
+fn the_architecture_accounts_for_every_method_of_hosted() {
+    let (_, hosted) =
+        include_str!("../src/hosted/mod.rs").split_once("pub trait Hosted").expect("it is there");
+    let (_, table) = include_str!("../../spec-docs/ARCHITECTURE.md")
+        .split_once("## From the socket to the step")
+        .expect("it is there");
+    let (table, _) = table.split_once("\n## ").expect("it ends");
+    let methods: Vec<_> = hosted.split("\n    fn ").skip(1).collect();
+    assert!(methods.len() > 30, "{methods:?}");
+    for method in methods {
+        let (name, rest) = method.split_once('(').expect("it has parameters");
+        assert!(table.contains(&format!("`{name}`")), "the table lacks `{name}`");
+        let (signature, _) = rest.split_once(['{', ';']).expect("it ends");
+        let has_input = ["Message", "Request", "Operation", "Reply"]
+            .iter()
+            .any(|input| signature.contains(input));
+        let is_deprecated = ["is_heard", "simplified"].contains(&name);
+        assert_eq!(has_input && signature.contains("Self::Replica"), is_deprecated, "`{name}`");
+    }
+}

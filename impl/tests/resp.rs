@@ -6,7 +6,7 @@ use crate::support::Wire;
 use crate::support::cluster::Cluster;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::gateway::{Counter, Gateway};
-use holdfast_node::native::MAX_VALUE;
+use holdfast_node::native::{MAX_KEY, MAX_VALUE};
 
 /// One replica with its gateway, which is dropped first.
 struct Node {
@@ -273,4 +273,33 @@ fn a_node_that_stops_closes_its_connections() {
     assert_eq!(wire.ask("PING"), "+PONG");
     node.cluster.submitters[0].stop();
     assert_eq!(wire.rest(), "");
+}
+
+#[test]
+fn a_command_with_one_key_that_is_too_long_writes_none() {
+    let node = Node::start();
+    let mut wire = node.connect();
+    let refusal = wire.ask_long(&["MSET", "x", "1", &"k".repeat(MAX_KEY + 1), "2"]);
+    assert!(refusal.starts_with("-ERR a key has at most"), "{refusal}");
+    wire.say(b"GET x\r\n");
+    wire.hear(b"$-1\r\n");
+}
+
+/// The marker is written once all responses before it are made.
+#[test]
+fn long_responses_are_not_made_before_their_client_has_room_for_them() {
+    let mut cluster = Cluster::start(SingleLeader::majority(1));
+    let gateway = cluster.gateway(0, |config| config.unread = 4 << 20);
+    let (mut greedy, mut other) = (Wire::to(gateway.resp()), Wire::to(gateway.resp()));
+    let value = "v".repeat(MAX_VALUE);
+    assert!(other.ask_long(&["SET", "x", &value]).starts_with("+OK"));
+    greedy.say("MGET x x x x x x x x\r\n".repeat(16) + "SET marker 1\r\n");
+    let response = format!("*8\r\n{}", format!("${MAX_VALUE}\r\n{value}\r\n").repeat(8));
+    greedy.hear(&response);
+    for _ in 0..100 {
+        other.say(b"GET marker\r\n");
+        other.hear(b"$-1\r\n");
+    }
+    (1..16).for_each(|_| greedy.hear(&response));
+    greedy.hear(b"+OK\r\n");
 }

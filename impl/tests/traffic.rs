@@ -1,6 +1,8 @@
 //! Traffic between replicas and writes to their disks under load, counted: three drivers on one thread, with simulated
 //! time.
 
+#![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
+
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -13,14 +13,13 @@ use crate::submission::{Inspection, Submission};
 impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Handles a client's request.
     pub fn submit(&mut self, submission: Submission, now: Moment) {
-        let Submission { client, mut request, answer } = submission;
+        let Submission { client, request, answer } = submission;
         if let Err(refusal) = self.admits(client, &request) {
             self.work.answers += 1;
             let outcome = Outcome::Refused(refusal);
             let Request { id, token, terms, .. } = request;
             return answer(Reply { request: id, outcome, token, context: terms.context });
         }
-        request.operation = self.protocol.simplified(&self.replica, request.operation);
         self.waiting.add(client, request.id, answer, now);
         self.step(Input::Request { from: client, request }, now);
     }
@@ -48,9 +47,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Shows the replica's store to a reader on this node. While the store may lack what the replica held before its
     /// start, or the replica is no member, `inspection` is dropped.
     pub fn inspect(&self, inspection: Inspection) {
-        let facts = self.protocol.observe(&self.replica, &mut self.observer.borrow_mut()).facts;
-        if self.caught_up.is_sure() && !facts.in_doubt() && !is_outside(&facts, self.settings.me) {
-            inspection(P::contents(&self.replica));
+        let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
+        if self.caught_up.is_sure() && !self.machine.is_in_doubt() && is_member() {
+            inspection(self.machine.contents());
         }
     }
 }

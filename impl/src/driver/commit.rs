@@ -60,7 +60,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let is_installed = std::mem::take(&mut self.snapshots.is_installed);
         let Some(unwritten) = self.outbox.take_unwritten() else { return Ok(()) };
         let Unwritten { durable, sync: (strictest, laziest) } = unwritten;
-        let shown = || self.protocol.durable(&self.replica);
+        let shown = || self.machine.durable();
         let Some(durable) = durable.or_else(shown) else { return Ok(()) };
         if is_installed { self.store.replace(&durable) } else { self.store.write(&durable) }?;
         self.work.writes += 1;

@@ -16,6 +16,7 @@ mod commit;
 mod heartbeats;
 mod held;
 mod lingering;
+mod machine;
 mod messages;
 mod observing;
 mod outbox;
@@ -32,7 +33,6 @@ mod mutants;
 #[cfg(test)]
 mod tests;
 
-use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_models::protocol::{Effects, Input};
@@ -57,6 +57,7 @@ use clock::timestamp;
 use heartbeats::Heartbeats;
 use held::Held;
 use lingering::Lingering;
+use machine::Machine;
 use outbox::Outbox;
 use pacing::Pacing;
 use repeats::Repeats;
@@ -86,7 +87,7 @@ pub struct Settings {
 pub struct Driver<P: Hosted, D> {
     protocol: P,
     settings: Settings,
-    replica: P::Replica,
+    machine: Machine<P>,
     /// Whether the replica shows its durable state: see [`Hosted::durable`].
     shows_durable: bool,
     store: Store<D, P::Durable>,
@@ -117,7 +118,6 @@ pub struct Driver<P: Hosted, D> {
     hangs: bool,
     /// What the replica is told once the record of this number is synced.
     unsynced: VecDeque<(u64, P::Message)>,
-    observer: RefCell<P::Observer>,
     /// Called after several answers.
     announce: Box<dyn Fn() + Send>,
     /// Called when another replica is heard for the first time.
@@ -133,22 +133,18 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         settings: Settings,
         store: Store<D, P::Durable>,
         wire: Wire,
-        tracer: Option<Tracer<P>>,
+        mut tracer: Option<Tracer<P>>,
         now: Moment,
     ) -> Self {
         let protocol = protocol.paced(&settings.timers);
-        let mut effects = Effects::none();
         let time = timestamp(now, &settings.timers);
-        let replica = protocol.start(settings.me, store.durable(), time, &mut effects);
-        let tracer = tracer.map(|mut tracer| {
-            tracer.started(settings.me, store.durable(), time, &replica, &effects);
-            tracer
-        });
+        let (machine, effects) =
+            Machine::start((protocol.clone(), settings.me), store.durable(), time, tracer.as_mut());
         let mut driver = Self {
             settings,
-            shows_durable: protocol.durable(&replica).is_some(),
+            shows_durable: machine.durable().is_some(),
             protocol,
-            replica,
+            machine,
             synced: store.progress().synced,
             store,
             wire,
@@ -171,7 +167,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             syncing_since: None,
             hangs: false,
             unsynced: VecDeque::new(),
-            observer: RefCell::default(),
             announce: Box::new(|| ()),
             meet: Box::new(|_| ()),
             messages: Messages::of(&P::kinds()),
@@ -217,9 +212,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if !self.protocol.is_plausible(&message) {
             return self.wire.reject(Dropped::Implausible);
         }
-        if !P::is_heard(&self.replica, from, &message) {
-            return self.wire.reject(Dropped::NoMember);
-        }
         if P::is_refusal(&message) {
             self.repeats.refused(from, self.wire.round_trip(from), now);
         }
@@ -243,15 +235,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn step(&mut self, input: Input<P>, now: Moment) {
-        let time = timestamp(now, &self.settings.timers);
-        let traced = self.tracer.as_ref().map(|_| input.clone());
-        let mut effects = Effects::none();
-        let pace = self.pace(now);
-        let protocol = self.protocol.clone().at_pace(pace);
-        protocol.step(self.settings.me, &mut self.replica, time, input, &mut effects);
-        if let (Some(tracer), Some(input)) = (&mut self.tracer, traced) {
-            tracer.stepped((time, pace), &input, &self.replica, &effects);
-        }
+        let when = (timestamp(now, &self.settings.timers), self.pace(now));
+        let effects = self.machine.step(input, when, self.tracer.as_mut());
         self.work.steps += 1;
         self.collect(effects, now);
     }
@@ -260,16 +245,16 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// than a snapshot.
     fn pace(&mut self, now: Moment) -> Pace {
         let written = self.store.written();
-        let has_mark = P::has_mark(&self.replica);
-        let pace = match (self.pacing.pace(written, has_mark), self.is_full()) {
-            (pace, false) => pace,
-            // Deletions are short, and free nothing until the log is compacted beyond them.
-            (_, true) if has_mark => Pace::Compact,
-            (_, true) => Pace::Mark,
-        };
+        let has_mark = self.machine.has_mark();
+        let pace = self.pacing.pace(written, has_mark);
+        if self.is_full() {
+            // Deletions are short, and free nothing until the log is compacted beyond them. No follower is waited for: it
+            // may never catch up.
+            return if has_mark { Pace::Compact } else { Pace::Mark };
+        }
         let is_needed = self.bulk.is_taken_in(now)
             || self.sends_snapshot(now)
-            || P::lagging(&self.replica).into_iter().any(|to| self.bulk.is_there(to, now));
+            || self.machine.lagging().into_iter().any(|to| self.bulk.is_there(to, now));
         let most = self.settings.limits.log.max(self.bulk.longest()).max(self.snapshots.size);
         if is_needed && self.pacing.kept(written) < most { Pace::Patient } else { pace }
     }
@@ -314,7 +299,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Tells the replica that it is about to stop, so that another may take over at once.
     pub fn leave(&mut self, now: Moment) {
-        if let Some(timer) = self.protocol.farewell(&self.replica) {
+        if let Some(timer) = self.machine.farewell() {
             self.alarms.remove(&timer);
             self.step(Input::Timeout(timer), now);
         }

@@ -86,7 +86,7 @@ fn commit(
     }
     if mistake == Mistake::CountsEarly
         && let Some(message) =
-            node.protocol.durable(&node.replica).and_then(|durable| node.protocol.synced(&durable))
+            node.machine.durable().and_then(|durable| node.protocol.synced(&durable))
     {
         node.step(Input::Message { from: node.settings.me, message }, now);
     }

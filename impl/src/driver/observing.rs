@@ -122,7 +122,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             Some("no leader is heard")
         } else if !self.caught_up.is_sure() {
             Some("applying the log that this replica had when it was started")
-        } else if !self.protocol.can_serve(&self.replica, heard) {
+        } else if !self.machine.can_serve(heard) {
             Some("this replica leads, and too few others answer it")
         } else {
             None
@@ -132,7 +132,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// The replica's role and state.
     #[must_use]
     pub fn observe(&mut self) -> Observation {
-        self.protocol.observe(&self.replica, self.observer.get_mut())
+        self.machine.observe()
     }
 
     /// Counters of protocol messages.
@@ -163,12 +163,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     #[must_use]
     pub const fn boot(&self) -> u64 {
         self.store.boot()
-    }
-
-    /// The state of the state machine.
-    #[must_use]
-    pub const fn replica(&self) -> &P::Replica {
-        &self.replica
     }
 }
 

@@ -269,7 +269,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn own_store(&self) -> StateMachine {
-        if let Contents::Log(store) = P::contents(&self.replica) {
+        if let Contents::Log(store) = self.machine.contents() {
             store
         } else {
             StateMachine::default()

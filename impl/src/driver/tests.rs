@@ -1,5 +1,7 @@
 //! Tests of the driver alone, and of the main loop.
 
+#![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
+
 mod admission;
 mod awaited_disk;
 mod slow_disk;

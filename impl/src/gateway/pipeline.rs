@@ -12,9 +12,8 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, LogPosition, Operation};
 
-use super::wanted::longest_in;
 use crate::redis::commands::{
-    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched,
+    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched, longest_in,
 };
 use crate::redis::resp::{Arguments, Response};
 

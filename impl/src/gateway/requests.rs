@@ -13,10 +13,10 @@ use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
-use super::wanted::{Finished, Owner, Wanted, changes, longest_in};
+use super::wanted::{Finished, Owner, Wanted, changes};
 use crate::hosted::Coordination;
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
-use crate::redis::commands::{Answered, Updated};
+use crate::redis::commands::{Answered, Updated, longest_in};
 use crate::submission::{Submission, Submitter};
 use crate::time;
 

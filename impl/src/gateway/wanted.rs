@@ -1,6 +1,6 @@
 //! Operations of connections, and their results.
 
-use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token, Value};
+use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token};
 
 use super::pipeline::Place;
 use crate::redis::commands::{Answered, Updated};
@@ -55,21 +55,5 @@ pub(super) const fn changes(outcome: &Outcome) -> bool {
         | Outcome::Swapped(false)
         | Outcome::Indeterminate
         | Outcome::Refused(_) => false,
-    }
-}
-
-/// The length of the longest value in an outcome, in bytes. Siblings and the elements of a set are one value.
-pub(super) fn longest_in(outcome: &Outcome) -> usize {
-    let length = |value: &Value| value.as_bytes().len();
-    match outcome {
-        Outcome::Found(found) => found.as_ref().map_or(0, length),
-        Outcome::Custom(value) => length(value),
-        Outcome::Siblings(values) | Outcome::Elements(values) => values.iter().map(length).sum(),
-        Outcome::Transacted(found) => found.iter().flatten().map(length).max().unwrap_or_default(),
-        Outcome::Done
-        | Outcome::Counted(_)
-        | Outcome::Swapped(_)
-        | Outcome::Indeterminate
-        | Outcome::Refused(_) => 0,
     }
 }

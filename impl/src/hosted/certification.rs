@@ -47,10 +47,6 @@ impl Hosted for Certification {
         SingleLeader::lagging(&replica.log)
     }
 
-    fn is_heard(replica: &Replica, from: ReplicaId, message: &Message) -> bool {
-        log_of(message).is_none_or(|message| SingleLeader::is_heard(&replica.log, from, message))
-    }
-
     fn patience(&self, timer: Timer, timers: &Timers) -> Patience {
         match timer {
             Timer::Log(timer) => self.log.patience(timer, timers),

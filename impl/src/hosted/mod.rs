@@ -69,6 +69,10 @@ pub enum Pace {
 }
 
 /// A protocol that a node can run.
+///
+/// No method decides an outcome. One that gets a replica only looks on, and gets no input. One that gets a message or a request
+/// gets no replica: it describes the message, drops what no replica can have sent, or calls a rewriting of the protocol's own
+/// package. `spec-docs/ARCHITECTURE.md` has a row for each.
 pub trait Hosted:
     Protocol<
         Durable: Journal,
@@ -140,12 +144,14 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// A read in place of an update that would change nothing, if the replica knows that; else the same operation.
+    /// The same operation. Nodes do not call it.
+    #[deprecated = "a rule that decides about an input belongs in `Protocol::step`, where `check` explores it"]
     fn simplified(&self, _replica: &Self::Replica, operation: Operation) -> Operation {
         operation
     }
 
-    /// Whether a replica accepts a message of `from`. Others are dropped.
+    /// Always. Nodes do not call it.
+    #[deprecated = "a rule that decides about an input belongs in `Protocol::step`, where `check` explores it"]
     fn is_heard(_replica: &Self::Replica, _from: ReplicaId, _message: &Self::Message) -> bool {
         true
     }

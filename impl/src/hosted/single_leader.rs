@@ -6,12 +6,11 @@ use std::time::Duration;
 
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::{
-    AckRule, Controller, Message, Monitor, Participant, Persistence, ReadRule, Remembered, Replica,
-    Role, SingleLeader, Timer,
+    AckRule, Controller, Message, Monitor, Participant, Persistence, Remembered, Replica, Role,
+    SingleLeader, Timer,
 };
 use holdfast_models::vocabulary::{
-    LogMark, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request, StateMachine, Terms,
-    Timed,
+    Operation, Refusal, ReplicaId, ReplicaSet, Request, StateMachine, Terms, Timed,
 };
 
 pub(super) use plausible::LONGEST_LOG;
@@ -25,13 +24,6 @@ use crate::config::{Patience, Timers};
 
 /// Ten years, for a timer that only a stopping node fires.
 const NEVER: Duration = Duration::from_secs(10 * 365 * 24 * 60 * 60);
-
-/// The number of entries that are kept while a follower receives a snapshot. At ten thousand a second, that may take
-/// more than a minute.
-const KEPT_FOR_FOLLOWERS: u64 = 1 << 20;
-
-/// The number of entries that a lagging follower is sent at once: it syncs its disk for each message.
-const TOLD_AT_ONCE: u16 = 1_024;
 
 impl Hosted for SingleLeader {
     type Observer = ();
@@ -49,17 +41,9 @@ impl Hosted for SingleLeader {
     fn at_pace(self, pace: Pace) -> Self {
         match pace {
             Pace::Usual => self,
-            // With the usual compaction, a follower of a busy leader would need the next snapshot as soon as it has
-            // one.
-            Pace::Patient => {
-                let compact_keeping = self.compact_keeping.max(KEPT_FOR_FOLLOWERS);
-                Self { compact_keeping, batch: self.batch.max(TOLD_AT_ONCE), ..self }
-            }
-            Pace::Mark => Self { compact_after: self.compact_after.map(|_| 1), ..self },
-            Pace::Compact => {
-                let compact_after = self.compact_after.map(|_| u64::MAX);
-                Self { compact_after, compact_keeping: 0, ..self }
-            }
+            Pace::Patient => self.keeping_entries(),
+            Pace::Mark => self.marking(),
+            Pace::Compact => self.compacting(),
         }
     }
 
@@ -107,48 +91,6 @@ impl Hosted for SingleLeader {
         lagging.map(|(id, _)| *id).collect()
     }
 
-    /// To clear an empty store changes nothing: a read without keys does the same without a log entry. As any read,
-    /// it confirms that this replica leads.
-    fn simplified(&self, participant: &Participant, operation: Operation) -> Operation {
-        if operation != Operation::Clear || self.read != ReadRule::ReadIndex {
-            return operation;
-        }
-        let is_empty = match participant {
-            Participant::Replica(replica) => match &replica.role {
-                Role::Leader(leader) => leader.tip.registers().next().is_none(),
-                Role::Follower | Role::Candidate(_) => false,
-            },
-            Participant::Controller(_) | Participant::Witness(_) | Participant::Monitor(_) => false,
-        };
-        if is_empty {
-            let (reads, writes, unchanged) = (Vec::new(), Vec::new(), Vec::new());
-            return Operation::Transact { reads, writes, unchanged };
-        }
-        operation
-    }
-
-    /// A replica that is no member cannot win an election, and its repeated vote requests would depose the leader.
-    fn is_heard(participant: &Participant, from: ReplicaId, message: &Message) -> bool {
-        match (participant, message) {
-            (
-                Participant::Replica(replica),
-                Message::RequestVote { .. } | Message::PreVote { .. },
-            ) => {
-                let Replica { members, exposed, durable, .. } = &**replica;
-                let is_new = durable.log.last_position() == LogPosition::ZERO;
-                is_new || members.union(exposed.members).contains(from)
-            }
-            // A witness does not know the members.
-            (
-                Participant::Replica(_)
-                | Participant::Controller(_)
-                | Participant::Witness(_)
-                | Participant::Monitor(_),
-                _,
-            ) => true,
-        }
-    }
-
     fn patience(&self, timer: Timer, timers: &Timers) -> Patience {
         match timer {
             Timer::Heartbeat => Patience::exactly(timers.heartbeat),
@@ -190,18 +132,8 @@ impl Hosted for SingleLeader {
         Some((snapshot, entries))
     }
 
-    /// A message without its entries. A heartbeat in place of a snapshot continues where that ends: a follower that has
-    /// installed it agrees, and needs no other.
     fn sign_of_life(message: &Message) -> Option<Message> {
-        let (epoch, previous, commit) =
-            if let Message::Append { epoch, previous, commit, .. } = message {
-                (*epoch, *previous, *commit)
-            } else if let Message::Snapshot { epoch, snapshot, .. } = message {
-                (*epoch, snapshot.applied, LogPosition::ZERO)
-            } else {
-                return None;
-            };
-        Some(Message::Append { epoch, previous, entries: Vec::new(), commit })
+        message.heartbeat()
     }
 
     fn carried(message: &Message) -> Option<Carried> {
@@ -210,23 +142,11 @@ impl Hosted for SingleLeader {
     }
 
     fn leave_out(message: &mut Message, count: usize) {
-        let Message::Append { previous, entries, .. } = message else { return };
-        if count >= entries.len() {
-            // A heartbeat from the last position at which the receiver agrees.
-            entries.clear();
-        } else if let Some(last) = entries.drain(..count).next_back() {
-            *previous = LogMark { epoch: last.epoch, position: previous.position.plus(count) };
-        }
+        message.leave_out(count);
     }
 
     fn split(message: &mut Message) -> Option<Message> {
-        let Message::Append { epoch, previous, entries, commit } = message else { return None };
-        let first = entries.len() / 2;
-        let last = entries.get(first.checked_sub(1)?)?;
-        let position = previous.position.plus(first);
-        let previous = LogMark { epoch: last.epoch, position };
-        let entries = entries.split_off(first);
-        Some(Message::Append { epoch: *epoch, previous, entries, commit: *commit })
+        message.split()
     }
 
     fn is_refusal(message: &Message) -> bool {
@@ -258,8 +178,7 @@ impl Hosted for SingleLeader {
         if Self::is_refusal(earlier) && *earlier == later {
             return None;
         }
-        let batch = self.batch.max(TOLD_AT_ONCE);
-        Self { batch, ..*self }.coalesce(earlier, later, room)
+        self.with_long_batches().coalesce(earlier, later, room)
     }
 
     fn is_plausible(&self, message: &Message) -> bool {

@@ -118,7 +118,8 @@ impl Client {
             Coordination::Anyone | Coordination::Keeper | Coordination::Leader => self.at,
         };
         let mut attempts = Attempts::new(is_update, coordination, first, Instant::now(), deadline);
-        let mut silences = 0;
+        // The turn goes on past replicas that name a silent leader.
+        let (mut silences, mut turn) = (0, first);
         loop {
             let now = Instant::now();
             match attempts.on_time(now) {
@@ -126,7 +127,8 @@ impl Client {
                 Next::Ask => {
                     let is_known = usize::from(attempts.whom().0) < self.replicas.len();
                     if attempts.may_move() && silences >= PATIENCE || !is_known {
-                        attempts.turn_to(self.after(attempts.whom()));
+                        turn = self.after(turn);
+                        attempts.turn_to(turn);
                         silences = 0;
                     }
                     self.send(&body, attempts.whom());

@@ -2,7 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::{Context, Operation, Outcome, Refusal, ReplicaId, Reply, Terms};
+use holdfast_models::vocabulary::{
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Terms,
+};
 
 use super::Client;
 
@@ -47,7 +49,7 @@ pub enum Procedure {
         /// Whether it does so although no majority of the others answers.
         is_forced: bool,
     },
-    /// A new replica takes the place of a member.
+    /// A new replica joins, and then a member leaves. So the cluster never has fewer live members than before.
     Replace {
         /// The member.
         lost: ReplicaId,
@@ -67,6 +69,11 @@ impl Procedure {
         deadline: Instant,
         done: &mut dyn FnMut(&Operation),
     ) -> Result<(), String> {
+        if let Self::Replace { new, .. } = self
+            && !runs(operator, new, deadline)
+        {
+            return Err(format!("replica {} does not answer, so nothing was changed", new.0));
+        }
         let usual = Terms::knowing(Context::default());
         let mut step = |operation: Operation, terms: &Terms| {
             change(operator, (&operation, terms), deadline).inspect(|()| done(&operation))
@@ -83,11 +90,24 @@ impl Procedure {
                 &if is_forced { usual.forced() } else { usual },
             ),
             Self::Replace { lost, new } => {
-                step(Operation::RemoveReplica(lost), &usual)?;
-                step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new))
+                step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new))?;
+                step(Operation::RemoveReplica(lost), &usual)
             }
         }
     }
+}
+
+/// Whether a replica answers before the deadline. With `joining = "at-once"`, the leader would add one that does not, and beside
+/// a lost member that stops the cluster.
+fn runs(operator: &mut dyn Operator, replica: ReplicaId, deadline: Instant) -> bool {
+    let (nothing, terms) =
+        (Operation::Read { key: Key::from("") }, Terms::knowing(Context::default()));
+    while operator.now() < deadline {
+        if operator.ask(replica, (&nothing, &terms), PATIENCE).is_some() {
+            return true;
+        }
+    }
+    false
 }
 
 /// Sends a change to the leader until it is done. Repeating one changes nothing.
@@ -96,14 +116,16 @@ fn change(
     (change, terms): (&Operation, &Terms),
     deadline: Instant,
 ) -> Result<(), String> {
-    let mut whom = ReplicaId(0);
+    // The turn goes on past replicas that name a silent leader: a replica that is no member never hears of the next.
+    let (mut whom, mut turn) = (ReplicaId(0), ReplicaId(0));
     let mut heard = "no replica answered".to_owned();
     let (mut silent, mut is_named) = (0, false);
     while operator.now() < deadline {
         let rounds = silent / u32::from(operator.replicas());
         let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
         let patience = if is_named { PATIENCE } else { probe };
-        let next = ReplicaId((whom.0 + 1) % operator.replicas());
+        turn = if is_named { turn } else { whom };
+        let next = ReplicaId((turn.0 + 1) % operator.replicas());
         let Some(reply) = operator.ask(whom, (change, terms), patience) else {
             (whom, silent, is_named) = (next, silent + 1, false);
             continue;
@@ -117,13 +139,16 @@ fn change(
                 member.0
             );
         }
-        is_named = reply.outcome != Outcome::Refused(Refusal::NotLeader { leader: None });
+        is_named = true;
         whom = match reply.outcome {
             Outcome::Done => return Ok(()),
             Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {
                 leader
             }
-            Outcome::Refused(Refusal::NotLeader { .. }) => next,
+            Outcome::Refused(Refusal::NotLeader { .. }) => {
+                is_named = false;
+                next
+            }
             Outcome::Refused(Refusal::ChangeUnderWay | Refusal::Unavailable)
             | Outcome::Indeterminate => whom,
             other => return Err(other.to_string()),

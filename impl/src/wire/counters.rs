@@ -31,7 +31,7 @@ pub enum Dropped {
     Malformed,
     /// The message cannot be from a correct replica with this configuration.
     Implausible,
-    /// The sender is no member of the cluster.
+    /// Never counted: the protocol decides about messages of replicas that are no members.
     NoMember,
     /// The piece belongs to a message above the limits on length or number.
     TooMuch,
@@ -110,11 +110,13 @@ impl Dropped {
             Self::Malformed | Self::Implausible => {
                 Some("a replica says what cannot be meant here; it may run another version")
             }
-            Self::NoMember => {
-                Some("a replica in the cluster file is a candidate but no member: see `kv replace`")
-            }
             // The driver reports messages above the limit, with their length.
-            Self::Replayed | Self::TooOld | Self::TooMuch | Self::NotSent | Self::Oversized => None,
+            Self::NoMember
+            | Self::Replayed
+            | Self::TooOld
+            | Self::TooMuch
+            | Self::NotSent
+            | Self::Oversized => None,
         }
     }
 }

@@ -1,10 +1,15 @@
 //! Random requests of Redis clients, for every command that nodes serve.
 
+use std::collections::BTreeSet;
+use std::fmt;
+use std::time::Duration;
+
+use holdfast_models::vocabulary::ReplicaId;
 use holdfast_node::bounds::MAX_KEY;
 use holdfast_node::random::Random;
 use holdfast_node::redis::commands::{Command, Meaning, TimeForm};
 
-use super::plan::any;
+use super::chance::any;
 
 /// A command as it is typed.
 pub(crate) type Words = Vec<String>;
@@ -15,6 +20,36 @@ pub(crate) const CONTENDED: &str = "shared-value";
 
 /// A time to live that ends during a run, in milliseconds.
 pub(crate) const SOON: &str = "30";
+
+/// What a client does.
+#[derive(Clone)]
+pub(crate) struct Habits {
+    pub(crate) id: u64,
+    pub(crate) seed: u64,
+    /// The node that it connects to first.
+    pub(crate) first: ReplicaId,
+    /// After so many responses in a thousand it turns to another node without need.
+    pub(crate) moves: u64,
+    pub(crate) commands: Vec<&'static Command>,
+    /// The number of requests that it sends at once, and the time from their responses to the next ones.
+    pub(crate) pipelined: usize,
+    pub(crate) pause: Duration,
+    /// The length of its values, in bytes.
+    pub(crate) padding: usize,
+}
+
+impl fmt::Display for Habits {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { id, first, pipelined, pause, padding, .. } = self;
+        let names: BTreeSet<_> =
+            self.commands.iter().map(|command| command.name.to_uppercase()).collect();
+        let names = names.into_iter().collect::<Vec<_>>().join(" ");
+        write!(
+            f,
+            "client {id} begins at {first}, and sends {pipelined} at once after {pause:?}, with {padding} more bytes a value: {names}"
+        )
+    }
+}
 
 /// The keys that only one client names. It takes a new one where it no longer knows the value.
 pub(crate) struct Keys {

@@ -3,15 +3,16 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_node::config::{Limits, Timers};
+use holdfast_node::config::{Chosen, Family, Limits, Timers};
 use holdfast_node::disk::Injected;
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 use holdfast_node::redis::commands::COMMANDS;
 
-use super::faults::Fault;
-use super::plan::{Plan, TROUBLE, any, fault, millis};
-use super::session::Habits;
+use super::chance::{any, millis};
+use super::commands::Habits;
+use super::fault::Fault;
+use super::plan::{Plan, TROUBLE, fault};
 use super::subject::Subject;
 
 /// The longest round trip for which the default timers are meant.
@@ -26,7 +27,7 @@ impl<P: Subject> Plan<P> {
             lost: any(random, &[0, 0, 20, 200]),
             slow_syncs: any(random, &[0, 30]),
             distances: distances(replicas, random),
-            limits: limits(random),
+            limits: limits(policy.family(), random),
             clients: Vec::new(),
             sessions: (0..=random.below(3)).map(|id| habits(id, replicas, random)).collect(),
             procedures: procedures(policy, random),
@@ -91,12 +92,14 @@ fn timers(round_trip: Duration) -> Timers {
     }
 }
 
-fn limits(random: &mut Random) -> Limits {
+fn limits(family: Family, random: &mut Random) -> Limits {
     let usual = Limits::default();
+    // A cluster file is refused unless a batch fits into a message.
+    let short = |message| if family.batch().is_some() { usual.message } else { message };
     match random.below(4) {
-        0 => Limits { log: 2_000 + random.below(50_000), message: 1 << 20, ..usual },
+        0 => Limits { log: 2_000 + random.below(50_000), message: short(1 << 20), ..usual },
         1 => Limits { store: 60_000 + random.below(100_000), ..usual },
-        2 => Limits { log: 2_000, message: 1 << 17, store: 100_000, ..usual },
+        2 => Limits { log: 2_000, message: short(1 << 17), store: 100_000, ..usual },
         _ => usual,
     }
 }

@@ -14,11 +14,12 @@
 //! ```
 
 mod certification;
+mod chance;
 mod client;
 mod commands;
 mod convergent;
 mod draw;
-mod faults;
+mod fault;
 mod home_region;
 mod judge;
 mod leaderless;
@@ -28,7 +29,6 @@ mod operator;
 mod phases;
 mod plan;
 mod reference;
-mod session;
 mod shrink;
 mod site;
 mod sockets;

@@ -16,6 +16,8 @@ pub(crate) struct Desk {
     pub(crate) members: ReplicaSet,
     /// The procedure that has failed, and is repeated once faults end.
     pub(crate) pending: Option<Procedure>,
+    /// The members before the first attempt of the last procedure.
+    pub(crate) found: ReplicaSet,
 }
 
 /// One run of `kv`.
@@ -36,7 +38,10 @@ impl Desk {
         let live = |members: ReplicaSet, world: &World<P>| {
             members.iter().filter(|id| !world.sites[usize::from(id.0)].is_gone).count()
         };
-        let (found, deadline) = (live(self.members, world), instant(world.now + patience));
+        if self.pending.is_none() {
+            self.found = self.members;
+        }
+        let (found, deadline) = (live(self.found, world), instant(world.now + patience));
         let mut run = Run { world, key: ClientKey::derive(NAME, None), numbers: None };
         let done = procedure.execute(&mut run, deadline, &mut |step| {
             if let Operation::AddReplica(new) = *step {

@@ -12,10 +12,11 @@ use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 use holdfast_node::redis::resp::Response;
 
+use super::chance::any;
 use super::commands::{CONTENDED, COUNTER, Words, words};
-use super::faults::Fault;
+use super::fault::Fault;
 use super::operator::Desk;
-use super::plan::{TROUBLE, any, told};
+use super::plan::{TROUBLE, told};
 use super::reference::{is_open, is_refusal, shown};
 use super::site::differing;
 use super::subject::Subject;
@@ -34,7 +35,8 @@ const RETRIED_AFTER: Duration = Duration::from_millis(200);
 pub(crate) fn run<P: Subject>(world: &mut World<P>) {
     // Not the world's: the choices stay the same while a plan is shrunk.
     let random = &mut Random::new(world.plan.seed ^ 0x5eed);
-    let mut desk = Desk { members: world.plan.policy.members(), pending: None };
+    let members = world.plan.policy.members();
+    let mut desk = Desk { members, pending: None, found: members };
     trouble(world, &mut desk, random);
     liveness(world, &mut desk, random);
     audit(world, desk.members);

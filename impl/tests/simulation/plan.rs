@@ -8,8 +8,8 @@ use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 
-use super::faults::Fault;
-use super::session::Habits;
+use super::commands::Habits;
+use super::fault::Fault;
 use super::subject::Subject;
 
 /// A complete plan: the same plan gives the same run.
@@ -164,15 +164,6 @@ pub(crate) fn told(procedure: Procedure) -> String {
         Procedure::Leave { member, .. } => format!("kv leave {}", member.0),
         Procedure::Replace { lost, new } => format!("kv replace {} {}", lost.0, new.0),
     }
-}
-
-pub(crate) fn any<T: Copy>(random: &mut Random, among: &[T]) -> T {
-    among[random.below(among.len() as u64) as usize]
-}
-
-/// A duration below so many milliseconds.
-pub(crate) fn millis(random: &mut Random, below: u64) -> Duration {
-    Duration::from_millis(random.below(below))
 }
 
 /// Random operations of a client.

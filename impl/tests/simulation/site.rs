@@ -1,5 +1,7 @@
 //! A simulated machine: a whole node, from its greeting to its gateway, with its disk and clock.
 
+#![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
+
 use std::io::Write;
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex};
@@ -77,6 +79,10 @@ struct Node<P: Subject> {
     submitted: Receiver<Submitted>,
     gateway: Server<Connection>,
     native: NativeSocket,
+    /// Whether the gateway has something to do now, and when it has at the latest.
+    gateway_woken: Alarm,
+    gateway_due: Moment,
+    reported_at: Moment,
     /// Why it cannot serve clients, as `/readyz` says.
     hindrance: Option<&'static str>,
 }
@@ -106,6 +112,9 @@ impl Write for Trace {
 
 /// The identifier of the configuration in traces.
 pub(crate) const CONFIGURATION: u64 = 2;
+
+/// How often the status of a replica is renewed, as on a node.
+const REPORTED_EVERY: Duration = Duration::from_millis(5);
 
 const KEYS: Keys = Keys::Cluster(Secret([7; 32]));
 
@@ -198,18 +207,28 @@ impl<P: Subject> Site<P> {
         let status = Status::new(cluster.name.clone(), me, boot.count);
         let (submitter, submitted) =
             Submitter::new(cluster.limits.queue, cluster.directory(), status, self.woken.setter());
-        let native = NativeSocket::of(Address::Gateway(me));
+        let (native, gateway_woken) = (NativeSocket::of(Address::Gateway(me)), Alarm::default());
         let surroundings = Surroundings {
             native: Some(Box::new(native.clone())),
             port: 0,
-            wake: Box::new(self.woken.setter()),
+            wake: Box::new(gateway_woken.setter()),
             counters: Arc::default(),
             is_stopping: Arc::default(),
         };
         let config = gateway_config(&self.policy, cluster, &KEYS, me);
         let gateway = Server::new(config, submitter.clone(), surroundings);
         let gateway = gateway.map_err(|error| Stopped::Refused(error.to_string()))?;
-        Ok(Node { driver, submitter, submitted, gateway, native, hindrance: Some("starting") })
+        Ok(Node {
+            driver,
+            submitter,
+            submitted,
+            gateway,
+            native,
+            gateway_woken,
+            gateway_due: own,
+            reported_at: Moment(0),
+            hindrance: Some("starting"),
+        })
     }
 
     /// Crashes the machine. Returns whether the process was running.
@@ -244,6 +263,7 @@ impl<P: Subject> Site<P> {
             (Process::Running(node), Address::Gateway(_)) => {
                 node.native.arrive(from, bytes);
                 node.gateway.expect_datagrams();
+                node.gateway_woken.set();
             }
             (Process::Down | Process::Greeting(_), _) | (_, Address::Operator) => return,
         }
@@ -273,6 +293,7 @@ impl<P: Subject> Site<P> {
         if let Process::Running(node) = &mut self.process {
             node.gateway
                 .on_ready(id, Ready { is_readable: true, is_closed: true, is_writable: true });
+            node.gateway_woken.set();
             self.woken.set();
         }
     }
@@ -386,8 +407,8 @@ impl<P: Subject> Node<P> {
         ends_sync: bool,
         transmit: impl FnMut(ReplicaId, &[u8]),
     ) -> Result<Duration, DiskError> {
-        let Self { driver, submitter, submitted, gateway, .. } = self;
-        let _ = gateway.round(instant(now));
+        self.serve_clients(now);
+        let Self { driver, submitter, submitted, .. } = self;
         let has_more = driver.take_in(submitter, submitted, now);
         if ends_sync {
             driver.end_sync()?;
@@ -395,10 +416,20 @@ impl<P: Subject> Node<P> {
         driver.commit(now, transmit)?;
         driver.hand_out(submitter);
         driver.idle()?;
-        self.hindrance = driver.report(submitter, 0).hindrance;
-        let _ = gateway.round(instant(now));
-        let wait = driver.deadline().map_or(Duration::MAX, |at| at - now);
-        Ok(if has_more { Duration::ZERO } else { wait.min(gateway.timeout(instant(now))) })
+        if now >= self.reported_at + REPORTED_EVERY {
+            (self.hindrance, self.reported_at) = (driver.report(submitter, 0).hindrance, now);
+        }
+        let due = driver.deadline().unwrap_or(Moment(u64::MAX));
+        self.serve_clients(now);
+        Ok(if has_more { Duration::ZERO } else { due.min(self.gateway_due) - now })
+    }
+
+    fn serve_clients(&mut self, now: Moment) {
+        if self.gateway_woken.is_set() || now >= self.gateway_due {
+            self.gateway_woken.clear();
+            let _ = self.gateway.round(instant(now));
+            self.gateway_due = now + self.gateway.timeout(instant(now));
+        }
     }
 }
 

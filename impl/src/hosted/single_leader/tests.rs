@@ -2,7 +2,7 @@
 
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, Operation, ReplicaSet, RequestId, Timestamp,
+    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId, Timestamp,
     Token, Value,
 };
 
@@ -43,56 +43,6 @@ fn followers_accept_every_membership_change_that_a_leader_accepts() {
             assert_eq!(is_plausible_entry(&entry), expected.is_ok(), "{id}");
         }
     }
-}
-
-fn entry(epoch: u64) -> LogEntry {
-    LogEntry { epoch: Epoch(epoch), command: Command::NewEpoch }
-}
-
-/// Entries 6 to 9, the first two of epoch 1, the others of epoch 2.
-fn append() -> Message {
-    let previous = LogMark { epoch: Epoch(1), position: LogPosition(5) };
-    let entries = [1, 1, 2, 2].map(entry).to_vec();
-    Message::Append { epoch: Epoch(3), previous, entries, commit: LogPosition(4) }
-}
-
-fn told(message: &Message) -> (LogMark, usize) {
-    let Message::Append { previous, entries, .. } = message else { panic!("{message:?}") };
-    (*previous, entries.len())
-}
-
-#[test]
-fn messages_without_their_first_entries_and_split_messages_stay_consecutive() {
-    let mark = |epoch, position| LogMark { epoch: Epoch(epoch), position: LogPosition(position) };
-    for (count, expected) in [(0, (mark(1, 5), 4)), (3, (mark(2, 8), 1)), (4, (mark(1, 5), 0))] {
-        let mut message = append();
-        SingleLeader::leave_out(&mut message, count);
-        assert_eq!(told(&message), expected, "{count}");
-    }
-    let mut first = append();
-    let second = SingleLeader::split(&mut first).expect("there are several");
-    assert_eq!((told(&first), told(&second)), ((mark(1, 5), 2), (mark(1, 7), 2)));
-    SingleLeader::leave_out(&mut first, 1);
-    assert_eq!(SingleLeader::split(&mut first), None, "one entry stays whole");
-}
-
-#[test]
-fn only_vote_requests_of_members_are_accepted() {
-    let policy = SingleLeader { members: ReplicaSet::first(3), ..SingleLeader::majority(5) };
-    let mut effects = Effects::none();
-    let mut participant = policy.start(ReplicaId(0), None, Timestamp(0), &mut effects);
-    let vote = Message::RequestVote { epoch: Epoch(9), last: LogMark::default() };
-    assert!(
-        SingleLeader::is_heard(&participant, ReplicaId(4), &vote),
-        "a new replica knows no members"
-    );
-    let operation = Operation::Write { key: Key::from("x"), value: Value::from("1") };
-    let (token, terms) = (Token::default(), Terms::default());
-    let request = Request { id: RequestId(1), token, operation, terms };
-    let input = Input::Request { from: ClientId(1), request };
-    policy.step(ReplicaId(0), &mut participant, Timestamp(1), input, &mut effects);
-    assert!(SingleLeader::is_heard(&participant, ReplicaId(2), &vote));
-    assert!(!SingleLeader::is_heard(&participant, ReplicaId(4), &vote));
 }
 
 /// A merged message has to fit a datagram, and should fill it.

@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
 
 properties! { for SingleLeader;
 
-    /// A message of an earlier epoch changes nothing.
+    /// A message of an earlier epoch changes nothing. Only a candidate that asks may be told the epoch.
     pub const EARLIER_EPOCHS_ARE_IGNORED = invariant("earlier-epochs-are-ignored", |view| {
         view.every_running(|view, me, participant| {
             let mut stale = replica(participant).into_iter().flat_map(stale_messages);

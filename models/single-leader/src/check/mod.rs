@@ -1,6 +1,7 @@
 //! What the checker asks of the machine: properties, witnesses, and the words for its traces.
 
 pub mod properties;
+mod rewriting;
 mod succession;
 mod fencing;
 mod quorums;

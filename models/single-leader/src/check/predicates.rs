@@ -212,7 +212,7 @@ pub(crate) fn promised_disks(view: &Moment<'_>) -> usize {
 }
 
 /// The store after the entries up to `position`, or after all entries if there are fewer.
-fn state_at(durable: &Durable, position: LogPosition) -> StateMachine {
+pub(crate) fn state_at(durable: &Durable, position: LogPosition) -> StateMachine {
     replay(durable, position.min(durable.log.last_position()))
 }
 

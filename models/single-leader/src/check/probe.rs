@@ -1,6 +1,7 @@
 //! Trial steps for properties: a copy of a replica takes a step, and no other replica receives its messages.
 
 use super::predicates::{Moment, replica_of, voter as voter_of};
+use super::rewriting::are_parts_of_the_log;
 use crate::machine::turn::Turn;
 use crate::{Election, Eviction, Message, Participant, Replica, Role, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
@@ -179,6 +180,7 @@ pub(crate) fn copies_faithfully(view: &Moment<'_>, id: ReplicaId, replica: &Repl
     let messages: Vec<_> = marks.flat_map(|mark| [about(mark, 0), about(mark, 1)]).collect();
     let said = Attempt::of(view, id, [Input::Timeout(Timer::Heartbeat)]);
     said.effects.send.iter().all(|(_, message)| is_copied(message))
+        && are_parts_of_the_log(replica)
         && messages.iter().all(|earlier| {
             messages.iter().all(|later| {
                 let (mut merged, mut full) = (earlier.clone(), earlier.clone());
@@ -189,7 +191,7 @@ pub(crate) fn copies_faithfully(view: &Moment<'_>, id: ReplicaId, replica: &Repl
         })
 }
 
-/// Whether `input` at time `now` changes nothing at a replica but timers.
+/// Whether `input` at time `now` changes nothing at a replica but timers. It may refuse its vote by rule 2.9.
 pub(crate) fn changes_nothing(
     view: &Moment<'_>,
     id: ReplicaId,
@@ -198,7 +200,11 @@ pub(crate) fn changes_nothing(
 ) -> bool {
     let Some(participant) = view.replica(id) else { return true };
     let (mut after, mut effects) = (participant.clone(), Effects::none());
+    let asks = matches!(input, Input::Message { message: Message::RequestVote { .. }, .. });
     view.protocol().step(id, &mut after, now, input, &mut effects);
+    if asks && view.protocol().tells_epochs() {
+        effects.send.retain(|(_, answer)| !matches!(answer, Message::Vote { granted: false, .. }));
+    }
     after == *participant && effects.outward_count() == 0
 }
 

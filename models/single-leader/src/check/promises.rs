@@ -116,6 +116,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
             VOTERS_COMPARE_LOGS,
             DUPLICATES_HEAR_THE_SAME,
             MESSAGES_COPY_THE_LOG,
+            EVERY_PACE_COMPACTS_ALIKE,
             CLIENTS_ARE_SENT_ON,
             DISKS_CAN_KEEP_DIFFERENCES,
             VERSIONS_DIFFER,

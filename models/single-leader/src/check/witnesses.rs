@@ -69,6 +69,14 @@ properties! { for SingleLeader;
         leaders(view).any(|(id, replica, _)| leads(&after_a_check(view, id, replica)))
     });
 
+    /// A leader adds a replica that lacks a committed entry.
+    pub const A_LAGGING_LEARNER_JOINS = witness("a-lagging-learner-joins", |view| {
+        leaders(view).any(|(_, replica, leader)| {
+            let mut joining = replica.members.difference(replica.exposed.members).iter();
+            joining.any(|id| leader.matched(id) < replica.commit_position)
+        })
+    });
+
     /// The first leader steps down, before another one is elected.
     pub const A_LEADER_STEPS_DOWN = witness("a-leader-steps-down", |view| {
         replicas(view).any(|(id, replica)| {

@@ -61,7 +61,7 @@ holdfast_contract::safeguards! {
     PositionNotAhead,
     /// The applied position is not saved after the data.
     PositionNotBehind,
-    /// Pre-vote: a replica that hears the leader supports no other candidate.
+    /// Pre-vote: a replica that hears the leader supports no other candidate. No replica hears one that has left.
     HeardLeaderKept,
     /// Check-quorum: a leader that no majority answers steps down.
     UnheardLeaderLeaves,

@@ -39,7 +39,8 @@ fn is_past(
     replica: &Replica,
 ) -> bool {
     if epoch != replica.durable.epoch {
-        return epoch < replica.durable.epoch;
+        let is_request = matches!(message, Message::RequestVote { .. } | Message::PreVote { .. });
+        return epoch < replica.durable.epoch && !(is_request && policy.tells_epochs());
     }
     // Once this epoch's leader or follower, a replica is no candidate of it again; and where votes
     // elect, a leader that restarts does not lead its epoch again.
@@ -95,6 +96,7 @@ fn is_past(
         ) => leads_once,
         (Message::RequestVote { .. }, Role::Follower | Role::Candidate(_) | Role::Leader(_)) => {
             policy.elects_by_majority()
+                && !policy.tells_epochs()
                 && policy.has(Safeguard::OneVoteAnEpoch)
                 && replica.durable.vote.is_some_and(|vote| vote != from)
         }

@@ -234,6 +234,8 @@ impl Leader {
 
 /// The result of the read-only `operation` on `store`.
 fn answer(store: &StateMachine, request: RequestId, operation: &Operation) -> Reply {
-    let (_, outcome) = store.after(operation);
+    // The leader has settled deadlines at the end of its log. Here, one may be left that no longer counts; none expires at time 0.
+    let settled = store.settled(operation, Timestamp(0));
+    let outcome = settled.map_or_else(|| store.after(operation).1, |executed| executed.outcome);
     Reply { request, outcome, token: Token(store.applied.position), context: None }
 }

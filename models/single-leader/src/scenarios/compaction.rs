@@ -66,7 +66,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         SingleLeader { visibility: Visibility::Appended, compact_after: Some(2), ..ONE_FOLLOWER },
         suspicions(1).with_clients_alike(), TWO_WRITERS;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
-        holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE;
+        holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
+            EVERY_PACE_COMPACTS_ALIKE;
 
     "lost-update-was-compacted" [A64]
         "Does a deposed leader converge if it has compacted entries that its successor never had?"

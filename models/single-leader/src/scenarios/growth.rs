@@ -2,6 +2,9 @@
 
 use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;
+use crate::{Joining, Rejoin};
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
 
 /// Of five, replicas 0, 3 and 4 reach each other through 0 alone, and 1 reaches 2.
 const NEW_ONES_HEAR_ONLY_ZERO: &[(u8, u8)] = &[
@@ -25,6 +28,36 @@ pub(super) const NEW_ONES_ANSWER: Environment = ONE_SUSPECTS.cutting(NEW_ONES_HE
 
 pub(super) const TWO_JOIN: &[Client] =
     &[client(&[add_replica(3, 0)]), client(&[add_replica(4, 0)])];
+
+/// Three members of five replicas, as nodes elect and join.
+const GROWS: SingleLeader = SingleLeader {
+    members: MEMBERS_3,
+    election: Election::PreVote,
+    joining: Joining::AsLearner,
+    ..SingleLeader::majority(5)
+};
+
+/// Two join while replica 2 is cut off. Then the other first members are lost.
+const TWO_MISSES_THE_GROWTH: &[Stage] = &[
+    Stage::Isolate(&[2]),
+    Stage::Succeed(Ask::AddReplica(3), 0),
+    Stage::Succeed(Ask::AddReplica(4), 0),
+    Stage::Crash(0, Crash::Permanent),
+    Stage::Crash(1, Crash::Permanent),
+];
+
+/// Replica 3 takes the place of replica 2.
+const TWO_IS_REPLACED: &[Client] = &[
+    client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "1"), 0)]), 0)]),
+    client(&[
+        call(&Directive::Insist(Ask::RemoveReplica(2), 2), 0),
+        call(&Directive::Insist(Ask::AddReplica(3), 2), 0),
+    ]),
+];
+
+/// Replica 2 is removed, and does not hear of it.
+const TWO_HAS_LEFT: &[Client] =
+    &[client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
     "one-member-becomes-three" [A60]
@@ -51,6 +84,34 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
         reached AN_UPDATE_IS_APPENDED, AN_UPDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "voter-has-missed-the-growth"
+        "Can a new member be elected with the vote of a replica that has never heard of it?"
+        GROWS, suspicions(3).in_order(),
+        &[client(&[call(&Directive::Prepare(TWO_MISSES_THE_GROWTH), 0)])];
+        reached A_REPLICA_STANDS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "voter-has-missed-the-growth-in-a-later-epoch"
+        "Can a new member be elected if a voter that has never heard of it is in a later epoch?"
+        SingleLeader { replicas: 4, rejoin: Rejoin::AlwaysInDoubt, ..GROWS },
+        failures(1, 2).in_order().suspected_by(&[1, 2]).sparing(&[1, 2, 3]).cutting(&[(0, 2), (2, 0)]),
+        TWO_IS_REPLACED;
+        reached MEMBERS_CHANGE, A_REPLICA_STANDS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "removed-replica-deposes-the-leader"
+        "Does a healthy leader stay if members hear a candidate that has been removed?"
+        without(Safeguard::HeardLeaderKept, MAJORITY), suspicions(2).suspected_by(&[2]), TWO_HAS_LEFT;
+        reached A_REPLICA_STANDS;
+        holds REPLICAS_ARE_WELL_FORMED;
+        violated HEARD_LEADERS_ARE_KEPT 3;
+
+    "removed-replica-is-not-heard"
+        "Does a healthy leader stay if a replica stands for election that has missed its removal?"
+        MAJORITY, suspicions(2).suspected_by(&[2]), TWO_HAS_LEFT;
+        reached A_REPLICA_STANDS;
+        holds REPLICAS_ARE_WELL_FORMED, HEARD_LEADERS_ARE_KEPT;
 
     "whoever-joins-does-not-exist" [A60]
         "Can a replica be added that does not exist?"

@@ -3,6 +3,8 @@
 use super::membership::add_replica;
 use super::*;
 use crate::Joining;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Directive, Stage};
 
 /// Three members of four replicas.
 const LEARNING: SingleLeader =
@@ -23,6 +25,14 @@ const WRITE_AND_ADD: &[Client] =
 
 const ADD_AND_WRITE: &[Client] = &[client(&[add_replica(3, 0), write("x", "1", 0)])];
 
+/// A log of ten entries, and a write between the two attempts to add a replica.
+const ADD_WHILE_WRITING: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::Succeed(Ask::Add("n", 1), 0); 10]), 0),
+    add_replica(2, 0),
+    write("x", "1", 0),
+    add_replica(2, 0),
+])];
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a learner";
     "member-joins-with-an-empty-log"
         "Does a new member hold what is committed if it counts from the moment its addition is appended?"
@@ -38,6 +48,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
             NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
         holds REFINES_THE_PROOF;
+
+    "learner-lags-behind-writes"
+        "Can a learner join that is always one write behind?"
+        growing(Joining::AsLearner), CALM.in_order(), ADD_WHILE_WRITING;
+        reached A_LAGGING_LEARNER_JOINS;
+        holds REPLICAS_ARE_WELL_FORMED, NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "learner-is-counted"
         "Does an acknowledged write survive if a learner's acknowledgement counts?"

@@ -1,7 +1,7 @@
 //! Clusters whose members have changed: restarts of replicas that have joined, changes that would leave too few, and doubt.
 
 use super::bench::{Bench, Roles, remembered};
-use super::messages::{appended, asked, at, mark, refused, vote};
+use super::messages::{appended, asked, at, mark, refused, request_vote, to, vote};
 use crate::{
     Election, Joining, Message, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility,
 };
@@ -170,4 +170,63 @@ fn a_leader_that_shows_its_removal_stays_until_that_is_committed() {
 fn a_replica_that_is_no_member_does_not_take_over() {
     let mut bench = Bench::follower(GROWING, &[]);
     assert_eq!(bench.receive(0, Message::TakeOver { epoch: Epoch(1), last: mark(0, 0) }).send, []);
+}
+
+/// Replicas 0 to 2 are the members of four.
+const WITH_A_SPARE: SingleLeader = SingleLeader { replicas: 4, ..SingleLeader::majority(3) };
+
+#[test]
+fn a_candidate_that_is_no_member_is_heard_unless_its_log_is_behind() {
+    let epoch_after = |policy, from, last| {
+        let mut bench = Bench::follower(policy, &[1, 1]);
+        bench.receive(from, request_vote(2, last));
+        bench.replica().durable.epoch.0
+    };
+    assert_eq!(epoch_after(WITH_A_SPARE, 3, mark(1, 1)), 1);
+    assert_eq!(epoch_after(WITH_A_SPARE, 3, mark(1, 2)), 2);
+    assert_eq!(epoch_after(WITH_A_SPARE, 2, mark(1, 1)), 2);
+    let asking = SingleLeader { election: Election::BestReachable, ..WITH_A_SPARE };
+    let answers = Bench::follower(asking, &[1, 1]).receive(3, request_vote(2, mark(1, 1))).send;
+    assert_eq!(answers, [to(3, vote(2, false))], "it would take silence for consent");
+}
+
+#[test]
+fn only_a_candidate_that_would_never_hear_the_epoch_is_told_it() {
+    let told = |policy, me, from, epoch| {
+        let mut bench = Bench::start(policy, me);
+        bench.receive(2, vote(3, false));
+        let asked = [
+            request_vote(epoch, mark(1, 1)),
+            Message::PreVote { epoch: Epoch(epoch), last: mark(1, 1) },
+        ];
+        asked.map(|asked| bench.receive(from, asked).send == [to(from, vote(3, false))])
+    };
+    assert_eq!(told(WITH_A_SPARE, 1, 3, 2), [true; 2]);
+    assert_eq!(told(WITH_A_SPARE, 3, 1, 2), [true; 2]);
+    assert_eq!(told(WITH_A_SPARE, 1, 0, 2), [false; 2]);
+    assert_eq!(told(WITH_A_SPARE, 1, 3, 3), [false; 2]);
+    assert_eq!(
+        told(SingleLeader { election: Election::Anyone, ..WITH_A_SPARE }, 1, 3, 2),
+        [false; 2]
+    );
+}
+
+/// A node changes the rule from step to step. A leader without followers gets no other input while its store is full.
+#[test]
+fn the_only_member_compacts_at_its_heartbeats() {
+    let base_after = |members| {
+        let policy = SingleLeader {
+            members: ReplicaSet::first(members),
+            compact_after: Some(9),
+            ..SingleLeader::majority(2)
+        };
+        let mut bench = Bench::leader(policy, 1);
+        bench.receive(1, appended(1, 1));
+        for paced in [policy.marking().keeping_entries(), policy.compacting()] {
+            bench.protocol = paced;
+            bench.fire(Timer::Heartbeat);
+        }
+        bench.replica().durable.log.base().position
+    };
+    assert_eq!([1, 2].map(base_after), [at(1), at(0)]);
 }

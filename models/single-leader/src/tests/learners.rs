@@ -51,3 +51,15 @@ fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     assert_eq!(bench.replica().commit_position, at(1));
     assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(3, 2)]);
 }
+
+#[test]
+fn a_learner_needs_nine_tenths_of_the_committed_entries() {
+    let mut bench = Bench::leader(LEARNING, 20);
+    bench.receive(1, appended(1, 20));
+    bench.ask(1, 21, ADD);
+    bench.receive(2, appended(1, 17));
+    assert_eq!(bench.ask(1, 22, ADD).reply, [refused(22, Refusal::ChangeUnderWay)]);
+    bench.receive(2, appended(1, 18));
+    bench.ask(1, 23, ADD);
+    assert_eq!(bench.replica().members, ReplicaSet::first(3));
+}

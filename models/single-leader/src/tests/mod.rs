@@ -44,4 +44,5 @@ mod visibility;
 #[cfg(feature = "model-checking")]
 mod exploration;
 #[cfg(feature = "model-checking")]
+mod rewriting;
 mod safeguards;

@@ -6,7 +6,8 @@ use super::messages::{
 };
 use crate::{ReadRule, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{
-    ClientId, Epoch, LogPosition, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Token,
+    ClientId, Epoch, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Reply, Request,
+    RequestId, Token, Value,
 };
 
 const READ_INDEX: SingleLeader = SingleLeader::majority(3);
@@ -284,4 +285,22 @@ fn a_duplicate_of_a_waiting_read_does_not_wait_again() {
         bench.leading().reads.len()
     });
     assert_eq!(waiting, [1, 1, 2]);
+}
+
+/// The first read has the leader delete the deadline. The second finds none at the end of the log, and one in `exposed`.
+#[test]
+fn a_read_finds_no_deadline_that_a_write_has_ended() {
+    let mut bench = Bench::leader(reading(ReadRule::LeaderLocal), 0);
+    let (key, value) = (Key::from("x"), Value::from("1"));
+    let transact = |reads, writes| Operation::Transact { reads, writes, unchanged: Vec::new() };
+    let both = vec![(key.clone(), Some(value.clone())), (key.deadline(), Some(Value::from(9_000)))];
+    bench.ask(1, 1, transact(Vec::new(), both));
+    bench.ask(1, 2, Operation::Write { key: key.clone(), value: value.clone() });
+    bench.receive(1, appended(1, 2));
+    let look = transact(vec![key.clone(), key.deadline()], Vec::new());
+    assert_eq!(bench.ask(2, 1, look.clone()).reply, []);
+    assert_eq!(
+        bench.ask(3, 1, look),
+        replies(answer(3, 1, Outcome::Transacted(vec![Some(value), None]), 2))
+    );
 }

@@ -39,6 +39,22 @@ pub(super) fn found_length(outcome: &Outcome) -> usize {
     if let Outcome::Found(Some(value)) = outcome { value.as_bytes().len() } else { 0 }
 }
 
+/// The length of the longest value in an outcome, in bytes. Siblings and the elements of a set are one value.
+pub(crate) fn longest_in(outcome: &Outcome) -> usize {
+    let length = |value: &Value| value.as_bytes().len();
+    match outcome {
+        Outcome::Found(found) => found.as_ref().map_or(0, length),
+        Outcome::Custom(value) => length(value),
+        Outcome::Siblings(values) | Outcome::Elements(values) => values.iter().map(length).sum(),
+        Outcome::Transacted(found) => found.iter().flatten().map(length).max().unwrap_or_default(),
+        Outcome::Done
+        | Outcome::Counted(_)
+        | Outcome::Swapped(_)
+        | Outcome::Indeterminate
+        | Outcome::Refused(_) => 0,
+    }
+}
+
 /// How the outcomes of a command's operations become its response.
 #[derive(Clone, Debug)]
 pub(super) enum Gather {

@@ -38,9 +38,10 @@ impl Turn<'_> {
     /// hears the leader or not, so that the two policies work together.
     ///
     /// # Rule 2.2: On message `PreVote`, unless it is in doubt
-    /// 1. Observe (1.3). If it does not lead, `contact` is not `Heard`, and `m.last` ≥ its last mark: answer
+    /// 1. Tell the epoch (2.9). Observe (1.3). If it does not lead, `contact` is not `Heard`, and `m.last` ≥ its last mark: answer
     ///    `PreVoted`.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
+        self.tell_epoch(from, epoch);
         if !self.policy.elects_by_majority()
             || self.has_promised()
             || self.keeps_back(Safeguard::NoVoteInDoubt)

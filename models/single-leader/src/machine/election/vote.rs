@@ -117,9 +117,15 @@ impl Turn<'_> {
     /// Handles a candidate's request for a vote.
     ///
     /// # Rule 2.5: On message `RequestVote`, unless it is in doubt
-    /// 1. Observe (1.3). If it is a follower, `vote` is empty or the sender, and `m.last` ≥ its last mark: set `vote` =
+    /// 1. Drop the request of a replica that is no member by this log, if `m.last` < its last mark. Tell the epoch (2.9).
+    /// 2. Observe (1.3). If it is a follower, `vote` is empty or the sender, and `m.last` ≥ its last mark: set `vote` =
     ///    the sender, persist, and answer `Vote` with `granted`. A refusal is not sent.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
+        if self.has_left(from, last) {
+            // ignored: it would depose the leader again and again.
+            return;
+        }
+        self.tell_epoch(from, epoch);
         if epoch < self.replica.durable.epoch
             || self.has_promised()
             || self.keeps_back(Safeguard::NoVoteInDoubt)
@@ -138,6 +144,33 @@ impl Turn<'_> {
         };
         if granted || tells_refusal {
             self.send(from, Message::Vote { epoch, granted });
+        }
+    }
+
+    /// Whether a candidate has been removed without hearing of it (Ongaro, *Consensus*, 2014, §4.2.3). One that is unknown
+    /// here because it has joined since has a later log, and may be the only one that can win.
+    fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
+        // A witness does not know the members, and silence elects the best reachable replica.
+        self.policy.has(Safeguard::HeardLeaderKept)
+            && !self.keeps_no_data()
+            && self.policy.election != Election::BestReachable
+            && !self.others().contains(candidate)
+            && last < self.replica.durable.log.last_mark()
+    }
+
+    /// A candidate of an earlier epoch learns this one from the voter's own requests, unless the voter has missed that one
+    /// of the two has joined. Then it has to be told.
+    ///
+    /// # Rule 2.9: Tell the epoch
+    /// 1. In a cluster with replicas that can join: if `m.epoch` is below `epoch`, and this replica is an outsider (5.4) or
+    ///    the sender is no member by its log, answer `Vote` in `epoch`, not `granted`.
+    pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
+        let epoch = self.replica.durable.epoch;
+        if stale < epoch
+            && self.policy.tells_epochs()
+            && (self.is_outsider() || !self.others().contains(candidate))
+        {
+            self.send(candidate, Message::Vote { epoch, granted: false });
         }
     }
 

@@ -12,6 +12,11 @@ impl SingleLeader {
         matches!(self.joining, Joining::AsLearner)
     }
 
+    /// Whether a voter may be unknown to a candidate that it has to elect, or the reverse: see rule 2.9.
+    pub(crate) fn tells_epochs(&self) -> bool {
+        self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
+    }
+
     /// Whether a leader keeps track of the followers that answer: for that, or for check-quorum.
     pub(crate) const fn counts_answers(&self) -> bool {
         self.checks_changes() || matches!(self.election, Election::PreVote)
@@ -28,7 +33,7 @@ impl Leading<'_> {
     /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, no member would be left, or
     ///    the settings need more members.
     /// 2. A replica to add that is no member becomes a learner, and is replicated to. Refuse with `ChangeUnderWay` at
-    ///    that request, and until its `matched` ≥ `commit_position`.
+    ///    that request, and until its `matched` is nine tenths of `commit_position`, rounded up.
     /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
     /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
     ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.
@@ -118,7 +123,8 @@ impl Leading<'_> {
     }
 
     /// Whether the replica that `change` adds still has to copy the log. From then on it is a learner (Ongaro,
-    /// *Consensus*, 2014, §4.2.1).
+    /// *Consensus*, 2014, §4.2.1). While clients write, a far learner is always a round trip behind: so nine tenths are
+    /// enough, as in etcd.
     pub(crate) fn has_to_learn(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
@@ -127,7 +133,7 @@ impl Leading<'_> {
         }
         let committed = self.replica.commit_position;
         let learns = self.leader.learners.contains(added);
-        if learns && self.leader.matched(added) >= committed {
+        if learns && self.leader.matched(added).0 >= committed.0 - committed.0 / 10 {
             return false;
         }
         self.leader.learners = self.leader.learners.with(added);

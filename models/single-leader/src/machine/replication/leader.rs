@@ -347,7 +347,7 @@ impl Leading<'_> {
     ///
     /// # Rule 3.9: On timer `Heartbeat`, at a leader
     /// 1. For each follower, `next` = max(`matched`, `held`) + 1. Arm the timer, and replicate. If reads wait, repeat
-    ///    `Confirm` with `round`.
+    ///    `Confirm` with `round`. The only member compacts (5.1), as others do on answers.
     ///
     /// # Other settings
     /// - `election appointed`: 3.9 also sends `Propose` with the open proposal, or else with `in_sync`.
@@ -364,6 +364,9 @@ impl Leading<'_> {
         self.replicate();
         self.effects.send.extend(proposal);
         self.repeat_confirmation();
+        if self.others().is_empty() {
+            self.expose();
+        }
     }
 
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.

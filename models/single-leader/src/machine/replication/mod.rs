@@ -3,5 +3,6 @@
 mod leader;
 mod follower;
 mod quorum;
+mod rewriting;
 mod snapshot;
 mod coalesce;

@@ -1,5 +1,8 @@
 //! The simulated cluster: machines, network and time.
 
+mod faults;
+mod session;
+
 use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -16,13 +19,13 @@ use holdfast_node::submission::Submission;
 use holdfast_node::time;
 
 use super::client::{Client, Step};
-use super::faults::Repair;
 use super::plan::Plan;
 use super::reference::Reference;
-use super::session::Session;
 use super::site::{Site, Stopped};
 use super::sockets::{Address, BEGINNING, Sent};
 use super::subject::Subject;
+use faults::Repair;
+use session::Session;
 
 pub(crate) struct World<P: Subject> {
     pub(crate) plan: Plan<P>,

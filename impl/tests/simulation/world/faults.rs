@@ -1,45 +1,17 @@
-//! Faults: what they are, how they are told, and what they do to a world.
+//! What faults do to a world, and how an operator repairs a disk.
 
-use std::fmt;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_node::disk::{CrashDamage, FaultyDisk, Injected, Store, Writing, mark_as_copy};
+use holdfast_node::disk::{CrashDamage, FaultyDisk, Store, Writing, mark_as_copy};
 use holdfast_node::node::restoring::fill;
 use holdfast_node::random::Random;
 
-use super::site::Site;
-use super::sockets::set_clock;
-use super::subject::Subject;
-use super::world::{What, World};
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Fault {
-    /// A crash of the process, or of the machine if unsynced data is damaged. The replica restarts after a while.
-    Crash { replica: ReplicaId, damage: CrashDamage, down: Duration },
-    /// The same at all replicas at once.
-    CrashAll { damage: CrashDamage, down: Duration },
-    /// A crash after which the replica is down until faults end.
-    Outage { replica: ReplicaId },
-    /// An error of a disk operation, after a number of others. The process stops.
-    Disk {
-        replica: ReplicaId,
-        operation: u64,
-        fault: Injected,
-        damage: CrashDamage,
-        down: Duration,
-    },
-    /// A partition of the link from one replica to another, or in both directions.
-    Cut { from: ReplicaId, to: ReplicaId, both_ways: bool, lasts: Duration },
-    /// An isolated replica.
-    Isolate { replica: ReplicaId, lasts: Duration },
-    /// A replica that pauses, and continues without noticing.
-    Pause { replica: ReplicaId, lasts: Duration },
-    /// `node backup`, whose copy is put back later.
-    PutBack { replica: ReplicaId, after: Duration },
-    /// A lost disk, for which `node restore` makes a new one.
-    DiskLoss { replica: ReplicaId },
-}
+use super::{What, World};
+use crate::simulation::fault::Fault;
+use crate::simulation::site::Site;
+use crate::simulation::sockets::set_clock;
+use crate::simulation::subject::Subject;
 
 /// What is left to do about the disk of a site.
 pub(crate) enum Repair {
@@ -50,44 +22,6 @@ pub(crate) enum Repair {
 
 /// The pause between two looks of an operator at a repair.
 const LOOKED_AT_EVERY: Duration = Duration::from_millis(500);
-
-impl fmt::Display for Fault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let unsynced = |damage| match damage {
-            CrashDamage::Kept => "unsynced data survives",
-            CrashDamage::Lost => "unsynced data is lost",
-            CrashDamage::Torn => "unsynced data is torn",
-            CrashDamage::Reordered => "some unsynced sectors survive",
-        };
-        match *self {
-            Self::Crash { replica, damage, down } => {
-                write!(f, "{replica} is down for {down:?}; {}", unsynced(damage))
-            }
-            Self::CrashAll { damage, down } => {
-                write!(f, "all are down for {down:?}; {}", unsynced(damage))
-            }
-            Self::Outage { replica } => write!(f, "{replica} is down until faults end"),
-            Self::Disk { replica, operation, fault, damage, down } => {
-                let how = if fault == Injected::Full { "finds no room" } else { "fails" };
-                write!(
-                    f,
-                    "disk operation {operation} of {replica} {how}, so it is down for {down:?}; {}",
-                    unsynced(damage)
-                )
-            }
-            Self::Cut { from, to, both_ways, lasts } => {
-                let back = if both_ways { ", nor back," } else { "" };
-                write!(f, "nothing gets from {from} to {to}{back} for {lasts:?}")
-            }
-            Self::Isolate { replica, lasts } => write!(f, "{replica} is cut off for {lasts:?}"),
-            Self::Pause { replica, lasts } => write!(f, "{replica} pauses for {lasts:?}"),
-            Self::PutBack { replica, after } => {
-                write!(f, "the folder of {replica} is copied, and put back after {after:?}")
-            }
-            Self::DiskLoss { replica } => write!(f, "{replica} loses its disk, and is restored"),
-        }
-    }
-}
 
 impl<P: Subject> World<P> {
     pub(crate) fn fail(&mut self, fault: Fault) {

@@ -1,42 +1,23 @@
 //! Simulated Redis clients. They send commands until they are told to stop, and turn to another node when theirs fails.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::ReplicaId;
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::{Command, Meaning};
+use holdfast_node::redis::commands::Meaning;
 use holdfast_node::redis::resp::{Response, Version};
 
-use super::commands::{COUNTER, Keys, Words, request};
 use super::faults::Repair;
-use super::plan::any;
-use super::reference::{is_invalid, is_open, is_refusal, keys_in};
-use super::sockets::Connection;
-use super::subject::Subject;
-use super::world::{What, World};
+use super::{What, World};
+use crate::simulation::chance::any;
+use crate::simulation::commands::{COUNTER, Habits, Keys, Words, request};
+use crate::simulation::reference::{is_invalid, is_open, is_refusal, keys_in};
+use crate::simulation::sockets::Connection;
+use crate::simulation::subject::Subject;
 
 /// The time limit for a response. A command has several rounds of operations, each with a deadline of 5 s.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(600);
-
-/// What a client does.
-#[derive(Clone)]
-pub(crate) struct Habits {
-    pub(crate) id: u64,
-    pub(crate) seed: u64,
-    /// The node that it connects to first.
-    pub(crate) first: ReplicaId,
-    /// After so many responses in a thousand it turns to another node without need.
-    pub(crate) moves: u64,
-    pub(crate) commands: Vec<&'static Command>,
-    /// The number of requests that it sends at once, and the time from their responses to the next ones.
-    pub(crate) pipelined: usize,
-    pub(crate) pause: Duration,
-    /// The length of its values, in bytes.
-    pub(crate) padding: usize,
-}
 
 pub(crate) struct Session {
     habits: Habits,
@@ -60,19 +41,6 @@ struct Link {
     id: u64,
     connection: Connection,
     responses: Vec<Response>,
-}
-
-impl fmt::Display for Habits {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { id, first, pipelined, pause, padding, .. } = self;
-        let names: BTreeSet<_> =
-            self.commands.iter().map(|command| command.name.to_uppercase()).collect();
-        let names = names.into_iter().collect::<Vec<_>>().join(" ");
-        write!(
-            f,
-            "client {id} begins at {first}, and sends {pipelined} at once after {pause:?}, with {padding} more bytes a value: {names}"
-        )
-    }
 }
 
 impl Session {

@@ -1,0 +1,102 @@
+//! The state machine, out of the driver's reach.
+//!
+//! Only [`Machine::step`] gets the replica together with an input. The rest of the driver cannot name the replica, and no view
+//! of it here takes a message, a request or a reply. So a rule that decides about an input by the replica's state does not
+//! compile anywhere but in the protocol, where `check` explores it.
+
+use std::cell::RefCell;
+
+use holdfast_models::protocol::{Effects, Input};
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
+
+use super::Driver;
+use crate::disk::Disk;
+use crate::hosted::{Contents, Hosted, Observation, Pace};
+use crate::trace::Tracer;
+
+pub(super) struct Machine<P: Hosted> {
+    protocol: P,
+    me: ReplicaId,
+    replica: P::Replica,
+    observer: RefCell<P::Observer>,
+}
+
+impl<P: Hosted> Machine<P> {
+    pub(super) fn start(
+        (protocol, me): (P, ReplicaId),
+        durable: Option<&P::Durable>,
+        time: Timestamp,
+        tracer: Option<&mut Tracer<P>>,
+    ) -> (Self, Effects<P>) {
+        let mut effects = Effects::none();
+        let replica = protocol.start(me, durable, time, &mut effects);
+        if let Some(tracer) = tracer {
+            tracer.started(me, durable, time, &replica, &effects);
+        }
+        (Self { protocol, me, replica, observer: RefCell::default() }, effects)
+    }
+
+    pub(super) fn step(
+        &mut self,
+        input: Input<P>,
+        (time, pace): (Timestamp, Pace),
+        tracer: Option<&mut Tracer<P>>,
+    ) -> Effects<P> {
+        let traced = tracer.map(|tracer| (tracer, input.clone()));
+        let mut effects = Effects::none();
+        self.protocol.clone().at_pace(pace).step(
+            self.me,
+            &mut self.replica,
+            time,
+            input,
+            &mut effects,
+        );
+        if let Some((tracer, input)) = traced {
+            tracer.stepped((time, pace), &input, &self.replica, &effects);
+        }
+        effects
+    }
+}
+
+/// Looking on: each is the method of [`Hosted`] with that name.
+impl<P: Hosted> Machine<P> {
+    pub(super) fn observe(&self) -> Observation {
+        self.protocol.observe(&self.replica, &mut self.observer.borrow_mut())
+    }
+
+    pub(super) fn contents(&self) -> Contents {
+        P::contents(&self.replica)
+    }
+
+    pub(super) fn durable(&self) -> Option<P::Durable> {
+        self.protocol.durable(&self.replica)
+    }
+
+    pub(super) fn is_in_doubt(&self) -> bool {
+        P::is_in_doubt(&self.replica)
+    }
+
+    pub(super) fn can_serve(&self, heard: ReplicaSet) -> bool {
+        self.protocol.can_serve(&self.replica, heard)
+    }
+
+    pub(super) fn has_mark(&self) -> bool {
+        P::has_mark(&self.replica)
+    }
+
+    pub(super) fn lagging(&self) -> Vec<ReplicaId> {
+        P::lagging(&self.replica)
+    }
+
+    pub(super) fn farewell(&self) -> Option<P::Timer> {
+        self.protocol.farewell(&self.replica)
+    }
+}
+
+impl<P: Hosted, D: Disk> Driver<P, D> {
+    /// The state of the state machine, for tests and simulations. A node never asks for it.
+    #[must_use]
+    pub const fn replica(&self) -> &P::Replica {
+        &self.machine.replica
+    }
+}
