@@ -154,7 +154,7 @@ impl<P: Subject> World<P> {
 
     /// Runs until every native client is done, for at most `limit`. Returns whether all are.
     pub(crate) fn run(&mut self, limit: Duration) -> bool {
-        self.run_until(limit, |World { clients, now, .. }| {
+        self.run_until(limit, |Self { clients, now, .. }| {
             clients.iter_mut().all(|client| matches!(client.step(*now), Step::Done))
         })
     }

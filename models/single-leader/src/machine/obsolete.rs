@@ -20,6 +20,12 @@ pub(crate) fn is_obsolete(
         Persistence::BeforeAck | Persistence::WhileSending | Persistence::InParallel
     );
     let epochs_only_grow = keeps_epochs && policy.has(Safeguard::StaleEpochsRejected);
+    // It may be answered in any later epoch (rule 2.9).
+    if policy.tells_epochs()
+        && matches!(message, Message::RequestVote { .. } | Message::PreVote { .. })
+    {
+        return false;
+    }
     match receiver {
         Participant::Replica(replica) | Participant::Witness(replica) if epochs_only_grow => {
             message.epoch().is_some_and(|epoch| is_past(policy, message, epoch, from, replica))
@@ -39,8 +45,7 @@ fn is_past(
     replica: &Replica,
 ) -> bool {
     if epoch != replica.durable.epoch {
-        let is_request = matches!(message, Message::RequestVote { .. } | Message::PreVote { .. });
-        return epoch < replica.durable.epoch && !(is_request && policy.tells_epochs());
+        return epoch < replica.durable.epoch;
     }
     // Once this epoch's leader or follower, a replica is no candidate of it again; and where votes
     // elect, a leader that restarts does not lead its epoch again.
@@ -96,7 +101,6 @@ fn is_past(
         ) => leads_once,
         (Message::RequestVote { .. }, Role::Follower | Role::Candidate(_) | Role::Leader(_)) => {
             policy.elects_by_majority()
-                && !policy.tells_epochs()
                 && policy.has(Safeguard::OneVoteAnEpoch)
                 && replica.durable.vote.is_some_and(|vote| vote != from)
         }

@@ -2,9 +2,9 @@
 
 use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;
-use crate::{Joining, Rejoin};
+use crate::Joining;
 use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Directive, FaultBudget, Stage};
 
 /// Of five, replicas 0, 3 and 4 reach each other through 0 alone, and 1 reaches 2.
 const NEW_ONES_HEAR_ONLY_ZERO: &[(u8, u8)] = &[
@@ -94,8 +94,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
 
     "voter-has-missed-the-growth-in-a-later-epoch"
         "Can a new member be elected if a voter that has never heard of it is in a later epoch?"
-        SingleLeader { replicas: 4, rejoin: Rejoin::AlwaysInDoubt, ..GROWS },
-        failures(1, 2).in_order().suspected_by(&[1, 2]).sparing(&[1, 2, 3]).cutting(&[(0, 2), (2, 0)]),
+        SingleLeader { replicas: 4, ..GROWS },
+        Environment {
+            faults: FaultBudget { permanent_crashes: 1, suspicions: 3, ..FaultBudget::NONE },
+            ..CALM.in_order().suspected_by(&[1, 2]).sparing(&[1, 2, 3]).cutting(&[(0, 2), (2, 0)])
+        },
         TWO_IS_REPLACED;
         reached MEMBERS_CHANGE, A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;

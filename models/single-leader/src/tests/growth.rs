@@ -1,9 +1,10 @@
 //! Clusters whose members have changed: restarts of replicas that have joined, changes that would leave too few, and doubt.
 
 use super::bench::{Bench, Roles, remembered};
-use super::messages::{appended, asked, at, mark, refused, request_vote, to, vote};
+use super::messages::{append, appended, asked, at, mark, refused, request_vote, to, vote};
 use crate::{
-    Election, Joining, Message, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility,
+    Election, Joining, Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer,
+    Visibility,
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
@@ -229,4 +230,27 @@ fn the_only_member_compacts_at_its_heartbeats() {
         bench.replica().durable.log.base().position
     };
     assert_eq!([1, 2].map(base_after), [at(1), at(0)]);
+}
+
+#[test]
+fn stale_requests_for_votes_count_only_where_replicas_can_join() {
+    let is_obsolete = |policy: SingleLeader, message| {
+        let mut bench = Bench::start(policy, 1);
+        bench.receive(2, vote(3, false));
+        policy.is_obsolete(&message, ReplicaId(0), &bench.replica)
+    };
+    assert!(is_obsolete(SingleLeader::majority(3), request_vote(2, mark(0, 0))));
+    assert!(!is_obsolete(WITH_A_SPARE, request_vote(2, mark(0, 0))));
+    assert!(is_obsolete(WITH_A_SPARE, vote(2, true)));
+}
+
+#[test]
+fn a_witness_hears_every_candidate() {
+    let mut bench =
+        Bench::start(SingleLeader { witnesses: ReplicaSet::of(&[2]), ..WITH_A_SPARE }, 2);
+    bench.receive(0, append(1, mark(1, 2), &[], 0));
+    bench.receive(3, request_vote(2, mark(1, 1)));
+    assert!(
+        matches!(&bench.replica, Participant::Witness(witness) if witness.durable.epoch == Epoch(2))
+    );
 }

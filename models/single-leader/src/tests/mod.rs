@@ -43,6 +43,6 @@ mod visibility;
 
 #[cfg(feature = "model-checking")]
 mod exploration;
-#[cfg(feature = "model-checking")]
 mod rewriting;
+#[cfg(feature = "model-checking")]
 mod safeguards;
