@@ -16,12 +16,11 @@ const NEAR: Duration = Duration::from_millis(50);
 /// How long a message without new acknowledgements is kept.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_secs(5);
 
-/// The greatest number of messages to one peer that are partly sent. Earlier releases keep no more incomplete ones, and drop
-/// pieces of others until these are complete.
-const BEGUN_AT_MOST: usize = 8;
+/// The greatest number of messages of several pieces in flight to one peer.
+pub(super) const MESSAGES_AT_MOST: usize = 8;
 
-/// The greatest number of messages in flight to one peer: so many can leave in a round trip.
-pub(super) const MESSAGES_AT_MOST: usize = 128;
+/// The greatest number of messages in flight to one peer, with those of one piece.
+const IN_FLIGHT_AT_MOST: usize = 128;
 
 /// The size of the queue of long messages, in bytes. A single message may exceed it.
 const WAITING_AT_MOST: usize = 64 << 20;
@@ -152,9 +151,8 @@ impl Leaving {
     fn has_turn(&self) -> bool {
         let is_near = |first: &Departure| self.last + 1 < first.transfer + SPREAD;
         !self.waiting.is_empty()
-            && self.messages.len() < MESSAGES_AT_MOST
-            && self.messages.iter().filter(|of| of.count > 1 && of.unsent < of.count).count()
-                < BEGUN_AT_MOST
+            && self.messages.len() < IN_FLIGHT_AT_MOST
+            && self.messages.iter().filter(|of| of.count > 1).count() < MESSAGES_AT_MOST
             && self.messages.front().is_none_or(is_near)
     }
 

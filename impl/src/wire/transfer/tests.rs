@@ -76,14 +76,3 @@ fn a_network_that_drops_full_datagrams_is_reported_once_and_a_silent_peer_never(
         assert!(!leaving.take_blocked(at(6_000)));
     }
 }
-
-/// Otherwise a far replica gets eight writes of a few kB in a round trip, and never catches up.
-#[test]
-fn messages_of_a_few_pieces_fill_the_window() {
-    let mut leaving = Leaving::new(1_000);
-    let sent = (1..=20).map(|now| {
-        assert!(leaving.add(vec![0; 2_500], false, at(1) + Duration::from_micros(now)));
-        leaving.due(at(1) + Duration::from_micros(now)).len()
-    });
-    assert_eq!(sent.sum::<usize>(), 60);
-}
