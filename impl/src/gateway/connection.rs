@@ -206,7 +206,8 @@ impl<S: Read + Write> Connection<S> {
             && let Some((response, ending)) = self.pipeline.pop()
         {
             // At once: growing by halves would copy a long response, and take twice its room.
-            self.output.reserve(weight(&response) + TURN.min(weight(&response)));
+            let length = weight(&response);
+            self.output.reserve(length + TURN.min(length));
             response.encode(self.session.version, &mut self.output);
             count += 1;
             if ending == Ending::Close {

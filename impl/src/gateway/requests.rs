@@ -47,6 +47,8 @@ pub(super) struct Requests {
     counters: Arc<Counters>,
     slots: Vec<Slot>,
     free: BinaryHeap<Reverse<usize>>,
+    /// Idle slots that wait for the release of their outcomes.
+    overdue: Vec<usize>,
     waiting: VecDeque<(Wanted, Instant)>,
     due: BTreeSet<(Instant, usize)>,
     finished: Vec<Finished>,
@@ -63,6 +65,14 @@ struct Slot {
     pending: Option<Pending>,
     /// Whether replicas may remember a long outcome for this id.
     holds_value: bool,
+    /// Whether it was busy when that should have been released. It is not free again before.
+    is_overdue: bool,
+}
+
+impl Slot {
+    const fn may_release(&self) -> bool {
+        self.holds_value && !self.numbers.are_used_up()
+    }
 }
 
 struct Pending {
@@ -93,6 +103,7 @@ impl Requests {
             counters,
             slots: Vec::new(),
             free: BinaryHeap::new(),
+            overdue: Vec::new(),
             waiting: VecDeque::new(),
             due: BTreeSet::new(),
             finished: Vec::new(),
@@ -158,6 +169,7 @@ impl Requests {
             numbers: ids.own(at, 0)?,
             pending: None,
             holds_value: false,
+            is_overdue: false,
         });
         Some(at)
     }
@@ -299,9 +311,9 @@ impl Requests {
         if let Some(noted) = pending.noted {
             self.due.remove(&(noted, at));
         }
-        self.free.push(Reverse(at));
         let is_update = pending.request.operation.is_update();
-        let holds_value = &mut self.slots[at].holds_value;
+        let slot = &mut self.slots[at];
+        let holds_value = &mut slot.holds_value;
         match &answered {
             Ok(outcome) if is_update => *holds_value = longest_in(outcome) > KEPT,
             // A deletion may still take effect.
@@ -309,6 +321,11 @@ impl Requests {
                 *holds_value = true
             }
             Ok(_) | Err(_) => {}
+        }
+        if std::mem::take(&mut slot.is_overdue) && slot.may_release() {
+            self.overdue.push(at);
+        } else {
+            self.free.push(Reverse(at));
         }
         let seen = answer.as_ref().map_or(Token::default(), |heard| heard.token);
         let context = answer.as_ref().and_then(|heard| heard.context.clone());
@@ -363,11 +380,17 @@ impl Requests {
     /// Replaces long outcomes that replicas remember for idle ids, by one more update each. Replicas keep the last outcome of
     /// every id for repetitions, and that of `DEL` is the deleted value: it would take its room until the id is used again.
     pub(super) fn release_values(&mut self, native: &Native, now: Instant) {
-        let may_release = |slot: &Slot| slot.holds_value && !slot.numbers.are_used_up();
-        let (held, free) =
-            self.free.drain().partition::<Vec<_>, _>(|Reverse(at)| may_release(&self.slots[*at]));
-        self.free = free.into();
-        for Reverse(at) in held {
+        let mut idle = std::mem::take(&mut self.overdue);
+        self.free.retain(|&Reverse(at)| {
+            let may_release = self.slots[at].may_release();
+            idle.extend(may_release.then_some(at));
+            !may_release
+        });
+        // Reads and refused updates can keep an id busy for good.
+        for slot in &mut self.slots {
+            slot.is_overdue = slot.pending.is_some() && slot.holds_value;
+        }
+        for at in idle {
             let (operation, terms) =
                 (Operation::Delete { key: Key::from(NO_KEY) }, Terms::default());
             let wanted = Wanted { owner: Owner::NONE, operation, seen: Token::default(), terms };
