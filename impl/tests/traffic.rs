@@ -25,6 +25,8 @@ const ROUND: Duration = Duration::from_millis(1);
 /// The same on a busy machine.
 const SLOW_ROUND: Duration = Duration::from_millis(40);
 
+const FAR: Duration = Duration::from_millis(100);
+
 /// The number of datagrams in the buffer of a socket. Further ones are lost.
 const BUFFER: usize = 180;
 
@@ -46,6 +48,8 @@ struct Cluster {
     inboxes: Vec<VecDeque<Vec<u8>>>,
     /// A replica that does nothing.
     paused: Option<usize>,
+    /// A replica that works only once in [`FAR`], as if its round trip took that long.
+    far: Option<usize>,
     now: Moment,
     round: Duration,
     answers: Arc<Mutex<Vec<ClientId>>>,
@@ -80,6 +84,7 @@ impl Cluster {
             disks,
             inboxes: vec![VecDeque::new(); usize::from(REPLICAS)],
             paused: None,
+            far: None,
             now,
             round: ROUND,
             answers: Arc::default(),
@@ -104,7 +109,8 @@ impl Cluster {
         self.now = self.now + self.round;
         let mut sent = Vec::new();
         for (id, (node, inbox)) in self.nodes.iter_mut().zip(&mut self.inboxes).enumerate() {
-            if self.paused == Some(id) {
+            let is_due = self.now.0.is_multiple_of(FAR.as_nanos() as u64);
+            if self.paused == Some(id) || self.far == Some(id) && !is_due {
                 continue;
             }
             for mut datagram in inbox.drain(..) {
@@ -230,10 +236,21 @@ fn a_follower_that_was_busy_gets_the_log_and_no_snapshot() {
     let mut cluster = Cluster::new(8 << 20);
     cluster.load(4, 30, |number| write(number, 5_000));
     cluster.paused = Some(2);
-    let counted = cluster.load(16, 300, |number| write(number, 5_000));
-    assert!(counted.updates * 5_000 > 2 << 20, "{counted:?}");
+    let counted = cluster.load(16, 200, |number| write(number, 5_000));
+    assert!((2 << 20..7 << 20).contains(&(counted.updates * 5_000)), "within the log: {counted:?}");
     cluster.paused = None;
     (0..1_000).for_each(|_| cluster.round());
     let last = |replica| cluster.durable(replica).log.last_position();
     assert_eq!((last(2), cluster.sent("snapshot")), (last(0), 0));
+}
+
+/// Each of these writes is a long message, and only eight of those are in flight.
+#[test]
+fn a_far_follower_keeps_up_with_more_writes_than_messages_are_in_flight() {
+    let mut cluster = Cluster::new(8 << 20);
+    cluster.far = Some(2);
+    let counted = cluster.load(1, 1_500, |number| write(number, 2_000));
+    let last = |replica| cluster.durable(replica).log.last_position().0;
+    assert!(counted.updates >= 400, "{counted:?}");
+    assert!(last(0) - last(2) < 120, "{} of {}", last(2), last(0));
 }

@@ -9,6 +9,7 @@
 //! driver.
 
 mod admission;
+mod backlog;
 mod bulk;
 mod caught_up;
 mod clock;
@@ -51,6 +52,7 @@ use crate::moment::Moment;
 use crate::random::Random;
 use crate::trace::Tracer;
 use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, Wire};
+use backlog::Backlog;
 use bulk::Bulk;
 use caught_up::CaughtUp;
 use clock::timestamp;
@@ -102,6 +104,7 @@ pub struct Driver<P: Hosted, D> {
     strays: Vec<(ClientId, Reply)>,
     outbox: Outbox<P>,
     lingering: Lingering<P>,
+    backlog: Backlog<P>,
     bulk: Bulk,
     snapshots: Snapshots<P>,
     repeats: Repeats,
@@ -156,6 +159,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             strays: Vec::new(),
             outbox: Outbox::default(),
             lingering: Lingering::default(),
+            backlog: Backlog::default(),
             bulk: Bulk::default(),
             snapshots: Snapshots::default(),
             repeats: Repeats::default(),

@@ -277,6 +277,11 @@ impl Wire {
         self.leaving(to).is_some_and(Leaving::has_backlog)
     }
 
+    /// Whether a further long message to `to` has to wait for acknowledgements.
+    pub(crate) fn is_saturated(&self, to: ReplicaId) -> bool {
+        self.leaving(to).is_some_and(Leaving::is_saturated)
+    }
+
     /// The time until `to` acknowledges a piece; zero if none was sent.
     #[must_use]
     pub fn round_trip(&self, to: ReplicaId) -> Duration {

@@ -147,13 +147,17 @@ impl Leaving {
             || self.messages.iter().any(|of| !of.is_bulk)
     }
 
+    /// Whether a further message has to wait for acknowledgements.
+    pub(crate) fn is_saturated(&self) -> bool {
+        let is_far = |first: &Departure| self.last + 1 >= first.transfer + SPREAD;
+        self.messages.len() >= IN_FLIGHT_AT_MOST
+            || self.messages.iter().filter(|of| of.count > 1).count() >= MESSAGES_AT_MOST
+            || self.messages.front().is_some_and(is_far)
+    }
+
     /// Whether the next queued message may be sent.
     fn has_turn(&self) -> bool {
-        let is_near = |first: &Departure| self.last + 1 < first.transfer + SPREAD;
-        !self.waiting.is_empty()
-            && self.messages.len() < IN_FLIGHT_AT_MOST
-            && self.messages.iter().filter(|of| of.count > 1).count() < MESSAGES_AT_MOST
-            && self.messages.front().is_none_or(is_near)
+        !self.waiting.is_empty() && !self.is_saturated()
     }
 
     fn begin(&mut self, now: Moment) {

@@ -18,6 +18,9 @@ use super::subject::Subject;
 /// The longest round trip for which the default timers are meant.
 const USUAL_ROUND_TRIP: Duration = Duration::from_millis(250);
 
+/// The longest round trip over which the wire's window carries all that simulated clients can write.
+const NEAR: Duration = Duration::from_millis(50);
+
 impl<P: Subject> Plan<P> {
     pub(crate) fn of_nodes(seed: u64) -> Self {
         let random = &mut Random::new(Random::new(seed).next());
@@ -34,6 +37,11 @@ impl<P: Subject> Plan<P> {
             ..Self::random(seed, policy)
         };
         plan.timers = timers(plan.round_trip());
+        if !plan.procedures.is_empty() && plan.round_trip() > NEAR {
+            // A new replica catches up only if its link carries more than clients write.
+            let long = plan.sessions.iter_mut().filter(|habits| habits.padding > 1_000);
+            long.for_each(|habits| habits.pipelined = 1);
+        }
         plan.faults = (0..random.below(7)).map(|_| plan.fault(random)).collect();
         if let Some((at, _)) = plan.procedures.first()
             && random.per_mille(500)

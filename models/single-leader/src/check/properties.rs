@@ -131,7 +131,7 @@ properties! { for SingleLeader;
         })
     });
 
-    /// Messages carry entries exactly as they are in the leader's log, also when they are merged, split or cut.
+    /// A leader sends entries exactly as its log has them, also when a node merges or splits messages.
     pub const MESSAGES_COPY_THE_LOG = invariant("messages-copy-the-log", |view| {
         view.every_running(|view, id, participant| {
             replica(participant)
