@@ -166,8 +166,13 @@ impl Processes {
         let mut answer = String::new();
         self.wait("an answer", |of| {
             answer = of.ask(replica, words).unwrap_or_default();
-            let too_late = ["-INDETERMINATE ", "-TIMEOUT ", "-NOLEADER ", "-BEHIND "];
-            !answer.is_empty() && !too_late.iter().any(|word| answer.starts_with(word))
+            // A command that goes key by key names the failure after its count.
+            let failure = match answer.split_once(", then: ") {
+                Some((count, failure)) if count.starts_with("-PARTIAL ") => failure,
+                Some(_) | None => answer.strip_prefix('-').unwrap_or_default(),
+            };
+            let too_late = ["INDETERMINATE ", "TIMEOUT ", "NOLEADER ", "BEHIND "];
+            !answer.is_empty() && !too_late.iter().any(|word| failure.starts_with(word))
         });
         answer
     }

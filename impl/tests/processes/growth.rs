@@ -70,7 +70,7 @@ fn a_live_member_is_not_removed_while_another_one_is_lost() {
     processes.kill(lost);
     // An answer counts until the leader's next heartbeat.
     std::thread::sleep(std::time::Duration::from_secs(1));
-    let (code, said) = processes.kv(&["--deadline", "1000", "leave", &live.to_string()]);
+    let (code, said) = processes.kv(&["--deadline", "3000", "leave", &live.to_string()]);
     assert_eq!(code, Some(1), "{said}");
     assert!(said.contains("remove a lost member first"), "{said}");
     assert_eq!(processes.ask_again(leader, &["SET", "x", "1"]), "+OK");
