@@ -23,6 +23,14 @@ pub(super) struct Recovered<J> {
     pub(super) cut: u64,
 }
 
+/// The content of the file `boot`.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Starts {
+    pub(super) count: u64,
+    /// What is added to the number of synced records that other replicas are told.
+    pub(super) skipped: u64,
+}
+
 /// Whether no replica was ever started on the disk.
 ///
 /// # Errors
@@ -31,8 +39,8 @@ pub fn is_unused<D: Disk>(disk: &D) -> Result<bool, DiskError> {
     Ok(!list(disk)?.iter().any(|name| name == IDENTITY || is_content(name)))
 }
 
-/// Claims an empty disk, or checks the owner. Returns the number of starts so far.
-pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, DiskError> {
+/// Claims an empty disk, or checks the owner. Returns the starts so far.
+pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts, DiskError> {
     let names = list(disk)?;
     if names.iter().any(|name| name == IDENTITY) {
         let content = read(disk, IDENTITY)?;
@@ -45,7 +53,10 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, Di
         replace(disk, IDENTITY, &encode(&Head::new(identity, 0), 0, &()))?;
     }
     if names.iter().any(|name| name == BOOT) {
-        return decode(&read(disk, BOOT)?, BOOT, identity);
+        let content = read(disk, BOOT)?;
+        let (count, skipped) = decode(&content, BOOT, identity)
+            .or_else(|_| decode(&content, BOOT, identity).map(|count| (count, 0)))?;
+        return Ok(Starts { count, skipped });
     }
     let first = segment_name(FIRST_SEGMENT);
     for name in names.iter().filter(|name| is_content(name)) {
@@ -57,7 +68,7 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, Di
     }
     // Before the first start is counted: a counted start without a log then shows that data was lost.
     begin_segment(disk, identity, FIRST_SEGMENT, 0)?;
-    Ok(0)
+    Ok(Starts::default())
 }
 
 /// Makes an unused disk the successor of a lost one, on which the replica was started `started` times.
@@ -66,16 +77,20 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<u64, Di
 /// If it cannot be written.
 pub fn succeed<D: Disk>(disk: &D, identity: DiskIdentity, started: u64) -> Result<(), DiskError> {
     claim(disk, identity)?;
-    count_start(disk, identity, started)
+    count_start(disk, identity, Starts { count: started, skipped: 0 })
 }
 
 /// Counts a start.
 pub(super) fn count_start<D: Disk>(
     disk: &D,
     identity: DiskIdentity,
-    started: u64,
+    Starts { count, skipped }: Starts,
 ) -> Result<(), DiskError> {
-    replace(disk, BOOT, &encode(&Head::new(identity, 0), 0, &started))
+    let head = &Head::new(identity, 0);
+    // Releases that know only the count ignore what follows it.
+    let content =
+        if skipped == 0 { encode(head, 0, &count) } else { encode(head, 0, &(count, skipped)) };
+    replace(disk, BOOT, &content)
 }
 
 pub(super) fn is_content(name: &str) -> bool {

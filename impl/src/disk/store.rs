@@ -9,7 +9,7 @@ use super::evidence::{self, Evidence, SYNCED, Witness};
 use super::files::{DiskIdentity, segment_name, with_payload};
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
-use super::recovery::{Recovered, claim, count_start, list, recover};
+use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
 use super::{Change, Disk, DiskError, Journal};
 
 /// How far a log is on its disk, or has to be before something leaves: numbers of records.
@@ -45,7 +45,7 @@ const KEPT: usize = 2 << 20;
 pub struct Store<D, J> {
     disk: D,
     identity: DiskIdentity,
-    boot: u64,
+    starts: Starts,
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -98,12 +98,13 @@ impl<D: Disk, J: Journal> Store<D, J> {
         log_limit: u64,
         writing: Writing,
     ) -> Result<Self, DiskError> {
-        let boot = claim(&disk, identity)? + 1;
+        let mut starts = claim(&disk, identity)?;
+        starts.count += 1;
         let recovered: Recovered<J> = recover(&disk, identity)?;
         let names = list(&disk)?;
         let evidence = evidence::find(&disk, &names, recovered.sequence)?;
         // Not earlier: on a full disk, recovery frees space first.
-        count_start(&disk, identity, boot)?;
+        count_start(&disk, identity, starts)?;
         let is_new = evidence.is_some() || !names.iter().any(|name| name == SYNCED);
         let syncer = Syncer { disk: disk.clone(), identity, witness: Witness::new(is_new) };
         // The recovered data may still be in the cache of the operating system only, so it is synced again. Evidence
@@ -114,7 +115,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Ok(Self {
             disk,
             identity,
-            boot,
+            starts,
             durable: recovered.durable,
             segment: recovered.segment,
             reserved: recovered.length,
@@ -149,7 +150,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// The number of starts on this disk, this one included.
     #[must_use]
     pub const fn boot(&self) -> u64 {
-        self.boot
+        self.starts.count
     }
 
     /// Counts this start as number `at_least`, if fewer were counted: a disk that may be an older copy has missed some.
@@ -157,11 +158,23 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// # Errors
     /// If it cannot be written.
     pub fn count_from(&mut self, at_least: u64) -> Result<(), DiskError> {
-        if self.boot < at_least {
-            count_start(&self.disk, self.identity, at_least)?;
-            self.boot = at_least;
+        if self.starts.count < at_least {
+            self.starts.count = at_least;
+            count_start(&self.disk, self.identity, self.starts)?;
         }
         Ok(())
+    }
+
+    /// The number of synced records that other replicas are told. It never falls unless the disk forgets.
+    pub(crate) const fn told_synced(&self) -> u64 {
+        self.starts.skipped + self.safe
+    }
+
+    /// Tells numbers above `earlier` from now on. Otherwise a replica that has heard only of the disk before this one would
+    /// take this one for an older copy.
+    pub(crate) fn tell_above(&mut self, earlier: u64) -> Result<(), DiskError> {
+        self.starts.skipped = self.starts.skipped.max(earlier);
+        count_start(&self.disk, self.identity, self.starts)
     }
 
     /// The length of a torn record that was cut off at this start.
@@ -178,8 +191,13 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Takes note that another replica has heard of `synced` records of this one.
     pub(crate) fn was_heard_at(&mut self, synced: u64) {
-        let records = synced.saturating_sub(self.sequence);
-        self.evidence = self.evidence.or((records > 0).then_some(Evidence::Short { records }));
+        let evidence = match synced.saturating_sub(self.told_synced()) {
+            0 => None,
+            // Numbers were skipped since.
+            records if records > u64::from(u32::MAX) => Some(Evidence::Copied),
+            records => Some(Evidence::Short { records }),
+        };
+        self.evidence = self.evidence.or(evidence);
     }
 
     /// The number of bytes written since the start, without snapshots.

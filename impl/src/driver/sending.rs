@@ -56,7 +56,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.keep_alive(now);
         self.send_pieces(now);
         self.answer_piece(now);
-        self.wire.tell_synced(self.store.progress().synced);
+        self.wire.tell_synced(self.store.told_synced());
         self.wire.flush(now, transmit);
         if !replies.is_empty() {
             self.answer_all(replies);

@@ -71,8 +71,13 @@ pub(super) fn starts_before() -> u64 {
     since.as_secs() / 3_600
 }
 
+/// More records than a disk that is gone can have synced: one for each microsecond since 1970.
+pub(super) fn records_before() -> u64 {
+    time::of_day().as_micros() as u64
+}
+
 /// A nonce for this restart.
-fn nonce(random: u64) -> u64 {
+pub(super) fn nonce(random: u64) -> u64 {
     nonce_at(time::of_day(), random)
 }
 

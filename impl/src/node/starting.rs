@@ -39,6 +39,8 @@ pub struct Starting<P: Hosted, D> {
     greeted: Option<Wire>,
     /// The latest start that another replica knows.
     known: u64,
+    /// The most synced records that another replica has heard of.
+    heard: u64,
 }
 
 /// What a driver starts with.
@@ -70,8 +72,16 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
             wire.forget_versions_after(version);
             wire
         });
-        let mut starting =
-            Self { origin, store, wire_of, replicas, greeting: None, greeted: None, known: 0 };
+        let mut starting = Self {
+            origin,
+            store,
+            wire_of,
+            replicas,
+            greeting: None,
+            greeted: None,
+            known: 0,
+            heard: 0,
+        };
         starting.ask(if origin.is_new {
             Question::IsNew
         } else if origin.is_restored || starting.store.evidence().is_some() {
@@ -110,13 +120,14 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         let mut is_over = |greeting: &mut Greeting| !greeting.go_on(now, &mut transmit);
         while let Some(Greeting { question, wire, .. }) = self.greeting.take_if(&mut is_over) {
             self.known = wire.latest_known_start().unwrap_or_default();
+            self.heard = self.heard.max(wire.heard_synced());
             match question {
                 Question::IsNew if wire.is_outlived() => {
                     return Err(StartError::NotNew { me: self.origin.me });
                 }
                 Question::IsNew | Question::LatestStart => {}
                 Question::Synced { .. } => {
-                    self.store.was_heard_at(wire.heard_synced());
+                    self.store.was_heard_at(self.heard);
                     self.greeted = Some(wire);
                     if self.store.evidence().is_some() {
                         self.ask(Question::LatestStart);
@@ -132,10 +143,14 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
     /// # Errors
     /// If the disk fails.
     pub fn finish(self, protocol: &P, random: u64) -> Result<Started<P, D>, DiskError> {
-        let Self { origin, mut store, wire_of, greeted, known, .. } = self;
+        let Self { origin, mut store, wire_of, greeted, known, heard, .. } = self;
         let counted = store.boot();
         store.count_from(known + 1)?;
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
+        // Not before the doubt is synced: the others' numbers may be the only evidence.
+        if origin.is_restored || store.evidence().is_some() {
+            store.tell_above(rejoin::records_before().max(heard))?;
+        }
         let count = store.boot();
         let wire = greeted.filter(|_| count == counted).unwrap_or_else(|| wire_of(count));
         Ok(Started { store, wire, boot: Boot { count, salt: origin.salt } })

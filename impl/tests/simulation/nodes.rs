@@ -44,6 +44,14 @@ fn whole_nodes_keep_their_promises_and_make_progress() {
     assert_each(number("SEED").map_or(usual, |seed| seed..seed + 1), |seed| broken(seed, true));
 }
 
+/// Worlds in which a defect was found, and which the usual seeds lack: a store whose client id is never idle, a far learner of long
+/// values, early updates of a lost disk, and a restart after a restore. A change of what seeds draw needs new ones.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn rare_worlds_are_kept() {
+    assert_each([744, 1423, 1432, 2294].into_iter(), |seed| broken(seed, true));
+}
+
 /// Seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words.
 #[test]
 #[ignore = "an hour: `.ci/weekly nodes`"]

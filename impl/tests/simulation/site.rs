@@ -10,7 +10,7 @@ use std::time::Duration;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
-    CrashDamage, DiskError, DiskIdentity, FaultyDisk, Injected, Store, Writing,
+    CrashDamage, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
 };
 use holdfast_node::driver::{Driver, Settings};
 use holdfast_node::gateway::{Ready, Server, Surroundings};
@@ -34,6 +34,8 @@ pub(crate) struct Site<P: Subject> {
     /// Whether its first start has not ended yet, and whether `node restore` has made its disk.
     is_new: bool,
     pub(crate) is_restored: bool,
+    /// Whether its disk was replaced since its last start.
+    pub(crate) has_forgotten: bool,
     /// The replicas that it has ever heard, as in the label of a folder.
     pub(crate) met: Arc<Mutex<ReplicaSet>>,
     /// The clock's skew.
@@ -93,6 +95,8 @@ pub(crate) enum Stopped {
     Failed,
     /// It refuses to start, although it should.
     Refused(String),
+    /// It takes its disk for an older copy, although that is whole.
+    Doubted(Evidence),
 }
 
 /// A step trace in memory.
@@ -127,6 +131,7 @@ impl<P: Subject> Site<P> {
             disk: FaultyDisk::default(),
             is_new: true,
             is_restored: false,
+            has_forgotten: false,
             met: Arc::default(),
             ahead: Duration::from_millis(random.below(60_000)),
             paused_until: Moment(0),
@@ -190,7 +195,11 @@ impl<P: Subject> Site<P> {
     /// The node after its greeting.
     fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
         let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
-        (self.is_new, self.is_restored) = (false, false);
+        if let Some(evidence) = store.evidence().filter(|_| !self.has_forgotten && !self.may_refuse)
+        {
+            return Err(Stopped::Doubted(evidence));
+        }
+        (self.is_new, self.is_restored, self.has_forgotten) = (false, false, false);
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };
         let tracer = self.is_traced.then(|| {

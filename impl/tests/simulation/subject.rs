@@ -236,7 +236,7 @@ impl Subject for Convergent {
         let first = others
             .first()
             .filter(|first| others.iter().all(|other| other.delivered == first.delivered))?;
-        successor(lost, first.clone())
+        successor(self, lost, first.clone())
     }
 
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {

@@ -40,8 +40,8 @@ pub(super) fn restore(
         (Family::Leaderless(_), Some(_)) => {
             Err(Failure("anti-entropy copies the data from other replicas: --from is not needed".to_owned()))
         }
-        (Family::Convergent(_), Some(from)) => {
-            let (durable, started) = successor(lost, from)?;
+        (Family::Convergent(policy), Some(from)) => {
+            let (durable, started) = successor(policy, lost, from)?;
             make((lost, protocol), Some(&durable), started, to)
         }
         (Family::Convergent(_), None) => Err(Failure(
@@ -157,7 +157,11 @@ fn check_others_suffice(policy: &Leaderless) -> Result<(), Failure> {
 }
 
 /// [`restoring::successor`] of the replica whose folder is `from`.
-fn successor(lost: DiskIdentity, from: &Path) -> Result<(convergent::Durable, u64), Failure> {
+fn successor(
+    policy: &convergent::Convergent,
+    lost: DiskIdentity,
+    from: &Path,
+) -> Result<(convergent::Durable, u64), Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", from.display()));
     let directory = Directory::open(from).map_err(failed)?;
     let identity = inspect(&directory).map_err(failed)?.identity;
@@ -169,7 +173,7 @@ fn successor(lost: DiskIdentity, from: &Path) -> Result<(convergent::Durable, u6
     let store: Store<_, convergent::Durable> =
         Store::open(directory, other, u64::MAX, Writing::AtOnce).map_err(failed)?;
     let durable = store.durable().cloned().unwrap_or_default();
-    restoring::successor(ReplicaId(lost.replica), durable).ok_or_else(|| {
+    restoring::successor(policy, ReplicaId(lost.replica), durable).ok_or_else(|| {
         let problem =
             "it lacks updates of the lost replica that others have: wait, or take another";
         Failure(format!("{}: {problem}", from.display()))

@@ -6,6 +6,7 @@ use holdfast_models::single_leader::{Remembered, SingleLeader};
 
 use super::faults::{US, open};
 use super::run::runs;
+use crate::disk::files::{BOOT, decode};
 use crate::disk::recovery::used;
 use crate::disk::{Directory, Disk, Evidence, FaultyDisk, Store, Writing};
 use crate::folder::Folder;
@@ -74,4 +75,24 @@ fn a_copy_of_a_folder_is_detected() {
     }
     assert_eq!(evidence(&other.0), Some(Evidence::Copied));
     assert_eq!(evidence(&folder.0), None);
+}
+
+#[test]
+fn a_disk_that_tells_higher_numbers_does_so_after_a_restart_and_its_copies_do_not() {
+    const EARLIER: u64 = 1 << 50;
+    let disk = FaultyDisk::default();
+    written(disk.clone(), 5);
+    let copy = disk.copy();
+    open(&disk).expect("it is ours").tell_above(EARLIER).expect("nothing fails");
+    let evidence = |disk: &FaultyDisk, heard| {
+        let mut store = open(disk).expect("it is ours");
+        store.was_heard_at(heard);
+        store.evidence()
+    };
+    assert_eq!(evidence(&disk, EARLIER + 5), None);
+    assert_eq!(evidence(&disk, EARLIER + 7), Some(Evidence::Short { records: 2 }));
+    assert_eq!(evidence(&copy, EARLIER + 5), Some(Evidence::Copied));
+    // As earlier releases read it.
+    let boot = disk.read(BOOT).expect("it is there");
+    assert_eq!(decode::<u64>(&boot, BOOT, US).expect("it begins with the count"), 4);
 }

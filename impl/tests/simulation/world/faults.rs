@@ -84,7 +84,7 @@ impl<P: Subject> World<P> {
 
     fn lose_disk(&mut self, site: usize, (disk, met): (FaultyDisk, ReplicaSet)) {
         self.keep_down(site);
-        self.sites[site].disk = disk;
+        (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
         *self.sites[site].met.lock().expect("there is one thread") = met;
         self.reference.is_void |= P::ACKNOWLEDGES_ALONE;
     }

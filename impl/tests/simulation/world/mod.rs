@@ -335,6 +335,9 @@ impl<P: Subject> World<P> {
                 self.after(down, What::Start(site));
             }
             Stopped::Refused(reason) => self.violate(format!("no start: replica {site}: {reason}")),
+            Stopped::Doubted(evidence) => {
+                self.violate(format!("false doubt: replica {site} has a whole disk: {evidence}"));
+            }
         }
     }
 
