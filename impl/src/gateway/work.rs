@@ -56,9 +56,12 @@ impl Work {
         // Below 2^53, since some clients store cursors as floating-point numbers.
         let first = u64::from(status.replica.0) << 48 | (status.boot & 0xFFFF) << 32;
         let started = time::now();
-        let letters = Arc::clone(&mailbox);
+        // Weak, since the mailbox holds the submitter.
+        let letters = Arc::downgrade(&mailbox);
         submitter.forward_by(Box::new(move |client, reply| {
-            letters.put(Letter::Stray(client, reply));
+            if let Some(letters) = letters.upgrade() {
+                letters.put(Letter::Stray(client, reply));
+            }
         }));
         Ok(Self {
             config,

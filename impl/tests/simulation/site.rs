@@ -247,6 +247,7 @@ impl<P: Subject> Site<P> {
             self.disk.crash(damage, random);
         }
         self.arrived.clear();
+        assert!(!self.woken.has_setter(), "a part of the ended node was not freed");
         was_up
     }
 

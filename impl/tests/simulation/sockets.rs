@@ -161,6 +161,10 @@ impl Alarm {
         self.0.store(false, Relaxed);
     }
 
+    pub(crate) fn has_setter(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+
     pub(crate) fn is_set(&self) -> bool {
         self.0.load(Relaxed)
     }
