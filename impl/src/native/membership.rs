@@ -78,19 +78,14 @@ impl Procedure {
         let mut step = |operation: Operation, terms: &Terms| {
             change(operator, (&operation, terms), deadline).inspect(|()| done(&operation))
         };
-        let has_to_copy = |new: ReplicaId| {
-            move |reason| {
-                format!("{reason}. Replica {} has to run, and to copy the data first", new.0)
-            }
-        };
         match self {
-            Self::Join(new) => step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new)),
+            Self::Join(new) => step(Operation::AddReplica(new), &usual),
             Self::Leave { member, is_forced } => step(
                 Operation::RemoveReplica(member),
                 &if is_forced { usual.forced() } else { usual },
             ),
             Self::Replace { lost, new } => {
-                step(Operation::AddReplica(new), &usual).map_err(has_to_copy(new))?;
+                step(Operation::AddReplica(new), &usual)?;
                 step(Operation::RemoveReplica(lost), &usual)
             }
         }
@@ -130,15 +125,7 @@ fn change(
             (whom, silent, is_named) = (next, silent + 1, false);
             continue;
         };
-        heard = reply.outcome.to_string();
-        if let (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) =
-            (change, &reply.outcome)
-        {
-            heard += &format!(
-                ". Without replica {}, a majority has to answer: remove a lost member first, or see `kv leave --force`",
-                member.0
-            );
-        }
+        heard = explained(change, &reply.outcome);
         is_named = true;
         whom = match reply.outcome {
             Outcome::Done => return Ok(()),
@@ -156,6 +143,20 @@ fn change(
         operator.pause(PAUSE);
     }
     Err(format!("not done until the deadline, and may be repeated: {heard}"))
+}
+
+/// What an outcome means for a change, in words.
+fn explained(change: &Operation, outcome: &Outcome) -> String {
+    match (change, outcome) {
+        // A leader has one refusal for both causes.
+        (Operation::AddReplica(new), Outcome::Refused(Refusal::ChangeUnderWay)) => format!(
+            "{new} has to run, and to copy the data first. If it has, an earlier change of members is not committed yet"
+        ),
+        (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) => format!(
+            "{outcome}. Without {member}, a majority has to answer: remove a lost member first, or see `kv leave --force`"
+        ),
+        _ => outcome.to_string(),
+    }
 }
 
 impl Operator for Client {

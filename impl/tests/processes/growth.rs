@@ -62,6 +62,17 @@ fn replicas_that_have_joined_elect_one_of_them_after_a_restart() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_join_that_does_not_end_names_the_replica_that_it_waits_for() {
+    let mut processes = Processes::new("absent", 2, "members = [0]");
+    processes.start(0);
+    assert_eq!(processes.ask_again(0, &["SET", "x", "1"]), "+OK");
+    let (code, said) = processes.kv(&["--deadline", "3000", "join", "1"]);
+    assert_eq!(code, Some(1), "{said}");
+    assert!(said.contains("repeated: replica 1 has to run"), "{said}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_live_member_is_not_removed_while_another_one_is_lost() {
     let mut processes = Processes::new("wrong-member", 3, "");
     processes.start_all();
