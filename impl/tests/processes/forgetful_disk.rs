@@ -2,6 +2,7 @@
 //! Without the safeguard, two such replicas could elect a leader that lacks acknowledged updates.
 
 use std::fs::{self, File};
+use std::io::ErrorKind;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -213,10 +214,14 @@ fn writes_take_effect_at_a_replica_whose_folder_is_from_before_its_last_start() 
     }
 }
 
+/// Begins again if a file is gone before its turn: a node that runs renames files.
 pub(super) fn copy_files(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("there is room");
     for file in fs::read_dir(from).expect("it is ours") {
         let file = file.expect("it is ours");
-        fs::copy(file.path(), to.join(file.file_name())).expect("there is room");
+        match fs::copy(file.path(), to.join(file.file_name())) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return copy_files(from, to),
+            copied => _ = copied.expect("there is room"),
+        }
     }
 }
