@@ -1,6 +1,6 @@
 //! Tests of Redis connections, with the real state machine behind the gateway.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use crate::support::Wire;
 use crate::support::cluster::Cluster;
@@ -302,4 +302,28 @@ fn long_responses_are_not_made_before_their_client_has_room_for_them() {
     }
     (1..16).for_each(|_| greedy.hear(&response));
     greedy.hear(b"+OK\r\n");
+}
+
+/// A transaction makes its response before it commits. Each writes a marker.
+#[test]
+fn transactions_with_long_responses_take_turns_before_they_commit() {
+    let mut cluster = Cluster::start(SingleLeader::majority(1));
+    let gateway = cluster.gateway(0, |config| (config.unread, config.transacts) = (4 << 20, true));
+    let mut other = Wire::to(gateway.resp());
+    assert_eq!(other.ask_long(&["SET", "x", &"v".repeat(MAX_VALUE)]), "+OK");
+    let mut waiting: Vec<_> = (0..4).map(|marker| (marker, Wire::to(gateway.resp()))).collect();
+    for (marker, wire) in &mut waiting {
+        wire.say(format!("MULTI\r\nMGET{}\r\nSET {marker} 1\r\nEXEC\r\n", " x".repeat(32)));
+    }
+    let deadline = Instant::now() + Duration::from_secs(60);
+    for turn in 1..=4 {
+        let mut committed = || other.ask("EXISTS 0 1 2 3");
+        while committed() == format!(":{}", turn - 1) {
+            assert!(Instant::now() < deadline, "turn {turn} does not come");
+        }
+        (0..20).for_each(|_| assert_eq!(committed(), format!(":{turn}")));
+        let is_done = |(marker, _): &(_, Wire)| other.ask(&format!("EXISTS {marker}")) == ":1";
+        let done = waiting.iter().position(is_done).expect("one has committed");
+        drop(waiting.remove(done));
+    }
 }

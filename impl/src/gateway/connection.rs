@@ -5,11 +5,11 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use super::Config;
-use super::pipeline::Pipeline;
+use super::pipeline::{Pipeline, Place};
 use crate::config::Users;
 use crate::native::Failure;
-use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed, weight};
-use crate::redis::resp::{Decoder, Limits, Response};
+use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed};
+use crate::redis::resp::{Decoder, Limits, Output, Response};
 use crate::tls::Stream;
 
 /// The guaranteed size of a connection's output buffer. It may be larger if other connections need less.
@@ -33,9 +33,9 @@ pub(super) struct Connection<S> {
     pub(super) is_closed: bool,
     limits: Limits,
     decoder: Decoder,
-    output: Vec<u8>,
-    /// The sent part of the output.
-    sent: usize,
+    output: Output,
+    /// The room that is kept for the next response. That of a transaction is made before its writes are committed.
+    reserved: usize,
     /// The size of the output buffer. If it is full, no more commands are executed.
     room: usize,
     /// Whether no other connection needs more than its guaranteed buffer.
@@ -96,8 +96,8 @@ impl<S: Read + Write> Connection<S> {
             is_closed: false,
             limits,
             decoder: Decoder::new(limits),
-            output: Vec::new(),
-            sent: 0,
+            output: Output::default(),
+            reserved: 0,
             room: OWN_OUTPUT,
             is_alone: false,
             state: State::Open,
@@ -175,16 +175,12 @@ impl<S: Read + Write> Connection<S> {
     }
 
     fn has_room(&self) -> bool {
-        !self.pipeline.is_full() && self.unsent() < self.room
-    }
-
-    const fn unsent(&self) -> usize {
-        self.output.len() - self.sent
+        !self.pipeline.is_full() && self.output.len() < self.room
     }
 
     /// The output beyond the guaranteed buffer, in bytes.
     pub(super) const fn excess(&self) -> usize {
-        self.unsent().saturating_sub(OWN_OUTPUT)
+        (self.output.len() + self.reserved).saturating_sub(OWN_OUTPUT)
     }
 
     /// Enlarges the output buffer by what is left of `shared` bytes, of which `others` are in use.
@@ -195,20 +191,27 @@ impl<S: Read + Write> Connection<S> {
     /// Whether a response of `length` bytes fits into the output buffer.
     pub(super) const fn takes(&self, length: usize) -> bool {
         // Where the buffers are smaller than the response, it goes alone.
-        self.unsent() + length <= self.room || self.unsent() == 0 && self.is_alone
+        self.output.len() + length <= self.room || self.output.len() == 0 && self.is_alone
+    }
+
+    /// Reserves room for a response that was postponed. Returns the place of its command if there is enough.
+    pub(super) fn reserve(&mut self) -> Option<Place> {
+        let (place, length) = self.pipeline.postponed()?;
+        let fits = length <= self.reserved || self.takes(length);
+        // A connection that waits keeps no room, so that two never wait for each other.
+        self.reserved = if fits { length } else { 0 };
+        fits.then_some(place)
     }
 
     /// Moves finished responses into the output. Returns their number.
     pub(super) fn respond(&mut self) -> u64 {
         let mut count = 0;
         while self.state < State::Ending
-            && self.unsent() < self.room
+            && (self.output.len() < self.room || self.reserved > 0)
             && let Some((response, ending)) = self.pipeline.pop()
         {
-            // At once: growing by halves would copy a long response, and take twice its room.
-            let length = weight(&response);
-            self.output.reserve(length + TURN.min(length));
-            response.encode(self.session.version, &mut self.output);
+            self.output.push(response, self.session.version);
+            self.reserved = 0;
             count += 1;
             if ending == Ending::Close {
                 self.state = State::Ending;
@@ -221,16 +224,16 @@ impl<S: Read + Write> Connection<S> {
 
     /// Whether the socket has taken all output.
     fn is_sent(&self) -> bool {
-        self.sent == self.output.len() && !self.stream.is_pending()
+        self.output.len() == 0 && !self.stream.is_pending()
     }
 
     /// Sends as much output as the socket accepts. Returns whether there was any.
     pub(super) fn send(&mut self, now: Instant) -> bool {
         let mut moved = false;
         while self.is_writable && self.state < State::Broken && !self.is_sent() {
-            match self.stream.write(&self.output[self.sent..]) {
+            match self.stream.write(self.output.front()) {
                 Ok(length) => {
-                    self.sent += length;
+                    self.output.advance(length);
                     self.moved = now;
                     moved = true;
                 }
@@ -238,15 +241,6 @@ impl<S: Read + Write> Connection<S> {
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
                 Err(_) => self.state = State::Broken,
             }
-        }
-        if self.sent == self.output.len() {
-            self.output.clear();
-            self.sent = 0;
-            // The memory of a large response is released.
-            self.output.shrink_to(TURN);
-        } else if self.sent > TURN && self.sent > self.unsent() {
-            self.output.drain(..self.sent);
-            self.sent = 0;
         }
         moved
     }

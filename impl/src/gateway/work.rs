@@ -139,9 +139,7 @@ impl Work {
         now: Instant,
     ) -> bool {
         let mut begun = false;
-        if let Some((place, length)) = connection.pipeline.postponed()
-            && connection.takes(length)
-        {
+        if let Some(place) = connection.reserve() {
             begun = true;
             if let Some(operations) = connection.pipeline.resume(place) {
                 self.ask(connection, place, operations, now);

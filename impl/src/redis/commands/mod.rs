@@ -36,7 +36,7 @@ pub use access::Access;
 pub use connection::Ending;
 pub use deadline::{Expiry, TimeForm, present_time};
 pub use failure::failed;
-pub(crate) use gather::{longest_in, weight};
+pub(crate) use gather::longest_in;
 pub use look::{Cursors, Look, Scan};
 pub use plan::Plan;
 pub use planner::{Planner, plan};

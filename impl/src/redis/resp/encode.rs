@@ -87,7 +87,7 @@ impl Response {
     }
 }
 
-fn line(kind: u8, text: &str, out: &mut Vec<u8>) {
+pub(super) fn line(kind: u8, text: &str, out: &mut Vec<u8>) {
     out.push(kind);
     out.extend_from_slice(text.as_bytes());
     out.extend_from_slice(b"\r\n");

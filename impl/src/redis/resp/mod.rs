@@ -9,9 +9,11 @@
 mod decode;
 mod encode;
 mod inline;
+mod output;
 
 #[cfg(test)]
 mod tests;
 
 pub use decode::{Arguments, Decoder, Limits, ProtocolError};
 pub use encode::{Response, Version};
+pub(crate) use output::Output;

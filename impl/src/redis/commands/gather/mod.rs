@@ -20,7 +20,7 @@ pub(super) fn too_long() -> Response {
 }
 
 /// The length of the values in a response, in bytes.
-pub(crate) fn weight(response: &Response) -> usize {
+pub(super) fn weight(response: &Response) -> usize {
     match response {
         Response::Bulk(bytes) => bytes.len(),
         Response::Array(parts) => parts.iter().map(weight).sum(),
