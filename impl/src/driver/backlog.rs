@@ -1,5 +1,5 @@
-//! Log entries that wait for a busy link. The wire has few long messages in flight, so a far replica would get only as many
-//! entries in a round trip. Merged, they fill the link (Nagle's algorithm, RFC 896).
+//! Log entries and updates that wait for a busy link. The wire has few long messages in flight, so a far replica would get only as many
+//! of them in a round trip. Merged, they fill the link (Nagle's algorithm, RFC 896).
 
 use std::collections::BTreeMap;
 

@@ -107,7 +107,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             P::leave_out(&mut message, count);
         }
         let carried = P::carried(&message).filter(|carried| carried.count > 0);
-        let is_sent = if carried.is_some() && self.wire.is_saturated(to) {
+        let is_long = || encode(&message).len() > self.wire.room();
+        let waits = self.wire.is_saturated(to)
+            && (carried.is_some() || self.protocol.may_linger(&message) && is_long());
+        let is_sent = if waits {
             let earlier = self.backlog.add(&self.protocol, to, message);
             earlier.is_none_or(|earlier| self.send_in_parts(to, earlier, now))
         } else {
