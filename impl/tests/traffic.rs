@@ -244,9 +244,9 @@ fn a_follower_that_was_busy_gets_the_log_and_no_snapshot() {
     assert_eq!((last(2), cluster.sent("snapshot")), (last(0), 0));
 }
 
-/// Each of these writes is a long message, and only eight of those are in flight.
+/// Each of these writes is a long message.
 #[test]
-fn a_far_follower_keeps_up_with_more_writes_than_messages_are_in_flight() {
+fn a_far_follower_keeps_up_with_many_long_writes_in_a_round_trip() {
     let mut cluster = Cluster::new(8 << 20);
     cluster.far = Some(2);
     let counted = cluster.load(1, 1_500, |number| write(number, 2_000));

@@ -35,7 +35,7 @@ const TIMERS: &[Field<Timers>] = fields! { Timers, duration;
     expire_hints "expire-hints" "With expiring hints, time from the newest hint until all are dropped",
     reap "reap" "With expiring tombstones, time without a write until they are dropped",
     tick "tick" "Unit of `read = \"lease=DURATION/PROMISE\"`, and of versions taken from clocks",
-    linger "linger" "Under `ack = \"async\"` and with convergent replicas, time that messages between replicas wait to be batched; the loss of a replica can take that many more milliseconds of writes with it",
+    linger "linger" "Under `ack = \"async\"`, time that messages between replicas wait to be batched; a leader's crash can lose that many more milliseconds of writes",
     lazy_sync "lazy-sync" "Longest time until lazily persisted records are synced",
 };
 

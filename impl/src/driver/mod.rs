@@ -9,7 +9,6 @@
 //! driver.
 
 mod admission;
-mod backlog;
 mod bulk;
 mod caught_up;
 mod clock;
@@ -52,7 +51,6 @@ use crate::moment::Moment;
 use crate::random::Random;
 use crate::trace::Tracer;
 use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, Wire};
-use backlog::Backlog;
 use bulk::Bulk;
 use caught_up::CaughtUp;
 use clock::timestamp;
@@ -104,7 +102,6 @@ pub struct Driver<P: Hosted, D> {
     strays: Vec<(ClientId, Reply)>,
     outbox: Outbox<P>,
     lingering: Lingering<P>,
-    backlog: Backlog<P>,
     bulk: Bulk,
     snapshots: Snapshots<P>,
     repeats: Repeats,
@@ -159,7 +156,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             strays: Vec::new(),
             outbox: Outbox::default(),
             lingering: Lingering::default(),
-            backlog: Backlog::default(),
             bulk: Bulk::default(),
             snapshots: Snapshots::default(),
             repeats: Repeats::default(),

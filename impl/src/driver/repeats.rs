@@ -2,12 +2,14 @@
 //! ago are left out.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{Epoch, LogPosition, ReplicaId};
 
 use crate::hosted::Carried;
 use crate::moment::Moment;
+use crate::wire::Ticket;
 
 /// The least time until entries are repeated after the follower has rejected a later message.
 const REFUSED_AFTER: Duration = Duration::from_millis(10);
@@ -15,7 +17,7 @@ const REFUSED_AFTER: Duration = Duration::from_millis(10);
 /// How long entries in long messages are not repeated after the last of these has arrived.
 const SETTLED_AFTER: Duration = Duration::from_millis(50);
 
-/// How long they are not repeated at most.
+/// How long they are not repeated at most, once they have arrived.
 const LOST_AFTER: Duration = Duration::from_secs(5);
 
 /// Long messages that leave within such a time are remembered as one.
@@ -42,24 +44,41 @@ struct Part {
     until: Moment,
     /// Whether the wire retransmits it.
     is_safe: bool,
+    /// Its place in the wire, while it is there. It counts as sent when it leaves: otherwise copies would queue up behind
+    /// it on a slow link, and make that slower.
+    ticket: Option<Ticket>,
+}
+
+impl Told {
+    fn follow_wire(&mut self, in_transit: Option<&RangeInclusive<Ticket>>, now: Moment) {
+        let is_held =
+            |part: &Part| in_transit.zip(part.ticket).is_some_and(|(all, it)| all.contains(&it));
+        let first = self.parts.partition_point(|part| part.ticket.is_none());
+        for part in self.parts.range_mut(first..).take_while(|part| !is_held(part)) {
+            (part.ticket, part.sent_at) = (None, now);
+        }
+        if in_transit.is_some() {
+            self.busy_at = now;
+        }
+    }
 }
 
 impl Repeats {
-    /// How many entries of a message for `to`, from the first on, are already in flight. `is_busy`: long messages are.
+    /// How many entries of a message for `to`, from the first on, are already in flight. `in_transit`: the long
+    /// messages that are.
     pub(super) fn on_their_way(
         &mut self,
         to: ReplicaId,
         carried: &Carried,
-        is_busy: bool,
+        in_transit: Option<RangeInclusive<Ticket>>,
         now: Moment,
     ) -> usize {
         let Some(told) = self.0.get_mut(&to) else { return 0 };
-        if is_busy {
-            told.busy_at = now;
-        }
+        told.follow_wire(in_transit.as_ref(), now);
         let is_settled = now >= told.busy_at + SETTLED_AFTER;
         let is_over = |part: &mut Part| {
-            part.until <= now && (!part.is_safe || is_settled || now >= part.sent_at + LOST_AFTER)
+            let may_be_lost = !part.is_safe || is_settled || now >= part.sent_at + LOST_AFTER;
+            part.ticket.is_none() && part.until <= now && may_be_lost
         };
         while let Some(part) = told.parts.pop_front_if(is_over) {
             told.first = part.last.next();
@@ -75,13 +94,13 @@ impl Repeats {
         }
     }
 
-    /// Notes that these entries were sent to `to`, and need not be repeated within `patience`. `is_safe`: the wire
-    /// retransmits them.
+    /// Notes that these entries were sent to `to`, and need not be repeated within `patience`. `in_transit`: the long
+    /// messages, of which they are the last.
     pub(super) fn sent(
         &mut self,
         to: ReplicaId,
         carried: &Carried,
-        is_safe: bool,
+        in_transit: Option<RangeInclusive<Ticket>>,
         now: Moment,
         patience: Duration,
     ) {
@@ -95,16 +114,16 @@ impl Repeats {
             let (epoch, first, busy_at) = (carried.epoch, carried.first, told.busy_at);
             *told = Told { epoch, first, parts: VecDeque::new(), busy_at };
         }
-        if is_safe {
-            told.busy_at = now;
-        }
+        told.follow_wire(in_transit.as_ref(), now);
+        let ticket = in_transit.map(|all| *all.end());
+        let is_safe = ticket.is_some();
         let (last, until) = (carried.first.previous().plus(carried.count), now + patience);
         match told.parts.back_mut() {
-            Some(part) if is_safe && part.is_safe && now < part.sent_at + AT_ONCE => {
-                (part.last, part.until) = (last, until);
+            Some(part) if is_safe && part.ticket.is_some() && now < part.sent_at + AT_ONCE => {
+                (part.last, part.until, part.ticket) = (last, until, ticket);
             }
             Some(_) | None => {
-                told.parts.push_back(Part { last, sent_at: now, until, is_safe });
+                told.parts.push_back(Part { last, sent_at: now, until, is_safe, ticket });
             }
         }
     }
@@ -113,7 +132,8 @@ impl Repeats {
     /// two round trips may be the repetition.
     pub(super) fn refused(&mut self, by: ReplicaId, round_trip: Duration, now: Moment) {
         let after = REFUSED_AFTER.max(round_trip * 2);
-        for part in self.0.get_mut(&by).into_iter().flat_map(|told| &mut told.parts) {
+        let parts = self.0.get_mut(&by).into_iter().flat_map(|told| &mut told.parts);
+        for part in parts.take_while(|part| part.ticket.is_none()) {
             part.until = part.until.min(part.sent_at + after);
             part.is_safe &= now < part.sent_at + after;
         }
@@ -138,52 +158,65 @@ mod tests {
     #[test]
     fn entries_are_repeated_after_a_timeout_and_not_before() {
         let mut repeats = Repeats::default();
-        repeats.sent(TO, &entries(1, 10), false, at(0), PATIENCE);
-        repeats.sent(TO, &entries(11, 10), false, at(30), PATIENCE);
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), false, at(40)), 20);
-        assert_eq!(repeats.on_their_way(TO, &entries(5, 3), false, at(40)), 3);
-        assert_eq!(repeats.on_their_way(TO, &entries(21, 3), false, at(40)), 0);
+        repeats.sent(TO, &entries(1, 10), None, at(0), PATIENCE);
+        repeats.sent(TO, &entries(11, 10), None, at(30), PATIENCE);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), None, at(40)), 20);
+        assert_eq!(repeats.on_their_way(TO, &entries(5, 3), None, at(40)), 3);
+        assert_eq!(repeats.on_their_way(TO, &entries(21, 3), None, at(40)), 0);
         assert_eq!(
-            repeats.on_their_way(TO, &entries(1, 64), false, at(50)),
+            repeats.on_their_way(TO, &entries(1, 64), None, at(50)),
             0,
             "the first may be lost"
         );
-        assert_eq!(repeats.on_their_way(TO, &entries(11, 10), false, at(50)), 10);
-        assert_eq!(repeats.on_their_way(TO, &entries(11, 10), false, at(80)), 0);
+        assert_eq!(repeats.on_their_way(TO, &entries(11, 10), None, at(50)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(11, 10), None, at(80)), 0);
     }
 
     #[test]
     fn a_rejection_shortens_the_timeout() {
         let mut repeats = Repeats::default();
-        repeats.sent(TO, &entries(1, 10), false, at(0), PATIENCE);
+        repeats.sent(TO, &entries(1, 10), None, at(0), PATIENCE);
         repeats.refused(TO, Duration::ZERO, at(1));
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 10), false, at(5)), 10);
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 10), false, at(10)), 0);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 10), None, at(5)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 10), None, at(10)), 0);
     }
 
     #[test]
     fn entries_of_another_epoch_or_replica_are_not_in_flight() {
         let mut repeats = Repeats::default();
-        repeats.sent(TO, &entries(1, 10), false, at(0), PATIENCE);
+        repeats.sent(TO, &entries(1, 10), None, at(0), PATIENCE);
         let later = Carried { epoch: Epoch(2), ..entries(1, 10) };
-        assert_eq!(repeats.on_their_way(TO, &later, false, at(1)), 0);
-        assert_eq!(repeats.on_their_way(ReplicaId(2), &entries(1, 10), false, at(1)), 0);
+        assert_eq!(repeats.on_their_way(TO, &later, None, at(1)), 0);
+        assert_eq!(repeats.on_their_way(ReplicaId(2), &entries(1, 10), None, at(1)), 0);
+    }
+
+    fn long(first: u64, last: u64) -> Option<RangeInclusive<Ticket>> {
+        Some(Ticket(first)..=Ticket(last))
     }
 
     #[test]
-    fn entries_in_long_messages_are_not_repeated_while_these_are_in_flight() {
+    fn entries_are_not_repeated_while_the_wire_holds_them() {
         let mut repeats = Repeats::default();
-        repeats.sent(TO, &entries(1, 10), true, at(0), PATIENCE);
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), true, at(900)), 10);
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), false, at(920)), 10, "just arrived");
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), false, at(950)), 0);
-        repeats.sent(TO, &entries(1, 10), true, at(1_000), PATIENCE);
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), true, at(6_000)), 0, "given up");
-        repeats.sent(TO, &entries(1, 10), true, at(7_000), PATIENCE);
+        repeats.sent(TO, &entries(1, 10), long(1, 1), at(0), PATIENCE);
+        repeats.refused(TO, Duration::ZERO, at(30_000));
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(1, 1), at(60_000)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), None, at(60_020)), 10, "just arrived");
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), None, at(60_050)), 0);
+    }
+
+    #[test]
+    fn entries_that_have_left_a_busy_wire_are_repeated_late_or_after_a_rejection() {
+        let mut repeats = Repeats::default();
+        repeats.sent(TO, &entries(1, 10), long(1, 1), at(0), PATIENCE);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(2, 2), at(1_000)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(2, 2), at(5_999)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(2, 2), at(6_000)), 0);
+        repeats.sent(TO, &entries(1, 10), long(2, 3), at(6_000), PATIENCE);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(4, 4), at(7_000)), 10);
         let round_trip = Duration::from_millis(20);
         repeats.refused(TO, round_trip, at(7_039));
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), true, at(7_050)), 10);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(4, 4), at(7_050)), 10);
         repeats.refused(TO, round_trip, at(7_050));
-        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), true, at(7_050)), 0);
+        assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(4, 4), at(7_050)), 0);
     }
 }

@@ -41,9 +41,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.lingering.add(&self.protocol, said.send, |to| room(&self.wire, to), patience);
             replies.extend(said.reply);
         }
-        for (to, message) in self.backlog.due(|to| self.wire.is_saturated(to)) {
-            self.send_in_parts(to, message, now);
-        }
         let interval = heartbeats::interval(&self.settings.timers);
         for (to, message) in self.lingering.due(now) {
             self.heartbeats.note(to, (now, interval), || P::sign_of_life(&message));
@@ -99,40 +96,27 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     fn send_news(&mut self, to: ReplicaId, mut message: P::Message, now: Moment) {
         let heartbeat = self.settings.timers.heartbeat;
         if let Some(carried) = P::carried(&message).filter(|carried| carried.count > 0) {
-            let is_busy = self.wire.is_busy(to);
-            let count = self.repeats.on_their_way(to, &carried, is_busy, now);
+            let count = self.repeats.on_their_way(to, &carried, self.wire.in_transit(to), now);
             if count == carried.count && !self.bulk.is_silent(to, now, heartbeat) {
                 return;
             }
             P::leave_out(&mut message, count);
         }
-        let carried = P::carried(&message).filter(|carried| carried.count > 0);
-        let is_long = || encode(&message).len() > self.wire.room();
-        let waits = self.wire.is_saturated(to)
-            && (carried.is_some() || self.protocol.may_linger(&message) && is_long());
-        let is_sent = if waits {
-            let earlier = self.backlog.add(&self.protocol, to, message);
-            earlier.is_none_or(|earlier| self.send_in_parts(to, earlier, now))
-        } else {
-            self.send_in_parts(to, message, now)
-        };
-        if let Some(carried) = carried.filter(|_| is_sent) {
-            // A single datagram may be lost, and the next heartbeat repeats it.
-            self.repeats.sent(to, &carried, self.wire.is_busy(to), now, heartbeat * 9 / 10);
-        }
-    }
-
-    /// Sends a message, split if it is very long. Returns whether all of it was sent.
-    fn send_in_parts(&mut self, to: ReplicaId, mut message: P::Message, now: Moment) -> bool {
         let bytes = encode(&message);
         if bytes.len() > LONGEST_AT_ONCE
             && let Some(rest) = P::split(&mut message)
         {
-            return self.send_in_parts(to, message, now) && self.send_in_parts(to, rest, now);
+            self.send_news(to, message, now);
+            return self.send_news(to, rest, now);
         }
-        let has_entries = P::carried(&message).is_some_and(|carried| carried.count > 0);
-        let way = if has_entries { Way::InOrder } else { Way::Usual };
-        self.hand_over(to, P::kind(&message), bytes, way, now)
+        let carried = P::carried(&message).filter(|carried| carried.count > 0);
+        let way = if carried.is_some() { Way::InOrder } else { Way::Usual };
+        if self.hand_over(to, P::kind(&message), bytes, way, now)
+            && let Some(carried) = carried
+        {
+            // A single datagram may be lost, and the next heartbeat repeats it.
+            self.repeats.sent(to, &carried, self.wire.in_transit(to), now, heartbeat * 9 / 10);
+        }
     }
 
     pub(super) fn send(&mut self, to: ReplicaId, message: &P::Message, now: Moment) {

@@ -59,18 +59,6 @@ impl Hosted for Convergent {
         }
     }
 
-    /// Clients are answered before replication.
-    fn may_linger(&self, message: &Message) -> bool {
-        match message {
-            Message::Events(_) => true,
-            Message::Have(_)
-            | Message::State(_)
-            | Message::Want(_)
-            | Message::Recover { .. }
-            | Message::Recovered { .. } => false,
-        }
-    }
-
     fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         Self::coalesce(self, earlier, later, room)
     }

@@ -10,6 +10,7 @@ use holdfast_models::vocabulary::{
 
 use crate::hosted::Coordination;
 
+use super::turn::Turn;
 use super::{
     Attempts, Body, ClientError, ClientKey, Failure, MAX_DATAGRAM, Next, Numbers, Parcels, Sending,
     Way, Whom, fits,
@@ -118,8 +119,7 @@ impl Client {
             Coordination::Anyone | Coordination::Keeper | Coordination::Leader => self.at,
         };
         let mut attempts = Attempts::new(is_update, coordination, first, Instant::now(), deadline);
-        // The turn goes on past replicas that name a silent leader.
-        let (mut silences, mut turn) = (0, first);
+        let (mut silences, mut turn) = (0, Turn::after(first, self.replicas()));
         loop {
             let now = Instant::now();
             match attempts.on_time(now) {
@@ -127,8 +127,7 @@ impl Client {
                 Next::Ask => {
                     let is_known = usize::from(attempts.whom().0) < self.replicas.len();
                     if attempts.may_move() && silences >= PATIENCE || !is_known {
-                        turn = self.after(turn);
-                        attempts.turn_to(turn);
+                        attempts.turn_to(turn.pass_on());
                         silences = 0;
                     }
                     self.send(&body, attempts.whom());
@@ -293,13 +292,9 @@ impl Client {
                     return Some(numbers);
                 }
             }
-            self.at = self.after(self.at);
+            self.at = Turn::after(self.at, self.replicas()).pass_on();
         }
         None
-    }
-
-    fn after(&self, replica: ReplicaId) -> ReplicaId {
-        ReplicaId((replica.0 + 1) % self.replicas())
     }
 
     /// Sends a datagram. Errors are ignored, as a lost datagram is.

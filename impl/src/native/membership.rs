@@ -7,6 +7,7 @@ use holdfast_models::vocabulary::{
 };
 
 use super::Client;
+use super::turn::Turn;
 
 /// The time limit for one replica's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -111,18 +112,16 @@ fn change(
     (change, terms): (&Operation, &Terms),
     deadline: Instant,
 ) -> Result<(), String> {
-    // The turn goes on past replicas that name a silent leader: a replica that is no member never hears of the next.
-    let (mut whom, mut turn) = (ReplicaId(0), ReplicaId(0));
+    let mut whom = ReplicaId(0);
+    let mut turn = Turn::after(whom, operator.replicas());
     let mut heard = "no replica answered".to_owned();
     let (mut silent, mut is_named) = (0, false);
     while operator.now() < deadline {
         let rounds = silent / u32::from(operator.replicas());
         let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
         let patience = if is_named { PATIENCE } else { probe };
-        turn = if is_named { turn } else { whom };
-        let next = ReplicaId((turn.0 + 1) % operator.replicas());
         let Some(reply) = operator.ask(whom, (change, terms), patience) else {
-            (whom, silent, is_named) = (next, silent + 1, false);
+            (whom, silent, is_named) = (turn.pass_on(), silent + 1, false);
             continue;
         };
         heard = explained(change, &reply.outcome);
@@ -134,7 +133,7 @@ fn change(
             }
             Outcome::Refused(Refusal::NotLeader { .. }) => {
                 is_named = false;
-                next
+                turn.pass_on()
             }
             Outcome::Refused(Refusal::ChangeUnderWay | Refusal::Unavailable)
             | Outcome::Indeterminate => whom,

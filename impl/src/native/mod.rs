@@ -15,6 +15,7 @@ mod membership;
 mod numbers;
 mod parcels;
 mod sealing;
+mod turn;
 
 pub use crate::bounds::{MAX_KEY, MAX_VALUE};
 pub use attempts::{Attempts, Next, Way};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::Dropped;
-use super::transfer::{GIVE_UP_AFTER, MESSAGES_AT_MOST, SPREAD};
+use super::transfer::{GIVE_UP_AFTER, IN_FLIGHT_AT_MOST, SPREAD};
 use crate::moment::Moment;
 
 /// The least length of a piece that is not the last: even the shortest datagrams have room for more.
@@ -109,7 +109,7 @@ impl Arriving {
         let is_one_more = count > 1 && !self.messages.contains_key(&transfer);
         let is_too_long =
             held + bytes.len() > self.limit || count as usize > self.limit / SHORTEST_PIECE + 1;
-        if is_too_long || is_one_more && self.messages.len() >= MESSAGES_AT_MOST {
+        if is_too_long || is_one_more && self.messages.len() >= IN_FLIGHT_AT_MOST {
             return Err(Dropped::TooMuch);
         }
         if self.last == 0 {
@@ -200,15 +200,14 @@ mod tests {
         assert_eq!(take(5, 0, 103), [vec![4; 2]], "waiting is bounded");
     }
 
-    /// The sender limits only the number of those with several pieces.
     #[test]
     fn a_short_message_arrives_while_as_many_long_ones_as_possible_are_incomplete() {
         let mut arriving = Arriving::new(1 << 20).missing_lost_ones();
         let now = Moment(1);
-        for transfer in 1..=MESSAGES_AT_MOST as u64 {
+        for transfer in 1..=IN_FLIGHT_AT_MOST as u64 {
             arriving.take(transfer, 0, 2, &[1], now).expect("it is one of the first");
         }
-        let next = MESSAGES_AT_MOST as u64 + 1;
+        let next = IN_FLIGHT_AT_MOST as u64 + 1;
         assert_eq!(arriving.take(next, 0, 2, &[1], now), Err(Dropped::TooMuch));
         assert_eq!(arriving.take(next, 0, 1, &[1], now), Ok(()));
     }

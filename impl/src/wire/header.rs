@@ -5,13 +5,16 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The newest supported version of the layout of datagrams, frames and messages.
-pub const VERSION: u8 = 2;
+pub const VERSION: u8 = 3;
 
 /// The version from which on snapshots travel in pieces.
 pub(crate) const WITH_PIECES: u8 = 2;
 
 /// The version from which on replicas tell each other how much they have synced.
 pub(super) const WITH_SYNCS: u8 = 2;
+
+/// The version from which on a replica receives many long messages at a time.
+pub(super) const WITH_MANY_IN_FLIGHT: u8 = 3;
 
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;

@@ -10,7 +10,8 @@ use super::frame::{
     FRAME_OVERHEAD, Frame, GREETING, NEVER_HEARD, OUTLIVED, RECEIVED_AT_MOST, UNDERSTOOD,
 };
 use super::header::{
-    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_SYNCS,
+    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_MANY_IN_FLIGHT,
+    WITH_SYNCS,
 };
 use super::keys::Key;
 use super::transfer::Leaving;
@@ -270,6 +271,7 @@ impl Link {
             let frame = Frame::Message(&message);
             self.pack(&frame, message.len(), template, &mut datagram, &mut transmit);
         }
+        self.leaving.allow_many(template.version >= WITH_MANY_IN_FLIGHT);
         if self.leaving.take_blocked(now) {
             let (replica, datagram) = (template.to.0, self.capacity + HEADER_LENGTH + TAG_LENGTH);
             tracing::warn!(

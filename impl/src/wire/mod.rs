@@ -31,6 +31,7 @@ mod window;
 #[cfg(test)]
 mod tests;
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
@@ -39,7 +40,7 @@ pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
 pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
 pub(crate) use header::{GREETED_AT, WITH_PIECES};
-pub(crate) use transfer::Leaving;
+pub(crate) use transfer::{Leaving, Ticket};
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
 #[cfg(any(test, fuzzing))]
@@ -277,9 +278,9 @@ impl Wire {
         self.leaving(to).is_some_and(Leaving::has_backlog)
     }
 
-    /// Whether a further long message to `to` has to wait for acknowledgements.
-    pub(crate) fn is_saturated(&self, to: ReplicaId) -> bool {
-        self.leaving(to).is_some_and(Leaving::is_saturated)
+    /// The first and the last of these messages, if there are any.
+    pub(crate) fn in_transit(&self, to: ReplicaId) -> Option<RangeInclusive<Ticket>> {
+        self.leaving(to)?.in_transit()
     }
 
     /// The time until `to` acknowledges a piece; zero if none was sent.

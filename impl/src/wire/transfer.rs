@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use super::flow::Flow;
@@ -16,11 +17,11 @@ const NEAR: Duration = Duration::from_millis(50);
 /// How long a message without new acknowledgements is kept.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_secs(5);
 
-/// The greatest number of messages of several pieces in flight to one peer.
-pub(super) const MESSAGES_AT_MOST: usize = 8;
+/// The greatest number of messages in flight to one peer.
+pub(super) const IN_FLIGHT_AT_MOST: usize = 128;
 
-/// The greatest number of messages in flight to one peer, with those of one piece.
-const IN_FLIGHT_AT_MOST: usize = 128;
+/// The same for messages of several pieces, to a peer of an earlier release. A far one gets only so many in a round trip.
+const FEW_IN_FLIGHT: usize = 8;
 
 /// The size of the queue of long messages, in bytes. A single message may exceed it.
 const WAITING_AT_MOST: usize = 64 << 20;
@@ -29,13 +30,21 @@ const WAITING_AT_MOST: usize = 64 << 20;
 /// are complete or have timed out.
 pub(super) const SPREAD: u64 = 1_024;
 
+/// The place of a long message among those to one peer, in the order in which they were queued.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Ticket(pub(crate) u64);
+
 /// Long messages to one peer.
 pub(crate) struct Leaving {
     piece_length: usize,
     last: u64,
     messages: VecDeque<Departure>,
-    /// Queued messages, and whether each is bulky.
-    waiting: VecDeque<(Vec<u8>, bool)>,
+    /// The greatest number of those that have several pieces.
+    long_at_most: usize,
+    /// The ticket of the last queued message.
+    issued: Ticket,
+    /// Queued messages, each with its ticket unless it is bulky.
+    waiting: VecDeque<(Vec<u8>, Option<Ticket>)>,
     /// Their length in bytes.
     waiting_length: usize,
     flow: Flow,
@@ -54,7 +63,8 @@ pub(crate) struct Leaving {
 struct Departure {
     transfer: u64,
     message: Vec<u8>,
-    is_bulk: bool,
+    /// A bulky message has none.
+    ticket: Option<Ticket>,
     /// Pieces in flight.
     under_way: BTreeMap<u32, Sent>,
     /// The first piece that was never sent.
@@ -84,6 +94,8 @@ impl Leaving {
             piece_length,
             last: 0,
             messages: VecDeque::new(),
+            long_at_most: FEW_IN_FLIGHT,
+            issued: Ticket(0),
             waiting: VecDeque::new(),
             waiting_length: 0,
             flow: Flow::new(piece_length),
@@ -100,6 +112,11 @@ impl Leaving {
         Self { last, ..self }
     }
 
+    /// Sets whether the peer receives many long messages at a time.
+    pub(super) const fn allow_many(&mut self, is_allowed: bool) {
+        self.long_at_most = if is_allowed { IN_FLIGHT_AT_MOST } else { FEW_IN_FLIGHT };
+    }
+
     /// Queues a message. Returns whether there was room for it.
     pub(crate) fn add(&mut self, message: Vec<u8>, is_bulk: bool, now: Moment) -> bool {
         let length = self.waiting_length + message.len();
@@ -108,7 +125,8 @@ impl Leaving {
             return false;
         }
         self.waiting_length = length;
-        self.waiting.push_back((message, is_bulk));
+        self.issued.0 += u64::from(!is_bulk);
+        self.waiting.push_back((message, (!is_bulk).then_some(self.issued)));
         self.begin(now);
         true
     }
@@ -120,8 +138,12 @@ impl Leaving {
     }
 
     pub(crate) fn has_bulk(&self) -> bool {
-        self.messages.iter().any(|departure| departure.is_bulk)
-            || self.waiting.iter().any(|(_, is_bulk)| *is_bulk)
+        self.tickets().any(|ticket| ticket.is_none())
+    }
+
+    fn tickets(&self) -> impl Iterator<Item = Option<Ticket>> {
+        let waiting = self.waiting.iter().map(|(_, ticket)| *ticket);
+        self.messages.iter().map(|departure| departure.ticket).chain(waiting)
     }
 
     pub(crate) const fn round_trip(&self) -> Duration {
@@ -137,39 +159,39 @@ impl Leaving {
 
     /// Whether pieces of a message that is not bulky wait for their first transmission.
     pub(crate) fn has_backlog(&self) -> bool {
-        self.waiting.iter().any(|(_, is_bulk)| !is_bulk)
-            || self.messages.iter().any(|of| !of.is_bulk && of.unsent < of.count)
+        self.waiting.iter().any(|(_, ticket)| ticket.is_some())
+            || self.messages.iter().any(|of| of.ticket.is_some() && of.unsent < of.count)
     }
 
     /// Whether the peer has not acknowledged all of a message that is not bulky.
     pub(crate) fn is_busy(&self) -> bool {
-        self.waiting.iter().any(|(_, is_bulk)| !is_bulk)
-            || self.messages.iter().any(|of| !of.is_bulk)
+        self.in_transit().is_some()
     }
 
-    /// Whether a further message has to wait for acknowledgements.
-    pub(crate) fn is_saturated(&self) -> bool {
-        let is_far = |first: &Departure| self.last + 1 >= first.transfer + SPREAD;
-        self.messages.len() >= IN_FLIGHT_AT_MOST
-            || self.messages.iter().filter(|of| of.count > 1).count() >= MESSAGES_AT_MOST
-            || self.messages.front().is_some_and(is_far)
+    /// From the first such message to the last that was queued. Earlier ones have arrived, or were given up.
+    pub(crate) fn in_transit(&self) -> Option<RangeInclusive<Ticket>> {
+        self.tickets().flatten().next().map(|first| first..=self.issued)
     }
 
     /// Whether the next queued message may be sent.
     fn has_turn(&self) -> bool {
-        !self.waiting.is_empty() && !self.is_saturated()
+        let is_near = |first: &Departure| self.last + 1 < first.transfer + SPREAD;
+        !self.waiting.is_empty()
+            && self.messages.len() < IN_FLIGHT_AT_MOST
+            && self.messages.iter().filter(|of| of.count > 1).count() < self.long_at_most
+            && self.messages.front().is_none_or(is_near)
     }
 
     fn begin(&mut self, now: Moment) {
         while self.has_turn() {
-            let Some((message, is_bulk)) = self.waiting.pop_front() else { return };
+            let Some((message, ticket)) = self.waiting.pop_front() else { return };
             self.waiting_length -= message.len();
             self.last += 1;
             let count = message.len().div_ceil(self.piece_length) as u32;
             self.messages.push_back(Departure {
                 transfer: self.last,
                 message,
-                is_bulk,
+                ticket,
                 under_way: BTreeMap::new(),
                 unsent: 0,
                 count,

@@ -56,9 +56,9 @@ impl Response {
             // A line break would end the error and begin another response.
             Self::Error(text) => line(b'-', &text.replace(['\r', '\n'], " "), out),
             Self::Integer(number) => line(b':', &number.to_string(), out),
-            Self::Bulk(bytes) => bulk(b'$', bytes, out),
+            Self::Bulk(bytes) => bulk(BULK, bytes, out),
             Self::Text(text) => match version {
-                Version::Two => bulk(b'$', text.as_bytes(), out),
+                Version::Two => bulk(BULK, text.as_bytes(), out),
                 Version::Three => bulk(b'=', format!("txt:{text}").as_bytes(), out),
             },
             Self::Nil => out.extend_from_slice(match version {
@@ -70,12 +70,12 @@ impl Response {
                 Version::Three => b"_\r\n",
             }),
             Self::Array(items) => {
-                line(b'*', &items.len().to_string(), out);
+                begin_array(items.len(), out);
                 items.iter().for_each(|item| item.encode(version, out));
             }
             Self::Map(pairs) => {
                 match version {
-                    Version::Two => line(b'*', &(2 * pairs.len()).to_string(), out),
+                    Version::Two => begin_array(2 * pairs.len(), out),
                     Version::Three => line(b'%', &pairs.len().to_string(), out),
                 }
                 for (name, value) in pairs {
@@ -87,14 +87,30 @@ impl Response {
     }
 }
 
-pub(super) fn line(kind: u8, text: &str, out: &mut Vec<u8>) {
+/// The first byte of a bulk string.
+const BULK: u8 = b'$';
+
+/// What ends a line, and the bytes of a bulk string.
+pub(super) const END: &[u8] = b"\r\n";
+
+/// Appends what stands before the items of an array.
+pub(super) fn begin_array(items: usize, out: &mut Vec<u8>) {
+    line(b'*', &items.to_string(), out);
+}
+
+/// Appends what stands before the bytes of a bulk string.
+pub(super) fn begin_bulk(length: usize, out: &mut Vec<u8>) {
+    line(BULK, &length.to_string(), out);
+}
+
+fn line(kind: u8, text: &str, out: &mut Vec<u8>) {
     out.push(kind);
     out.extend_from_slice(text.as_bytes());
-    out.extend_from_slice(b"\r\n");
+    out.extend_from_slice(END);
 }
 
 fn bulk(kind: u8, bytes: &[u8], out: &mut Vec<u8>) {
     line(kind, &bytes.len().to_string(), out);
     out.extend_from_slice(bytes);
-    out.extend_from_slice(b"\r\n");
+    out.extend_from_slice(END);
 }

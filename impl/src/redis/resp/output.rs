@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::encode::{Response, Version, line};
+use super::encode::{END, Response, Version, begin_array, begin_bulk};
 
 /// The length from which a piece takes no further bytes, and from which a value is a piece of its own.
 const PIECE: usize = 64 << 10;
@@ -27,14 +27,14 @@ impl Output {
     pub(crate) fn push(&mut self, response: Response, version: Version) {
         match response {
             Response::Array(items) => {
-                self.append(|out| line(b'*', &items.len().to_string(), out));
+                self.append(|out| begin_array(items.len(), out));
                 items.into_iter().for_each(|item| self.push(item, version));
             }
             Response::Bulk(bytes) if bytes.len() >= PIECE => {
-                self.append(|out| line(b'$', &bytes.len().to_string(), out));
+                self.append(|out| begin_bulk(bytes.len(), out));
                 self.unsent += bytes.len();
                 self.pieces.push_back(bytes);
-                self.append(|out| out.extend_from_slice(b"\r\n"));
+                self.append(|out| out.extend_from_slice(END));
             }
             short => self.append(|out| short.encode(version, out)),
         }

@@ -28,6 +28,17 @@ fn messages_of_one_piece_are_not_limited_to_a_few_in_flight() {
 }
 
 #[test]
+fn only_a_peer_of_an_earlier_release_gets_few_long_messages_at_a_time() {
+    let mut leaving = Leaving::new(1_000);
+    (0..20).for_each(|_| assert!(leaving.add(vec![0; 2_000], false, at(1))));
+    assert_eq!(leaving.due(at(1)).len(), 2 * FEW_IN_FLIGHT);
+    leaving.allow_many(true);
+    assert_eq!(leaving.due(at(1)).len(), 2 * (20 - FEW_IN_FLIGHT));
+    leaving.received(1, &[0, 1], at(2));
+    assert_eq!(leaving.in_transit(), Some(Ticket(2)..=Ticket(20)));
+}
+
+#[test]
 fn short_messages_wait_for_long_ones_but_not_for_snapshots() {
     let now = Moment(1_000_000_000);
     let mut leaving = Leaving::new(1_000);
