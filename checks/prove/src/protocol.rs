@@ -214,8 +214,22 @@ impl<S> Action<S> {
     pub fn assuming<A: Arguments>(self, axiom: impl Fn(A) -> Formula) -> Self {
         let arguments = A::fresh();
         let assumption = axiom(arguments);
-        let own: Vec<_> = self.arguments.iter().copied().map(plain).collect();
-        Self { assumption: Some(assumption.replace(&arguments.terms(), &own)), ..self }
+        Self { assumption: Some(self.about_own(&assumption, arguments)), ..self }
+    }
+
+    /// The same action, with a further guard about its first arguments.
+    #[must_use]
+    pub fn only_if<A: Arguments>(mut self, guard: impl Fn(A) -> Formula) -> Self {
+        let arguments = A::fresh();
+        self.step.when = self.about_own(&guard(arguments), arguments) & self.step.when;
+        self
+    }
+
+    /// `formula` about the first arguments of this action instead of `others`.
+    fn about_own(&self, formula: &Formula, others: impl Arguments) -> Formula {
+        let others = others.terms();
+        let own: Vec<_> = self.arguments[..others.len()].iter().copied().map(plain).collect();
+        formula.replace(&others, &own)
     }
 }
 

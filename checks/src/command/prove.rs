@@ -12,7 +12,7 @@ use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::{Proof, Theorem};
 
 use super::Limits;
-use crate::catalog::{Family, families, program};
+use crate::catalog::{Entry, Family, families, program};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
@@ -133,7 +133,11 @@ impl Prove {
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
         let mut entries = family_of(families, theorem).into_iter().flat_map(Family::entries);
-        let Some(entry) = entries.find(|entry| entry.without == [safeguard]) else { return Ok(()) };
+        // What the environment provides is no switch of the protocol: its scenario is named after it.
+        let lacks_it = |entry: &&Entry| {
+            entry.without == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
+        };
+        let Some(entry) = entries.find(lacks_it) else { return Ok(()) };
         writeln!(out, "The same in the protocol that runs, from its first state on:\n")?;
         counterexample::reached(entry, &self.limits, out)
     }

@@ -1,7 +1,7 @@
 //! Multi-leader replication with home regions, on a node: each key's home takes its updates.
 
 use holdfast_models::multi_leader::home_region::{
-    Change, Entry, HomeRegion, Message, Record, Replica, Stamp, Timer, Told,
+    Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{Epoch, Operation, Refusal, ReplicaId, Request, Terms};
@@ -44,10 +44,14 @@ impl Hosted for HomeRegion {
     }
 
     fn is_bulky(message: &Message) -> bool {
-        matches!(
-            message,
-            Message::Recover { told: Some(_), .. } | Message::Recovered { told: Some(_), .. }
-        )
+        match message {
+            Message::Recover { told, .. } => told.is_some(),
+            Message::Recovered { nonce, told } => told.is_some() && *nonce != RELAY,
+            Message::Entries(_)
+            | Message::Have { .. }
+            | Message::Forward { .. }
+            | Message::Answer { .. } => false,
+        }
     }
 
     fn is_plausible(&self, message: &Message) -> bool {

@@ -23,7 +23,7 @@ pub enum Directive {
     Insist(Ask, u8),
 }
 
-/// One stage of a preparation. Each ends when no message is in flight.
+/// One stage of a preparation. Each ends when no message is in flight, except delayed ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Stage {
@@ -46,6 +46,9 @@ pub enum Stage {
     Wait(u8),
     /// The armed timeouts of a replica fire whose `Debug` text contains this name.
     TimeOut(u8, &'static str),
+    /// From now on, messages from the first replica to the second are still in flight when the search begins. Where a crash
+    /// closes connections, it takes them along.
+    Delay(u8, u8),
 }
 
 impl CustomRequest for Directive {
@@ -89,6 +92,7 @@ impl Stage {
             | Self::Crash(id, _)
             | Self::Copy(id)
             | Self::TimeOut(id, _) => vec![id],
+            Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
             Self::Reconnect | Self::RestartAll | Self::Wait(_) => Vec::new(),
         }
@@ -117,6 +121,9 @@ impl fmt::Display for Stage {
             }
             Self::RestartAll => f.write_str("all replicas stop, and start again"),
             Self::Copy(replica) => write!(f, "the disk of replica {replica} is copied"),
+            Self::Delay(from, to) => {
+                write!(f, "messages from replica {from} to replica {to} are delayed")
+            }
             Self::Wait(ticks) => write!(f, "the clocks advance by {ticks}"),
             Self::TimeOut(replica, timer) => {
                 write!(f, "the timer {timer} of replica {replica} fires, if it is armed")

@@ -22,6 +22,11 @@ pub(super) struct Orderly<P: Protocol> {
     pub(super) state: State<P>,
     /// For each replica, those that its messages do not reach.
     unreached: Vec<ReplicaSet>,
+    /// The links whose messages do not arrive in this run, and those messages.
+    slow: Vec<(Address, Address)>,
+    pub(super) delayed: Vec<Shared<Envelope<P::Message>>>,
+    /// Whether a crash closes connections in the cluster's own environment.
+    closes: bool,
     /// The request that is awaited, and its answer.
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
 }
@@ -38,6 +43,9 @@ impl<P: Protocol> Orderly<P> {
         let stop = cluster.stop.clone();
         let (repeats, suspicions) = (FaultBudget::UNLIMITED, FaultBudget::UNLIMITED);
         Self {
+            slow: Vec::new(),
+            delayed: Vec::new(),
+            closes: cluster.closes_connections(Crash::Clean),
             unreached: vec![ReplicaSet::EMPTY; state.places.len()],
             cluster: Cluster { protocol, environment, clients: &[], properties: Vec::new(), stop },
             state: State {
@@ -64,6 +72,10 @@ impl<P: Protocol> Orderly<P> {
         self.unreached = ids().map(|from| ids().filter(|to| is_cut(from, *to)).collect()).collect();
     }
 
+    pub(super) fn delay(&mut self, from: ReplicaId, to: ReplicaId) {
+        self.slow.push((Address::Replica(from), Address::Replica(to)));
+    }
+
     /// The running replicas that `replica` exchanges messages with, itself included.
     pub(super) fn side_of(&self, replica: ReplicaId) -> ReplicaSet {
         let is_linked =
@@ -78,6 +90,9 @@ impl<P: Protocol> Orderly<P> {
     pub(super) fn crash(&mut self, replica: ReplicaId, crash: Crash) {
         if self.state.place(replica).process.is_some() {
             self.cluster.go_down(&mut self.state, replica, crash);
+        }
+        if self.closes {
+            self.delayed.retain(|envelope| envelope.to != Address::Replica(replica));
         }
     }
 
@@ -167,6 +182,7 @@ impl<P: Protocol> Orderly<P> {
     fn deliver(&mut self, envelope: &Shared<Envelope<P::Message>>) {
         match (envelope.from, envelope.to, &envelope.body) {
             (Address::Replica(from), Address::Replica(to), _) if !self.reaches(from, to) => {}
+            (from, to, _) if self.slow.contains(&(from, to)) => self.delayed.push(envelope.clone()),
             (_, Address::Replica(_), _) => {
                 self.cluster.deliver(&mut self.state, envelope, Extent::Whole);
                 return;

@@ -47,6 +47,7 @@ impl<P: Protocol> Cluster<P> {
         let State { places, history, panicked, .. } = preparing.run.state;
         *state = State { places, history, panicked, network: Network::empty(), ..state.clone() };
         state.clients[0].next = 1;
+        self.send(state, preparing.run.delayed);
         is_complete
     }
 }
@@ -97,6 +98,7 @@ impl<P: Protocol> Preparing<P> {
                 let disk = &mut run.state.place_mut(ReplicaId(replica)).disk;
                 disk.copied = disk.synced.clone();
             }
+            Stage::Delay(from, to) => run.delay(ReplicaId(from), ReplicaId(to)),
             Stage::Wait(ticks) => (0..ticks).for_each(|_| run.tick()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {

@@ -100,7 +100,7 @@ impl Conditions {
                 Stage::Copy(_) => more(&mut faults.forgets, 1),
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
-                Stage::Reconnect => {}
+                Stage::Reconnect | Stage::Delay(..) => {}
             }
         }
         let request = |step: &Step| match (step, step.directive()) {

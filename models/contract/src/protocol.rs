@@ -11,8 +11,9 @@
 //!    [`SyncPolicy`] demands, before anything below it leaves the replica.
 //! 3. After a crash the replica is dropped, and started again from what its disk still holds.
 //! 4. An armed timer fires once, some time later. It may fire late, when it is no longer needed.
+//! 5. What a replica answers to a message reaches no later start of its sender, as on a TCP connection.
 //!
-//! It owes nothing about the network: messages may be lost, repeated, late and out of order.
+//! It owes nothing else about the network: messages may be lost, repeated, late and out of order.
 
 use std::fmt::Debug;
 use std::hash::Hash;

@@ -77,7 +77,7 @@ fn registers() -> Run<Durable> {
 /// A run of a region whose keys move to their writers.
 fn regions() -> Run<home_region::Durable> {
     let homing = Homing::FollowsWriters;
-    let run = runs(HomeRegion { homing, ..HomeRegion::fixed(3) }, 5, 600).remove(1);
+    let run = runs(HomeRegion { homing, ..HomeRegion::fixed(3) }, 5, 900).remove(1);
     assert!(run.len() > 40, "only {} states", run.len());
     run.into_iter().take(100).collect()
 }

@@ -78,7 +78,8 @@ impl Protocols for Leaderless {
         ("sync", "A replica syncs everything that it writes at once."),
     ];
 
-    const THEOREMS: &'static [&'static Theorem] = &[&QUORUM_REGISTER, &QUORUM_READS];
+    const THEOREMS: &'static [&'static Theorem] =
+        &[&QUORUM_REGISTER, &QUORUM_READS, &crate::proof::recovery::QUORUM_RECOVERY];
 
     fn theorem(
         &self,

@@ -9,6 +9,7 @@
 
 mod actions;
 mod coverage;
+pub(crate) mod recovery;
 mod refinement;
 mod released;
 mod statements;

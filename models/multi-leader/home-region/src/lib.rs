@@ -17,8 +17,8 @@
 //!
 //! # A failure
 //!
-//! The keys of a home that is down take no updates. `on_gossip` and `on_have` repeat the entries that a region lacks. Where a region
-//! may take over, `on_silence` in `relocation.rs` does that, and entries that only the old home had are lost. A region whose disk has
+//! The keys of a home that is down take no updates. `on_gossip` and `on_have` repeat the entries that a region lacks, and
+//! `relay.rs` passes on those of a silent one. Where a region may take over, `on_silence` in `relocation.rs` does that, and entries that only the old home had are lost. A region whose disk has
 //! forgotten something first copies from the others (`doubt.rs`).
 //!
 //! # A read
@@ -32,6 +32,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
+//! | `proof/` | the theorem, and its link to the machine |
 //! | `scenarios/` | the table of scenarios with their verdicts |
 
 mod config;
@@ -39,6 +40,8 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 mod check;
+#[cfg(feature = "model-checking")]
+pub mod proof;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 
@@ -53,6 +56,6 @@ pub use check::{promises, properties, witnesses};
 pub use config::policy::{Disaster, HomeRegion, Homing, ReadRule};
 pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
-pub use machine::message::{Message, Told};
+pub use machine::message::{Message, RELAY, Told};
 pub use machine::record::{Record, Stamp};
 pub use machine::state::{Answered, Change, Durable, Entry, Recovery, Replica, Settled, Timer};

@@ -9,8 +9,7 @@ use holdfast_cluster::{Conditions, Promise, Property};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::majority;
 
-const WITH_A_THEOREM: &str =
-    "with the settings of a theorem, where no disk forgets and no key expires";
+const WITH_A_THEOREM: &str = "with the settings of a theorem, where no key expires, and disks remember or are doubted among fixed members";
 
 /// All promises of single-leader replication.
 pub const PROMISES: &[Promise<SingleLeader>] = &[
@@ -175,9 +174,8 @@ impl SingleLeader {
             || under.faults().unclean_crashes == 0
                 && self.writes_log()
                 && self.persistence != Persistence::LogOnly;
-        // If a candidate and its voter both forget, a vote that arrives after their return counts twice.
-        let is_rare = under.faults().forgets <= 1 || self.replicas <= 3;
-        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting() && is_rare;
+        let is_bound = self.needs_no_binding(under.faults().forgets);
+        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting() && is_bound;
         !under.restarts()
             || is_written
                 && self.truncation != Truncation::HighWatermark

@@ -9,6 +9,7 @@ use crate::proof::abstraction;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
 use crate::proof::raft::RAFT;
+use crate::proof::recovery::RAFT_RECOVERY;
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule,
     Safeguard, Safeguards, SingleLeader, scenarios,
@@ -126,7 +127,7 @@ impl Protocols for SingleLeader {
     ];
 
     const THEOREMS: &'static [&'static Theorem] =
-        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS, &RAFT];
+        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS, &RAFT, &RAFT_RECOVERY];
     const SHOWN: &'static [Shown<Self>] = &[Shown {
         theorem: &REPLICATED_LOG,
         scenarios: abstraction::SCENARIOS,

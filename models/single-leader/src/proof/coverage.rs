@@ -1,6 +1,6 @@
 //! Which configurations the theorems are about, and which properties follow from them.
 
-use holdfast_cluster::{Ask, Client, Conditions, Environment, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget, Step};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::majority;
 use holdfast_prove::theorem::Theorem;
@@ -13,9 +13,10 @@ use crate::proof::REPLICATED_LOG;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
 use crate::proof::raft::RAFT;
+use crate::proof::recovery::RAFT_RECOVERY;
 use crate::{
-    AckMeans, AckRule, Changing, Election, Eviction, Joining, Persistence, ReadRule, SingleLeader,
-    Visibility,
+    AckMeans, AckRule, Changing, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
+    SingleLeader, Visibility,
 };
 
 /// The properties that the theorems' statements about logs amount to.
@@ -42,11 +43,10 @@ impl SingleLeader {
             guarantee.name() == property && Guarantee::Linearizable.implies(*guarantee)
         });
         // The theorems say that every later leader has a write, and nothing where every copy of it is gone.
+        let FaultBudget { permanent_crashes, forgets, .. } = environment.faults;
         let may_vanish =
-            usize::from(environment.faults.permanent_crashes) >= self.fewest_copies(clients);
-        if !disks_remember(environment)
-            || property == NO_ACKNOWLEDGED_UPDATE_IS_LOST.name && may_vanish
-        {
+            usize::from(permanent_crashes) + usize::from(forgets) >= self.fewest_copies(clients);
+        if property == NO_ACKNOWLEDGED_UPDATE_IS_LOST.name && may_vanish {
             return None;
         }
         let is_meant = is_about_logs || is_about_reads && self.reads_as_proved();
@@ -54,7 +54,9 @@ impl SingleLeader {
             return None;
         }
         let changes = changes(clients);
-        if self.appoints_as_proved() {
+        if !disks_remember(environment) {
+            (changes == 0 && self.recovers_as_proved(environment)).then_some(&RAFT_RECOVERY)
+        } else if self.appoints_as_proved() {
             (changes == 0).then_some(&IN_SYNC_SET)
         } else if self.changes_as_proved() {
             // Another change may begin after the first one.
@@ -79,7 +81,30 @@ impl SingleLeader {
         let is_covered = self.changes_as_proved()
             || self.appoints_as_proved() && members
             || self.replicates_as_proved() && reads && (members || self.runs_as_raft());
-        is_covered && under.disks_remember() && !under.expires_keys()
+        let remembers =
+            under.disks_remember() || members && self.recovers_as_proved(&under.environment);
+        is_covered && remembers && !under.expires_keys()
+    }
+
+    /// Whether each disk that forgets is doubted, and no vote counts for a later candidacy.
+    fn recovers_as_proved(&self, environment: &Environment) -> bool {
+        let is_doubted = match self.rejoin {
+            Rejoin::Trusted => false,
+            Rejoin::InDoubt => !environment.unnoticed,
+            Rejoin::AlwaysInDoubt => true,
+        };
+        let FaultBudget { amnesias, forgets, .. } = environment.faults;
+        self.runs_as_raft()
+            && self.can_doubt()
+            && is_doubted
+            && amnesias == 0
+            && self.needs_no_binding(forgets)
+    }
+
+    /// Whether it makes no difference that the model's networks let an answer reach a later start, which nodes do not. A
+    /// candidate and its voter have to forget, and among three that leaves no majority.
+    pub(crate) const fn needs_no_binding(&self, forgets: u8) -> bool {
+        forgets <= 1 || self.replicas <= 3
     }
 
     /// Whether majorities decide, of members that change one by one.

@@ -1,4 +1,4 @@
-//! A replicated log is safe for any number of replicas, epochs and entries: four theorems, and their link to the machine.
+//! A replicated log is safe for any number of replicas, epochs and entries: five theorems, and their link to the machine.
 //!
 //! They share the state, and most actions and statements, of `log/`, and differ in whom a leader needs:
 //!
@@ -6,6 +6,7 @@
 //! |---|---|---|
 //! | `replicated_log.rs` | any electing quorum | any acknowledging quorum |
 //! | `raft.rs` | a majority of members that change one by one | the same |
+//! | `recovery/` | a majority, while disks may forget | the same |
 //! | [`joint`] | majorities of the old and the new members | the same |
 //! | [`in_sync`] | a registry | all replicas in sync |
 //!
@@ -18,6 +19,7 @@ pub mod in_sync;
 pub mod joint;
 mod log;
 pub(crate) mod raft;
+pub(crate) mod recovery;
 mod refinement;
 mod replicated_log;
 mod released;

@@ -8,7 +8,7 @@ use super::log::actions::{
     Action, Append, Arrival, Commit, Election, arrival, epochs, first_state, reads, replication,
     votes,
 };
-use super::log::{CLOCKS, FORGETTING, Logs, statements};
+use super::log::{CLOCKS, Logs, statements};
 use super::vocabulary::*;
 
 fixed! {
@@ -22,6 +22,9 @@ fixed! {
     /// The same for epochs.
     contested(epoch: Epoch),
 }
+
+/// `raft-recovery` covers it in other clusters.
+const RECOVERY_AND_CHANGES: &str = "recovery in a cluster whose members change";
 
 /// The theorem.
 pub(crate) const RAFT: Theorem = Theorem {
@@ -46,7 +49,7 @@ pub(crate) const RAFT: Theorem = Theorem {
         ];
         let axioms = [epochs_and_entries(), members()].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements: all })
-            .leaving_out(&[FORGETTING, CLOCKS])
+            .leaving_out(&[RECOVERY_AND_CHANGES, CLOCKS])
     },
 };
 

@@ -21,6 +21,8 @@ sorts! {
     Members,
     /// A version of the registry.
     Version,
+    /// The nonce of a return from doubt.
+    Nonce,
 }
 
 fixed! {

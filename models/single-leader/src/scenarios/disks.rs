@@ -2,6 +2,8 @@
 
 use super::*;
 use crate::{Notice, Rejoin};
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
 
 /// The disk of replica 2 returns to an older copy, and replica 1 suspects the leader.
 const ONE_FORGETS: Environment =
@@ -25,6 +27,33 @@ const IN_DOUBT: SingleLeader = rejoining(Rejoin::InDoubt);
 /// The same where followers hear later what is committed.
 const IN_DOUBT_LATER: SingleLeader = SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY };
 
+const FIVE_IN_DOUBT: SingleLeader =
+    SingleLeader { rejoin: Rejoin::InDoubt, notice: Notice::AtOnce, ..SingleLeader::majority(5) };
+
+/// Replica 2 votes for replica 1, and the vote is delayed. Both forget that, and return.
+const A_VOTE_IS_FORGOTTEN: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Copy(1),
+        Stage::Copy(2),
+        Stage::Isolate(&[1, 2]),
+        Stage::Delay(2, 1),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::Crash(2, Crash::Forgetful),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
+
+/// Replicas 1 and 4 stand for election. The first reaches only replica 3, and the second only 0 and 2.
+const TWO_STAND: Environment = CALM.with_suspicions(2).suspected_by(&[1, 4]).cutting(&[
+    (1, 0),
+    (1, 2),
+    (1, 4),
+    (4, 1),
+    (4, 3),
+]);
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forget";
     "disk-returns-to-an-older-copy"
         "Does an acknowledged write survive if one disk loses the end of its log, or returns to an older copy?"
@@ -39,14 +68,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_REPLICA_IS_IN_DOUBT,
             A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH,
-            LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+            LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST, STEPS_ARE_PROVED;
 
     "replica-votes-in-doubt"
         "May a replica that has forgotten part of its log vote?"
         without(Safeguard::NoVoteInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 5;
 
     "replica-in-doubt-misses-the-leader"
         "Does an acknowledged write survive if the replica that has forgotten it suspects the leader?"
@@ -59,14 +88,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         without(Safeguard::NoAckInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 6;
 
     "doubt-ends-with-any-entry"
         "Is a replica that has forgotten part of its log safe again once any entry is committed?"
         without(Safeguard::FreshEntryAwaited, IN_DOUBT_LATER), apart(&[(1, 0)]), WRITE_TWICE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 17;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 17, STEPS_ARE_PROVED 11;
 
     "doubt-ends-with-a-fresh-entry"
         "Do two acknowledged writes survive if doubt ends with an entry that was appended after the return?"
@@ -78,7 +107,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         "Are reads linearizable if a replica that has forgotten part of its log confirms no leader?"
         IN_DOUBT_LATER, apart(&[(0, 1), (1, 0)]), WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
-        holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
+        holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE, STEPS_ARE_PROVED;
 
     "reads-confirmed-in-doubt"
         "Are reads linearizable if a replica that has forgotten part of its log confirms that a leader leads?"
@@ -86,7 +115,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated LINEARIZABLE 17;
+        violated LINEARIZABLE 17, STEPS_ARE_PROVED 6;
 
     "older-copy-looks-whole"
         "Does an acknowledged write survive if nothing on an older copy of a disk tells that it is older?"
@@ -113,7 +142,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         "Does an acknowledged write survive an older copy that looks whole if every replica that returns is in doubt?"
         rejoining(Rejoin::AlwaysInDoubt), ONE_FORGETS.unnoticed(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DOUBT_ENDS;
-        holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
+            STEPS_ARE_PROVED;
+
+    "without-bound-answers"
+        "Does an epoch have one leader if a vote reaches a later start of its candidate, after both have forgotten it?"
+        FIVE_IN_DOUBT, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
+        reached ANOTHER_REPLICA_LEADS;
+        violated ONE_LEADER_PER_EPOCH 17;
+
+    "vote-ends-with-its-connection"
+        "Does an epoch have one leader if a candidate's restart closes the connection on which a forgotten vote travels?"
+        FIVE_IN_DOUBT, TWO_STAND.in_order(), A_VOTE_IS_FORGOTTEN;
+        reached ANOTHER_REPLICA_LEADS;
+        holds ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE, STEPS_ARE_PROVED;
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is in doubt and one is down?"

@@ -51,6 +51,17 @@ fn a_doubt_ends_when_the_return_is_committed() {
     assert_eq!(effects.send, [to(0, appended_after(1, 1, NONCE))]);
 }
 
+/// Otherwise it could vote a second time in that epoch.
+#[test]
+fn a_doubt_ends_only_with_a_committed_entry_of_the_present_epoch() {
+    let mut bench = forgetful(IN_DOUBT);
+    let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
+    bench.receive(2, append(2, mark(0, 0), &[returned], 2));
+    assert_eq!(bench.disk.as_ref().and_then(Remembered::doubt), Some(NONCE));
+    bench.receive(2, append(2, mark(1, 1), &[written(2, 2)], 2));
+    assert_eq!(bench.disk.as_ref().and_then(Remembered::doubt), None);
+}
+
 #[test]
 fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
     let mut bench = Bench::leader(IN_DOUBT, 3);
@@ -144,9 +155,9 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
     );
 }
 
-/// The limit of doubt. Replica 2 votes for replica 1. Both lose their disks and return, and the epoch is used again.
+/// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both lose their disks and return, and the epoch is used again.
 #[test]
-fn a_vote_that_outlasts_the_return_of_voter_and_candidate_counts_twice() {
+fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
     let mut network =
         Network::start(SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(5) });
     let first = network.replicas[1].disk.clone().expect("a replica persists its first state");

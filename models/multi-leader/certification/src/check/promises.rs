@@ -65,7 +65,7 @@ pub const PROMISES: &[Promise<Certification>] = &[
 ];
 
 impl Certification {
-    fn certifies(&self, under: &Conditions) -> bool {
+    pub(crate) fn certifies(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL && self.log.shows_commits(under)
     }
 }

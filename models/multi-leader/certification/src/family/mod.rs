@@ -3,7 +3,7 @@
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Certification, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Property, Session};
+use holdfast_cluster::{Client, Conditions, Environment, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -15,6 +15,7 @@ use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, Trigg
 use holdfast_family::generated::Repertoire;
 use holdfast_prove::theorem::Theorem;
 use holdfast_single_leader::family::repertoire::{failover, of_log};
+use holdfast_single_leader::properties::ACKNOWLEDGED_LOGS_AGREE;
 
 /// Invariants of replicas, independent of what clients are told.
 const INVARIANTS: &[Property<Certification>] = &[
@@ -56,6 +57,20 @@ impl Protocols for Certification {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    /// The theorem assumes one log, so that has to be proved, too.
+    fn theorem(
+        &self,
+        name: &str,
+        environment: &Environment,
+        clients: &[Client],
+    ) -> Option<&'static Theorem> {
+        let is_meant = name == FIRST_COMMITTER_WINS.name || name == DECISIONS_AGREE.name;
+        let has_one_log =
+            self.log.proved(ACKNOWLEDGED_LOGS_AGREE.name, environment, clients).is_some();
+        let certifies = self.certifies(&Conditions::of(*environment, &[]));
+        (is_meant && has_one_log && certifies).then_some(&crate::proof::FIRST_COMMITTER_WINS)
+    }
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())

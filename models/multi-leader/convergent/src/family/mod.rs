@@ -85,7 +85,8 @@ pub fn family() -> Family {
 impl Protocols for Convergent {
     holdfast_family::layout!(Convergent::keeping_all(replicas));
 
-    const THEOREMS: &'static [&'static Theorem] = &[&crate::proof::CONVERGENCE];
+    const THEOREMS: &'static [&'static Theorem] =
+        &[&crate::proof::CONVERGENCE, &crate::proof::recovery::MERGING_RECOVERY];
     const NAME: &'static str = "multi-leader";
     const ALIASES: &'static [&'static str] =
         &["multi_leader", "convergent", "crdt", "multi-master", "active-active"];

@@ -49,7 +49,7 @@ impl Turn<'_> {
     ///
     /// # Rule 4.2: On message `Recover`
     /// 1. Forget the sender's `known`, and its events in `waiting`. Merge its state (4.4), if it has one.
-    /// 2. Answer `Recovered`, with the own state if the message has none.
+    /// 2. Answer `Recovered`, with the own state if the message has none, or one that lacks updates of the sender.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         // It may have forgotten what it said it had.
         self.replica.known.remove(&from);
@@ -58,7 +58,11 @@ impl Turn<'_> {
         if told.is_some_and(|told| self.merge(told)) {
             self.persist();
         }
-        let told = told.is_none().then(|| self.replica.durable.told());
+        // They may have come since the first answer, from a replica that has forgotten them before it gave its own.
+        let has_more = |told: &Told| {
+            told.delivered.counter(from) < self.replica.durable.delivered.counter(from)
+        };
+        let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
         self.send(from, Message::Recovered { nonce, told });
     }
 

@@ -12,6 +12,7 @@
 
 mod actions;
 mod coverage;
+pub(crate) mod recovery;
 mod refinement;
 mod released;
 mod state;

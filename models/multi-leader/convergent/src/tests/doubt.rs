@@ -87,3 +87,19 @@ fn recovery_needs_states_without_gaps_that_may_be_merged_twice() {
     assert!(Convergent { propagation: Propagation::States, ..unordered }.can_recover());
     assert!(!Convergent { counter: CounterRule::SumOfTotals, ..THREE }.can_recover());
 }
+
+#[test]
+fn an_update_that_moves_on_between_two_answers_is_recovered_although_a_second_disk_forgets() {
+    let mut network = forgotten();
+    network.deliver_if(|from, to, _| from == 2 || to == 2);
+    network.in_flight.clear();
+    network.fire(2, Timer::Gossip);
+    network.deliver_if(|from, to, _| from != 0 && to != 0);
+    network.forget(1, &Durable::default(), NONCE);
+    network.in_flight.clear();
+    for _ in 0..2 {
+        network.fire(0, Timer::Gossip);
+        network.deliver_if(|_, _, message| !matches!(message, Message::Have(_)));
+    }
+    assert_eq!(made(&network.replicas[0].ask(1, 2, add(1))).dot.counter, 2, "no name is reused");
+}

@@ -2,7 +2,7 @@
 
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::{Change, Entry};
-use crate::{Durable, HomeRegion, Message, Record, Replica, Timer};
+use crate::{Durable, HomeRegion, Message, RELAY, Record, Replica, Timer};
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
@@ -32,6 +32,14 @@ impl Narrate for HomeRegion {
             Message::Recover { told: None, .. } => {
                 "my disk may have forgotten entries: what do you have?".to_owned()
             }
+            Message::Recovered { nonce: RELAY, told: Some(told) } => {
+                let each = told
+                    .applied
+                    .iter()
+                    .map(|(region, count)| format!("{count} entries of {region}"));
+                format!("I have only {}", each.collect::<Vec<_>>().join(", "))
+            }
+            Message::Recover { nonce: RELAY, told: Some(_) } => "I have more: take this".to_owned(),
             Message::Recover { told: Some(_), .. } => "together we have this".to_owned(),
             Message::Recovered { told: Some(_), .. } => "I have this".to_owned(),
             Message::Recovered { told: None, .. } => "I have that, too".to_owned(),

@@ -12,15 +12,9 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 /// All promises of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
     Promise::new(
-        &[MAKES_PROGRESS, EQUAL_UPDATES_MEAN_EQUAL_STORES],
+        &[MAKES_PROGRESS, REPLICAS_RECOVER, EQUAL_UPDATES_MEAN_EQUAL_STORES],
         "where disks remember or are doubted",
         HomeRegion::remembers,
-    ),
-    // A region sends only its own entries, so the last ones of a lost region stay where they have arrived.
-    Promise::new(
-        &[REPLICAS_RECOVER],
-        "where disks remember or are doubted, and no region is lost",
-        |policy, under| policy.remembers(under) && under.lost() == 0,
     ),
     Promise::new(
         &[
@@ -44,10 +38,17 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         "where no disk is lost or forgets",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
-    // A region in doubt passes on what it has gathered from others.
-    Promise::new(&[WHOEVER_IS_HEARD_IS_NOT_SUSPECTED], "where no disk forgets", |_, under| {
-        under.disks_remember()
-    }),
+    // Otherwise entries of a region also arrive through others.
+    Promise::new(
+        &[WHOEVER_IS_HEARD_IS_NOT_SUSPECTED],
+        "among two regions, where no disk forgets",
+        |policy, under| !policy.relays() && under.disks_remember(),
+    ),
+    Promise::new(
+        &[STEPS_ARE_PROVED],
+        "among two regions or more, of which none takes over, where no disk forgets",
+        |policy, under| policy.steps_as_proved() && under.disks_remember(),
+    ),
     Promise::always(&[
         ONLY_SILENT_HOMES_ARE_REPLACED,
         DISKS_HOLD_WHAT_IS_APPLIED,
@@ -66,6 +67,11 @@ impl HomeRegion {
         self.safeguards == Safeguards::ALL
             && under.notices_forgetting()
             && under.fences_forgotten_messages()
+    }
+
+    /// A single region keeps no entries, by which its steps would be known.
+    pub(crate) fn steps_as_proved(&self) -> bool {
+        self.safeguards == Safeguards::ALL && self.disaster == Disaster::Wait && self.replicas > 1
     }
 
     fn keeps_homes(&self, under: &Conditions) -> bool {

@@ -13,6 +13,12 @@ common_properties! { for HomeRegion;
     MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
+pub const STEPS_ARE_PROVED: Property<HomeRegion> = Property {
+    name: "steps-are-proved",
+    ..Property::refinement(|view| view.every_step(HomeRegion::proof_allows))
+};
+
 properties! { for HomeRegion;
 
     /// At most one region accepts writes to a key at a time.

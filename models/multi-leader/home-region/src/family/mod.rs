@@ -2,8 +2,9 @@
 
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
+use crate::proof::ONE_HOME;
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Property, Session};
+use holdfast_cluster::{Client, Environment, Property, Session};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
@@ -11,6 +12,7 @@ use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
 use holdfast_family::generated::{Events, Repertoire};
+use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
 const INVARIANTS: &[Property<HomeRegion>] = &[
@@ -44,6 +46,7 @@ pub fn family() -> Family {
 impl Protocols for HomeRegion {
     holdfast_family::layout!(HomeRegion::fixed(replicas));
 
+    const THEOREMS: &'static [&'static Theorem] = &[&ONE_HOME];
     const NAME: &'static str = "multi-leader-home-region";
     const ALIASES: &'static [&'static str] = &["home-region", "home_region"];
     const HEADING: &'static str = "Rules";
@@ -68,6 +71,21 @@ impl Protocols for HomeRegion {
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
 
+    fn theorem(
+        &self,
+        name: &str,
+        environment: &Environment,
+        _: &[Client],
+    ) -> Option<&'static Theorem> {
+        let faults = environment.faults;
+        let is_meant = [ONE_HOME_AT_A_TIME, ONE_HOME_PER_EPOCH, HOMES_HAVE_THE_LATEST]
+            .iter()
+            .any(|it| it.name == name);
+        let remembers =
+            faults.amnesias == 0 && faults.forgets == 0 && faults.permanent_crashes == 0;
+        (is_meant && remembers && self.steps_as_proved()).then_some(&ONE_HOME)
+    }
+
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())
     }
@@ -86,7 +104,7 @@ impl Protocols for HomeRegion {
     }
 
     fn properties() -> Vec<Property<Self>> {
-        [INVARIANTS, ABOUT_ACKNOWLEDGED, ABOUT_REST, ABOUT_THE_END].concat()
+        [INVARIANTS, ABOUT_ACKNOWLEDGED, ABOUT_REST, &[STEPS_ARE_PROVED], ABOUT_THE_END].concat()
     }
 
     fn asked(self, world: &World) -> Question<Self> {

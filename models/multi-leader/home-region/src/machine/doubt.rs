@@ -7,7 +7,7 @@
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
-use crate::{HomeRegion, Message, Safeguard, Told};
+use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl HomeRegion {
@@ -37,12 +37,16 @@ impl Turn<'_> {
     /// Another region is in doubt.
     ///
     /// # Rule 3.2: On message `Recover`
-    /// 1. Merge its state (3.4), if it has one. Answer `Recovered`, with the own state if the message has none.
+    /// 1. Merge its state (3.4), if it has one. Answer `Recovered`, with the own state if the message has none, or is
+    ///    no relay and lacks entries of the sender.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
         }
-        let told = told.is_none().then(|| self.replica.durable.told());
+        // They may have come since the first answer, from a region that has forgotten them before it gave its own.
+        let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
+        let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
+        let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
         self.send(from, Message::Recovered { nonce, told });
     }
 
@@ -114,7 +118,7 @@ impl Turn<'_> {
 
 impl Durable {
     /// The state that is sent to other regions.
-    fn told(&self) -> Told {
+    pub(crate) fn told(&self) -> Told {
         let Self { time, applied, closed, records, answered, entries: _, doubt: _ } = self.clone();
         Told { time, applied, closed, records, answered }
     }

@@ -8,6 +8,9 @@
 //!
 //! one    --Recover-->   others   my disk may have forgotten entries: what do you have? Then: take this
 //! others --Recovered--> one      this; then: I have taken it
+//!
+//! region --Recovered 0--> others   this region is silent, and I have so many of its entries
+//! others --Recover 0-->   region   I have more: take this
 //! ```
 
 use std::collections::BTreeMap;
@@ -17,6 +20,10 @@ use serde::{Deserialize, Serialize};
 use crate::{Answered, Entry, Record};
 use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{ClientId, Epoch, Key, Map, ReplicaId, Reply, Request};
+
+/// The nonce of no recovery. With it, [`Message::Recovered`] asks for a relay, and [`Message::Recover`] is one. Earlier
+/// releases ignore the first, and merge the second.
+pub const RELAY: u64 = 0;
 
 /// A message between regions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]

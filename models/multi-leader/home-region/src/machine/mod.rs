@@ -5,6 +5,7 @@ pub(crate) mod message;
 pub(crate) mod step;
 pub(crate) mod update;
 pub(crate) mod read;
+pub(crate) mod relay;
 pub(crate) mod relocation;
 pub(crate) mod replication;
 pub(crate) mod doubt;

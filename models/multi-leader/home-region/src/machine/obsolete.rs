@@ -1,5 +1,6 @@
 //! Obsolete messages: those that their receiver will never act on, so that exploration may drop them.
 
+use super::message::RELAY;
 use crate::{Disaster, HomeRegion, Message, Replica};
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -16,6 +17,7 @@ pub(crate) fn is_obsolete(
             let is_sign_of_life = policy.disaster == Disaster::TakeOver;
             !is_sign_of_life && entries.iter().all(|entry| entry.number <= applied)
         }
+        Message::Recovered { nonce: RELAY, told: Some(_) } => false,
         Message::Recovered { nonce, .. } => {
             policy.disaster == Disaster::Wait && receiver.durable.doubt != Some(*nonce)
         }

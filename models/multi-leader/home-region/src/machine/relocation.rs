@@ -83,11 +83,22 @@ impl Turn<'_> {
     /// Silence timeout: nothing was heard from `region` for too long.
     ///
     /// # Rule 4.1: On timer `Silence`
-    /// 1. Add its region to `suspected`. The start arms it for each other region. Each message of a region arms it
-    ///    again, and ends the suspicion.
+    /// 1. With three regions or more, the start arms it for each other region, and each `Have` of that region arms it
+    ///    again. When it fires, ask for a relay (4.2).
+    ///
+    /// # Other settings
+    /// - `disaster take-over`: it is armed with two regions, too, and adds its region to `suspected`. Each message of
+    ///   a region arms it again, and ends the suspicion.
     pub(crate) fn on_silence(&mut self, region: ReplicaId) {
-        if region.0 < self.policy.replicas && region != self.me {
+        if region.0 >= self.policy.replicas || region == self.me {
+            // ignored: there is no such other region.
+            return;
+        }
+        if self.policy.disaster == Disaster::TakeOver {
             self.replica.suspected = self.replica.suspected.with(region);
+        }
+        if self.policy.relays() {
+            self.ask_for_relay(region);
         }
     }
 

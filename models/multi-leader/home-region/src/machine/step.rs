@@ -1,5 +1,6 @@
 //! Transitions of a region: starting, and dispatching each input to its section of the protocol.
 
+use super::message::RELAY;
 use super::state::{Durable, Recovery, Replica};
 use crate::{Disaster, HomeRegion, Message, Timer};
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
@@ -46,7 +47,7 @@ impl Protocol for HomeRegion {
             turn.persist();
         }
         turn.effects.arm.push(Timer::Gossip);
-        if self.disaster == Disaster::TakeOver {
+        if self.disaster == Disaster::TakeOver || self.relays() {
             turn.effects.arm.extend(self.others(me).map(Timer::Silence));
         }
         turn.recover();
@@ -127,6 +128,7 @@ impl Turn<'_> {
         self.on_sign_of_life(from);
         match message {
             Message::Recover { nonce, told } => self.on_recover(from, nonce, told.as_ref()),
+            Message::Recovered { nonce: RELAY, told: Some(told) } => self.relay(from, &told),
             Message::Recovered { nonce, told } => self.on_recovered(from, nonce, told.as_ref()),
             Message::Entries(entries) => self.on_entries(from, entries),
             Message::Have { applied, made, time } => self.on_have(from, applied, made, time),

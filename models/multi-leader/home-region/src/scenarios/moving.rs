@@ -26,7 +26,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
             A_KEY_IS_ON_THE_MOVE;
         holds ONE_HOME_AT_A_TIME, HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED,
-            PARTS_FIT_TOGETHER;
+            PARTS_FIT_TOGETHER, STEPS_ARE_PROVED;
 
     "requests-are-answered-while-a-home-moves"
         "Is every request answered while a home moves among three regions?"
@@ -43,7 +43,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
         without(Safeguard::OldHomeFenced, following(2)), CALM, TWO_COUNT;
         reached A_KEY_HAS_MOVED;
         violated ONE_HOME_AT_A_TIME 4, EQUAL_UPDATES_MEAN_EQUAL_STORES 4,
-            HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 14;
+            HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 14, STEPS_ARE_PROVED 3;
 
     "new-home-starts-too-soon" [B15]
         "Is an acknowledged write lost if the new home starts before it has all decisions of the old one?"
@@ -56,13 +56,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
         "Does a home have the latest value if the previous home accepted no write?"
         passing_on(), ONCE, TWO_COMPARE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
-        holds HOMES_HAVE_THE_LATEST, LINEARIZABLE;
+        holds HOMES_HAVE_THE_LATEST, LINEARIZABLE, STEPS_ARE_PROVED;
 
     "moves-tell-no-value"
         "Does a home have the latest value if moves do not carry it?"
         without(Safeguard::ValueMovesAlong, passing_on()), ONCE, TWO_COMPARE;
         reached A_KEY_HAS_MOVED;
-        violated HOMES_HAVE_THE_LATEST 12, LINEARIZABLE 18;
+        violated HOMES_HAVE_THE_LATEST 12, LINEARIZABLE 18, STEPS_ARE_PROVED 5;
 
     "moving-home-crashes" [B17]
         "Is a write lost if a region crashes while a home moves?"

@@ -23,6 +23,14 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds ONE_HOME_AT_A_TIME, QUIET_MEANS_AGREED, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
 
+    "entries-of-a-lost-region-are-passed-on"
+        "Do the regions that are left agree if a lost one had sent its last write to only one of them?"
+        HomeRegion::fixed(3), suspicions(1).with_permanent_crashes(1).cutting(&[(2, 1)]).arriving_once(),
+        &[client(&[write("x", "1", 2), read("x", 1)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
+        holds EQUAL_UPDATES_MEAN_EQUAL_STORES, DISKS_HOLD_WHAT_IS_APPLIED, PARTS_FIT_TOGETHER,
+            STEPS_ARE_PROVED;
+
     "silent-home-is-replaced"
         "Does a write complete if another region takes over from a home that is down?"
         taking_over(2), suspicions(1).with_down(&[1]), &[client(&[add("n", 2, 0)])];

@@ -7,6 +7,7 @@ mod bench;
 mod placement;
 mod reading;
 mod records;
+mod relay;
 mod relocation;
 mod replication;
 mod totality;

@@ -5,7 +5,7 @@ use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::proof::TWO_PHASE_LOCKING;
 use crate::proof::abstraction;
 use crate::{Locking, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::Property;
+use holdfast_cluster::{Client, Environment, Property};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
@@ -43,7 +43,8 @@ pub fn family() -> Family {
 impl Protocols for Locking {
     holdfast_family::layout!(Locking::wait_die(replicas));
 
-    const THEOREMS: &'static [&'static Theorem] = &[&TWO_PHASE_LOCKING];
+    const THEOREMS: &'static [&'static Theorem] =
+        &[&TWO_PHASE_LOCKING, &crate::proof::recovery::LOCKING_RECOVERY];
     const SHOWN: &'static [Shown<Self>] = &[Shown {
         theorem: &TWO_PHASE_LOCKING,
         scenarios: abstraction::SCENARIOS,
@@ -64,6 +65,19 @@ impl Protocols for Locking {
         ("crash of a disk, during a step", CRASH_DURING_A_STEP),
         ("crash of a replica, for good, during a step", CRASH_DURING_A_STEP),
     ];
+
+    fn theorem(
+        &self,
+        name: &str,
+        environment: &Environment,
+        _: &[Client],
+    ) -> Option<&'static Theorem> {
+        let faults = environment.faults;
+        let remembers =
+            faults.amnesias == 0 && faults.forgets == 0 && faults.permanent_crashes == 0;
+        let is_meant = name == EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED.name;
+        (is_meant && remembers && self.safeguards == Safeguards::ALL).then_some(&TWO_PHASE_LOCKING)
+    }
 
     fn deployment() -> Option<Deployment<Self>> {
         Some(Deployment::of())

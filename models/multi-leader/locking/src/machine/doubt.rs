@@ -8,10 +8,10 @@
 
 use std::collections::BTreeMap;
 
-use super::state::{Cell, Durable, Recovery};
+use super::state::{Cell, Change, Durable, Recovery};
 use super::step::Turn;
 use crate::{Locking, Message, Safeguard, Told};
-use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet, Value};
 
 impl Locking {
     /// See [`holdfast_contract::protocol::Protocol::doubting`].
@@ -92,9 +92,9 @@ impl Turn<'_> {
     /// # Rule 4.5: On message `Recovered`, with its nonce, after all have disregarded it
     /// 1. Keep the state. Once all others have sent theirs, clear `doubt`, and raise `time` to the latest.
     /// 2. From the first that is not in doubt, take `prepared` and the values, and the greater `grants`, `granted` and
-    ///    request of each client.
-    /// 3. Decide each own transaction that another replica has prepared: commit if it is in `decided`, or if every
-    ///    other replica has prepared it or has its value. Record a commit, persist, and send all `Decided`.
+    ///    request of each client. If all are in doubt, take the latest disk (4.6), persist, and stop.
+    /// 3. Decide each own transaction that a replica without doubt has prepared: commit if it is in `decided`, or if each
+    ///    of those has prepared it or has its value. Record a commit, persist, and send all `Decided`.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {
@@ -103,14 +103,48 @@ impl Turn<'_> {
         }
         self.replica.recovery.told.insert(from, told);
         if self.replica.recovery.told.len() == self.others().len() {
-            let told = std::mem::take(&mut self.replica.recovery).told;
-            self.replica.durable.doubt = None;
-            // Where all are in doubt, the cluster returns from a backup, and this disk is as good as the others.
+            let mut told = std::mem::take(&mut self.replica.recovery).told;
+            let latest = told.values().map(|told| told.time).max().unwrap_or_default();
             if let Some(source) = told.values().find(|told| !told.is_in_doubt) {
                 self.copy(source);
+                // An older copy may lack a promise that it has given.
+                told.retain(|_, told| !told.is_in_doubt);
+                self.decide_own(&told);
+            } else {
+                told.insert(self.me, self.replica.durable.told());
+                self.take_latest(&told);
             }
-            self.decide_own(&told);
+            self.replica.durable.time = self.replica.durable.time.max(latest);
+            self.replica.durable.doubt = None;
             self.persist();
+        }
+    }
+
+    /// The cluster returns from copies, perhaps of different moments. No transaction commits without all replicas, so the
+    /// latest copy has applied or prepared whatever another has applied. All choose among the same states, and alike.
+    ///
+    /// # Rule 4.6: Take the latest disk
+    /// 1. Of all states, the own included, prefer one that has answered or prepared each client's last request that any
+    ///    has answered; then the later `time`; then the higher id. Take it as in 4.5, over the others.
+    /// 2. Drop each of its prepared transactions. Apply it first if all states have prepared it, or one has its value
+    ///    and has answered its request.
+    fn take_latest(&mut self, all: &BTreeMap<ReplicaId, Told>) {
+        let mut states: Vec<_> = all.values().collect();
+        states.sort_by_cached_key(|one| (all.values().all(|other| one.covers(other)), one.time));
+        states.iter().for_each(|state| self.copy(state));
+        let durable = &mut self.replica.durable;
+        for (key, prepared) in std::mem::take(&mut durable.prepared).iter() {
+            let Change { value, author, outcome } = &prepared.change;
+            let has_applied =
+                |state: &Told| state.has_answered(*author) && state.value(key) == value.as_ref();
+            if all.values().any(has_applied)
+                || all.values().all(|state| state.prepared.get(key) == Some(prepared))
+            {
+                durable
+                    .cells
+                    .insert(key.clone(), Cell { value: value.clone(), ..durable.cell(key) });
+                durable.note(*author, outcome.clone());
+            }
         }
     }
 
@@ -138,16 +172,14 @@ impl Turn<'_> {
     /// Decides the transactions of this replica that others are prepared for. One may have been committed if all
     /// others were prepared: those that no longer are have applied it, and the key cannot have changed since.
     fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
-        let latest = told.values().map(|told| told.time).max().unwrap_or_default();
-        self.replica.durable.time = self.replica.durable.time.max(latest);
         let prepared = told.values().flat_map(|told| told.prepared.iter());
         let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);
         let own: BTreeMap<_, _> =
             own.map(|(key, prepared)| (prepared.transaction, (key.clone(), prepared))).collect();
         for (transaction, (key, prepared)) in own {
             let has_it = |told: &Told| {
-                let value = told.cells.get(&key).and_then(|cell| cell.value.as_ref());
-                told.prepared.get(&key) == Some(prepared) || value == prepared.change.value.as_ref()
+                told.prepared.get(&key) == Some(prepared)
+                    || told.value(&key) == prepared.change.value.as_ref()
             };
             let is_known = self.replica.durable.decided.get(&transaction).is_some();
             let commit = is_known || told.values().all(has_it);
@@ -156,6 +188,25 @@ impl Turn<'_> {
             }
             self.send_to_all(&Message::Decided { transaction, key, commit });
         }
+    }
+}
+
+impl Told {
+    fn value(&self, key: &Key) -> Option<&Value> {
+        self.cells.get(key)?.value.as_ref()
+    }
+
+    fn has_answered(&self, Author { client, request }: Author) -> bool {
+        self.answered.get(&client).is_some_and(|last| last.request >= request)
+    }
+
+    /// Whether it has applied or prepared the last update of each client that `other` has applied.
+    fn covers(&self, other: &Self) -> bool {
+        other.answered.iter().all(|(client, last)| {
+            let author = Author { client: *client, request: last.request };
+            self.has_answered(author)
+                || self.prepared.iter().any(|(_, it)| it.change.author == author)
+        })
     }
 }
 

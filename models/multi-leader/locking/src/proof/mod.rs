@@ -7,6 +7,7 @@
 //! The first argument of an action is the replica that takes it. `refinement.rs` says which actions a step of the machine takes.
 
 pub mod abstraction;
+pub(crate) mod recovery;
 mod refinement;
 mod released;
 mod theorem;

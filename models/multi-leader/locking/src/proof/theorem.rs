@@ -18,7 +18,7 @@ fn key(transaction: Transaction) -> Key {
     transaction.map("key")
 }
 
-fn coordinator(transaction: Transaction) -> Replica {
+pub(super) fn coordinator(transaction: Transaction) -> Replica {
     transaction.map("coordinator")
 }
 

@@ -38,6 +38,12 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED;
 
+    "all-return-from-different-copies"
+        "Do replicas agree if all their disks return to older copies, of any two moments?"
+        Locking::wait_die(2), QUIET.with_older_copies(2).with_repeats(1).in_order(), ONE_WRITER;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds PARTS_FIT_TOGETHER, COUNTERS_SHOW_NO_MORE_THAN_ASKED, REPLICAS_RECOVER;
+
     "coordinator-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator forgets the decision, and the commit message is lost?"
         Locking::wait_die(2), COORDINATOR_FORGETS.with_losses(1).with_repeats(2),

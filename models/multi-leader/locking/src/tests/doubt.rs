@@ -141,3 +141,56 @@ fn states_count_only_after_all_others_have_disregarded_the_old_promises() {
     }
     assert_eq!(network.replicas[1].durable.doubt, Some(NONCE));
 }
+
+/// All replicas return from these disks at once.
+fn restored(mut network: Network<Locking>, disks: [&Durable; 3]) -> Vec<Option<i64>> {
+    (0..).zip(disks).for_each(|(me, disk)| network.forget(me, disk, NONCE));
+    network.deliver();
+    at_rest(network, [0, 1, 2])
+}
+
+#[test]
+fn where_all_are_in_doubt_all_take_the_latest_disk_wherever_it_is() {
+    for latest in 0..3 {
+        let mut network = Network::start(Locking::wait_die(3));
+        network.ask(0, 1, 1, add(5));
+        network.deliver();
+        let (older, blank) =
+            (network.replicas[(latest + 1) % 3].durable.clone(), Durable::default());
+        network.ask(0, 1, 2, add(1));
+        network.deliver();
+        let newest = network.replicas[latest].durable.clone();
+        let mut disks = [&newest, &older, &blank];
+        disks.rotate_right(latest);
+        assert_eq!(restored(network, disks), [Some(6); 3]);
+    }
+}
+
+#[test]
+fn where_all_are_in_doubt_a_prepared_update_counts_if_one_has_applied_it_or_all_have_prepared_it() {
+    let blank = Durable::default();
+    let disk = |me: usize| committed(0).replicas[me].durable.clone();
+    let (applied, prepared) = (disk(1), disk(2));
+    assert_eq!(restored(committed(0), [&blank, &applied, &prepared]), [Some(5); 3]);
+    assert_eq!(restored(committed(0), [&prepared, &prepared, &prepared]), [Some(5); 3]);
+    assert_eq!(restored(committed(0), [&blank, &blank, &prepared]), [None; 3]);
+}
+
+#[test]
+fn a_disk_with_an_update_is_later_than_one_that_has_only_locked_its_key() {
+    let mut locked = Network::start(Locking::wait_die(3));
+    locked.replicas[2].receive(0, lock(transaction(1, 0)));
+    let (network, blank) = (committed(0), Durable::default());
+    let applied = network.replicas[1].durable.clone();
+    assert_eq!(restored(network, [&blank, &applied, &locked.replicas[2].durable]), [Some(5); 3]);
+}
+
+#[test]
+fn an_older_copy_does_not_abort_what_the_whole_replicas_have_prepared() {
+    let mut network = committed(0);
+    for forgetful in [0, 1] {
+        network.forget(forgetful, &Durable::default(), NONCE);
+    }
+    network.deliver();
+    assert_eq!(at_rest(network, [0, 1, 2]), [Some(5); 3]);
+}

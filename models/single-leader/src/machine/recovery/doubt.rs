@@ -5,8 +5,8 @@
 //! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
 //! that they helped has lost, or this replica holds its log.
 //!
-//! That fails if the candidate has forgotten its candidacy, too, and stands in the same epoch again: a vote does not say
-//! which candidacy it answers. So no vote may be under way for as long as two replicas take to return.
+//! A candidate may forget its candidacy, too, and stand in the same epoch again. A vote does not say which of the two it
+//! answers, so this relies on the contract: an answer reaches only the start that has asked.
 //!
 //! A disk that looks whole gives no reason for doubt. But the leader knows what each follower has acknowledged: one that
 //! claims less is reminded, and compares. Nothing reminds a replica once that leader has stopped leading.
@@ -109,11 +109,12 @@ impl Turn<'_> {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
     }
 
-    /// Ends the doubt once the entry that tells of this return is known to be committed.
+    /// Ends the doubt once the entry that tells of this return is known to be committed. With an entry of its epoch, the
+    /// replica refuses all candidates of that epoch: it may have voted there.
     ///
     /// # Rule 6.2: Answer in doubt
-    /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and that entry is
-    ///    committed: clear `doubt`, persist, and answer `Appended`.
+    /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the log is
+    ///    committed up to there and into `epoch`: clear `doubt`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt` with the nonce.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
@@ -121,6 +122,8 @@ impl Turn<'_> {
         let returned = self.replica.exposed.answered(ClientId::of(self.me));
         let is_told = returned
             .is_some_and(|last| last.request == RequestId(nonce) && last.token.0 <= committed);
+        let is_told = is_told
+            && self.replica.durable.log.epoch_at(committed) == Some(self.replica.durable.epoch);
         let is_any_enough = !self.policy.has(Safeguard::FreshEntryAwaited);
         if is_told || is_any_enough && committed > self.replica.durable.log.base().position {
             self.replica.doubt = None;

@@ -13,6 +13,8 @@ pub(in crate::proof) type Append = (Replica, Epoch, Entry, Entry);
 pub(in crate::proof) type Election = (Replica, Epoch, Quorum, Entry);
 /// A leader, its epoch, an entry, the replicas that acknowledged it, and the last entry of its log.
 pub(in crate::proof) type Commit = (Replica, Epoch, Entry, Quorum, Entry);
+/// A voter, a candidate, its epoch, and the last entries of the candidate and the voter.
+pub(in crate::proof) type Vote = (Replica, Replica, Epoch, Entry, Entry);
 /// A leader, its epoch, a read, and a round.
 pub(in crate::proof) type Arrival = (Replica, Epoch, Read, Round);
 
@@ -60,30 +62,10 @@ pub(in crate::proof) fn epochs(s: &Logs) -> Vec<Action> {
 
 /// An election, but for counting its votes.
 pub(in crate::proof) fn votes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
-    let is_behind = |own, last| {
-        if safeguards.has("epochs-compared-first") {
-            before(epoch(own), epoch(last)) | (epoch(own).is(epoch(last)) & no_longer(own, last))
-        } else {
-            no_longer(own, last)
-        }
-    };
     vec![
-        action("stand: {0} stands for election in {1}", |(n, t, last)| Step {
-            when: !s.spent(n, t) & s.ends(n, last) & before(epoch(last), t),
-            then: Logs {
-                asked: s.asked.with((n, t, last)),
-                stands: s.stepped_down(n).stands.with((n, t)),
-                ..s.having_voted(n, t, n)
-            },
-        }),
-        action("vote: {0} votes for {1} in {2}", |(n, c, t, last, own)| Step {
-            when: s.asked(c, t, last)
-                & !s.left(n, t)
-                & !n.is(c)
-                & safeguards.demand("one-vote-an-epoch", !s.spent(n, t))
-                & s.ends(n, own)
-                & safeguards.demand("behind-logs-refused", is_behind(own, last)),
-            then: s.having_voted(n, t, c),
+        action("stand: {0} stands for election in {1}", |candidacy| s.stand(candidacy)),
+        action("vote: {0} votes for {1} in {2}", |vote: Vote| {
+            s.vote(vote, !s.spent(vote.0, vote.2), safeguards)
         }),
         action("lead: {0} becomes the leader of {1}", |(n, t, last)| Step {
             when: s.stands(n, t) & s.won(n, t) & s.asked(n, t, last),
@@ -93,6 +75,41 @@ pub(in crate::proof) fn votes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> 
 }
 
 impl Logs {
+    pub(in crate::proof) fn stand(&self, (n, t, last): (Replica, Epoch, Entry)) -> Step<Self> {
+        Step {
+            when: !self.spent(n, t) & self.ends(n, last) & before(epoch(last), t),
+            then: Self {
+                asked: self.asked.with((n, t, last)),
+                stands: self.stepped_down(n).stands.with((n, t)),
+                ..self.having_voted(n, t, n)
+            },
+        }
+    }
+
+    /// `is_free`: the voter has given its vote to no other.
+    pub(in crate::proof) fn vote(
+        &self,
+        (n, c, t, last, own): Vote,
+        is_free: Formula,
+        safeguards: &Safeguards,
+    ) -> Step<Self> {
+        let is_free = safeguards.demand("one-vote-an-epoch", is_free);
+        let is_behind = if safeguards.has("epochs-compared-first") {
+            before(epoch(own), epoch(last)) | (epoch(own).is(epoch(last)) & no_longer(own, last))
+        } else {
+            no_longer(own, last)
+        };
+        Step {
+            when: self.asked(c, t, last)
+                & !self.left(n, t)
+                & !n.is(c)
+                & is_free
+                & self.ends(n, own)
+                & safeguards.demand("behind-logs-refused", is_behind),
+            then: self.having_voted(n, t, c),
+        }
+    }
+
     /// All of `q` voted for the candidate.
     pub(in crate::proof) fn is_voted_for(&self, (n, t, q, last): Election) -> Formula {
         self.stands(n, t) & self.asked(n, t, last) & all_of(q, |m| self.voted(m, t, n))

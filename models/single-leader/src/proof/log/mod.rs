@@ -14,7 +14,7 @@ use holdfast_prove::prelude::*;
 
 use super::vocabulary::*;
 
-/// No theorem covers these. A return from doubt is not safe with every delay of messages: `machine/recovery/doubt.rs`.
+/// What theorems leave out.
 pub(super) const FORGETTING: &str = "disks that are lost or put back";
 pub(super) const CLOCKS: &str = "leases and TTLs";
 
@@ -92,6 +92,18 @@ state! {
         /// the commit index was {entry} when {change} was appended
         backs(entry: Entry, change: Entry),
 
+        // Of `raft-recovery` alone. The first two are a replica's own.
+        /// {replica} doubts its disk, by {nonce}
+        doubts(replica: Replica, nonce: Nonce),
+        /// the vote of {replica} in its {epoch} is for {candidate}
+        chose(replica: Replica, epoch: Epoch, candidate: Replica),
+        /// {replica} voted in {epoch} for {candidate} with a log that ends with {last}
+        granted(replica: Replica, epoch: Epoch, candidate: Replica, last: Entry),
+        /// a log that ends with {last} lacks an entry that was committed before {epoch}
+        doomed(epoch: Epoch, last: Entry),
+        /// {replica} has elected the leader of an epoch after {epoch}
+        barred(replica: Replica, epoch: Epoch),
+
         // Of `joint-consensus` alone.
         /// {members} were in a log
         known(members: Members),
@@ -127,7 +139,8 @@ impl Logs {
     pub(super) fn joined(&self, replica: Replica, epoch: Epoch) -> Self {
         let is_left = |(other, old): (Replica, Epoch)| other.is(replica) & before(old, epoch);
         let (left, spent) = (self.left.or(is_left), self.spent.or(is_left));
-        Self { left, spent, ..self.stepped_down(replica) }
+        let chose = self.chose.and(|(other, old, _)| !is_left((other, old)));
+        Self { left, spent, chose, ..self.stepped_down(replica) }
     }
 
     /// `replica` is a follower.
@@ -150,7 +163,9 @@ impl Logs {
     pub(super) fn having_voted(&self, replica: Replica, epoch: Epoch, candidate: Replica) -> Self {
         let joined = self.joined(replica, epoch);
         let voted = self.voted.with((replica, epoch, candidate));
-        Self { voted, spent: joined.spent.with((replica, epoch)), ..joined }
+        let chose = joined.chose.and(|(other, _, _)| !other.is(replica));
+        let chose = chose.with((replica, epoch, candidate));
+        Self { voted, chose, spent: joined.spent.with((replica, epoch)), ..joined }
     }
 
     /// The log of `replica` ends with `entry`.

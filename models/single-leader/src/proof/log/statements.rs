@@ -7,7 +7,7 @@ use crate::proof::vocabulary::*;
 
 /// Why the promises hold, however leaders are chosen.
 pub(in crate::proof) fn about_replication(s: &Logs) -> Statements {
-    [about_epochs(s), about_logs(s), about_commits(s), about_losses(s)].concat()
+    [about_epochs(s), about_logs(s), about_commits(s), about_losses(s), about_disks(s)].concat()
 }
 
 /// Why they hold where replicas vote.
@@ -119,7 +119,7 @@ fn about_candidates(s: &Logs) -> Statements {
     ]
 }
 
-fn about_epochs(s: &Logs) -> Statements {
+pub(in crate::proof) fn about_epochs(s: &Logs) -> Statements {
     vec![
         (
             "a voter has left older epochs",
@@ -139,7 +139,7 @@ fn about_epochs(s: &Logs) -> Statements {
     ]
 }
 
-fn about_logs(s: &Logs) -> Statements {
+pub(in crate::proof) fn about_logs(s: &Logs) -> Statements {
     vec![
         ("every disk has the root", s.created(root()) & forall(|n| s.synced(n, root()))),
         (
@@ -189,7 +189,7 @@ fn about_logs(s: &Logs) -> Statements {
     ]
 }
 
-fn about_commits(s: &Logs) -> Statements {
+pub(in crate::proof) fn about_commits(s: &Logs) -> Statements {
     vec![
         (
             "a committed entry was appended, and is not dead",
@@ -217,7 +217,7 @@ fn about_commits(s: &Logs) -> Statements {
 }
 
 /// Why nothing is lost: each later leader has an entry, or it can never be committed.
-fn about_losses(s: &Logs) -> Statements {
+pub(in crate::proof) fn about_losses(s: &Logs) -> Statements {
     vec![
         (
             "a leader has older entries, or they are dead",
@@ -237,14 +237,18 @@ fn about_losses(s: &Logs) -> Statements {
                 implies(s.logged(t, f) & before(epoch(e), t), on_one_path(e, f) | s.dead(e))
             }),
         ),
-        (
-            "a replica has synced what it acknowledged in its epoch, or it is dead",
-            forall(|(n, e, t)| {
-                let joined = implies(before(t, epoch(e)), s.left(n, t));
-                implies(s.acked(n, e), s.created(e) & joined & (s.synced(n, e) | s.dead(e)))
-            }),
-        ),
     ]
+}
+
+/// What holds only while disks keep what they synced.
+fn about_disks(s: &Logs) -> Statements {
+    vec![(
+        "a replica has synced what it acknowledged in its epoch, or it is dead",
+        forall(|(n, e, t)| {
+            let joined = implies(before(t, epoch(e)), s.left(n, t));
+            implies(s.acked(n, e), s.created(e) & joined & (s.synced(n, e) | s.dead(e)))
+        }),
+    )]
 }
 
 /// What readers rely on.
@@ -260,6 +264,14 @@ pub(in crate::proof) fn about_results(s: &Logs) -> Statements {
 
 /// Why they may, but for the quorums.
 pub(in crate::proof) fn about_reads(s: &Logs) -> Statements {
+    let about_winners = vec![(
+        "a winner has asked nothing while it is a candidate",
+        forall(|(n, t, k)| implies(s.stands(n, t) & s.won(n, t), !s.asks(t, k))),
+    )];
+    [about_rounds(s), about_winners].concat()
+}
+
+pub(in crate::proof) fn about_rounds(s: &Logs) -> Statements {
     vec![
         (
             "a read that waits expects what is committed",
@@ -274,10 +286,6 @@ pub(in crate::proof) fn about_reads(s: &Logs) -> Statements {
                     & implies(s.asks(t, k), s.elected(t))
                     & implies(s.asks(t, k) & s.leads(n, t), s.begun(n, k))
             }),
-        ),
-        (
-            "a winner has asked nothing while it is a candidate",
-            forall(|(n, t, k)| implies(s.stands(n, t) & s.won(n, t), !s.asks(t, k))),
         ),
         (
             "rounds are asked in order",

@@ -1,8 +1,10 @@
 //! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
 //!
 //! `things` names entries and replicas, `shown` says what states and messages mean, and `registry` does both for in-sync sets.
+//! `doubt` has the steps in which a doubt begins and ends.
 
 mod change;
+mod doubt;
 mod registry;
 mod shown;
 mod things;
@@ -20,6 +22,7 @@ use super::in_sync::IN_SYNC_SET;
 use super::joint::JOINT_CONSENSUS;
 use super::log::OWN;
 use super::raft::RAFT;
+use super::recovery::{self, RAFT_RECOVERY};
 use super::replicated_log::REPLICATED_LOG;
 use crate::{
     AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered,
@@ -34,31 +37,41 @@ enum Theorem {
     ReplicatedLog,
     JointConsensus,
     InSyncSet,
+    RaftRecovery,
 }
 
 impl Theorem {
-    fn of(policy: &SingleLeader) -> Self {
+    /// The theorems that have to allow a step. A step does not tell whether members change or disks forget elsewhere in its run,
+    /// so one that does neither is a step of both.
+    fn of(step: &Handled<'_, SingleLeader>) -> &'static [Self] {
+        let policy = step.protocol;
         if policy.controller().is_some() {
-            Self::InSyncSet
+            &[Self::InSyncSet]
         } else if policy.changes_jointly() {
-            Self::JointConsensus
-        } else if policy.ack == AckRule::Majority {
-            // While members stay, its actions are those of `replicated-log` with majorities.
-            Self::Raft
+            &[Self::JointConsensus]
+        } else if policy.ack != AckRule::Majority {
+            &[Self::ReplicatedLog]
+        } else if doubt::is_involved(step) {
+            &[Self::RaftRecovery]
+        } else if doubt::may_follow(step) {
+            &[Self::Raft, Self::RaftRecovery]
         } else {
-            Self::ReplicatedLog
+            // While members stay, its actions are those of `replicated-log` with majorities.
+            &[Self::Raft]
         }
     }
 
     fn refinement(self) -> Result<&'static Refinement, String> {
-        static MADE: [OnceLock<Result<Refinement, String>>; 4] = [const { OnceLock::new() }; 4];
-        let theorem = [&RAFT, &REPLICATED_LOG, &JOINT_CONSENSUS, &IN_SYNC_SET][self as usize];
-        let made = MADE[self as usize].get_or_init(|| Refinement::of(theorem, OWN));
+        static MADE: [OnceLock<Result<Refinement, String>>; 5] = [const { OnceLock::new() }; 5];
+        let theorems = [&RAFT, &REPLICATED_LOG, &JOINT_CONSENSUS, &IN_SYNC_SET, &RAFT_RECOVERY];
+        let more = if self == Self::RaftRecovery { recovery::OWN } else { &[] };
+        let made = || Refinement::of(theorems[self as usize], &[OWN, more].concat());
+        let made = MADE[self as usize].get_or_init(made);
         made.as_ref().map_err(Clone::clone)
     }
 
     const fn has_reads(self) -> bool {
-        matches!(self, Self::Raft | Self::ReplicatedLog)
+        matches!(self, Self::Raft | Self::ReplicatedLog | Self::RaftRecovery)
     }
 }
 
@@ -69,12 +82,16 @@ impl SingleLeader {
         if step.after.is_gone {
             return Ok(());
         }
-        let account = Theorem::of(step.protocol).refinement()?.account(step.is_told);
+        Theorem::of(step).iter().try_for_each(|theorem| Self::theorem_allows(*theorem, step))
+    }
+
+    fn theorem_allows(theorem: Theorem, step: &Handled<'_, Self>) -> Result<(), String> {
+        let account = theorem.refinement()?.account(step.is_told);
         let message = match step.input {
             Some(Input::Message { from, message }) if *from != step.me => Some((*from, message)),
             Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => None,
         };
-        let mut things = Things::new(account, step.protocol, step.me);
+        let mut things = Things::new(account, (step.protocol, theorem), step.me);
         let machines = if step.protocol.controller() == Some(step.me) {
             registry::take(step, &mut things)?;
             None
@@ -85,11 +102,19 @@ impl SingleLeader {
                 return Err("it takes for acknowledged or committed what its log lacks".to_owned());
             }
             let heard = message.and_then(|(_, message)| Chain::in_message(message));
+            let forgets = is.nonce.filter(|_| was.is_some_and(|was| was.nonce != is.nonce));
+            let heard = if forgets.is_some() { Some(Chain::of(&is.durable.log)) } else { heard };
             things.name_logs(was, heard.as_ref(), is);
             was.into_iter().chain([is]).for_each(|machine| things.name(machine));
-            match was {
-                Some(was) => Step { step, was, is, message, heard, things: &mut things }.take(),
-                None => things.account.take("start", &[]),
+            match (was, forgets) {
+                (Some(_), Some(nonce)) => things.forget(is, nonce),
+                (Some(was), None) => {
+                    Step { step, was, is, message, heard, things: &mut things }.take()
+                }
+                (None, _) => things.account.take("start", &[]),
+            }
+            if theorem == Theorem::RaftRecovery {
+                things.show_votes(step, was);
             }
             Some((was, is))
         };
@@ -115,6 +140,8 @@ struct Machine<'a> {
     /// The state in memory, or else what is written.
     durable: &'a Durable,
     synced: &'a Durable,
+    /// The nonce of its doubt, by its disk.
+    nonce: Option<u64>,
 }
 
 impl<'a> Machine<'a> {
@@ -126,7 +153,8 @@ impl<'a> Machine<'a> {
         });
         let written = place.disk.written.as_deref().and_then(Remembered::durable)?;
         let synced = place.disk.synced.as_deref().and_then(Remembered::durable)?;
-        Some(Self { replica, durable: replica.map_or(written, |it| &it.durable), synced })
+        let nonce = place.disk.synced.as_deref().and_then(Remembered::doubt);
+        Some(Self { replica, durable: replica.map_or(written, |it| &it.durable), synced, nonce })
     }
 
     fn leader(self) -> Option<&'a Leader> {
@@ -212,8 +240,12 @@ impl Step<'_, '_> {
         if things.theorem == Theorem::Raft {
             things.take("count", &[epoch, quorum, last]);
         }
-        things.take("win", &[epoch, quorum, last]);
-        things.take("lead", &[epoch, last]);
+        if things.theorem == Theorem::RaftRecovery {
+            things.take("lead", &[epoch, quorum, last]);
+        } else {
+            things.take("win", &[epoch, quorum, last]);
+            things.take("lead", &[epoch, last]);
+        }
         true
     }
 
@@ -244,6 +276,7 @@ impl Step<'_, '_> {
             (None, _) if joins => things.take("join", &[epoch]),
             (None, _) => {}
         }
+        self.vote_again();
         votes
     }
 
@@ -308,6 +341,9 @@ impl Step<'_, '_> {
         let (epoch, synced) =
             (things.epoch(is.epoch), things.entry(self.is.synced.log.last_mark()));
         things.take("sync", &[synced]);
+        if let (Some(nonce), None) = (self.was.nonce, self.is.nonce) {
+            things.rejoin(self.is, nonce);
+        }
         let counted = self.is.leader().map_or(LogPosition::ZERO, |it| it.synced);
         let own = things::mark_at(is, counted.max(self.is.synced.log.last_position()));
         let has_led = self.was.leader().or(self.is.leader()).is_some();

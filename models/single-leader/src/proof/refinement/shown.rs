@@ -50,6 +50,9 @@ impl Things<'_> {
                 self.account.show(side, "voted", &[voter, epoch, me]);
             }
         }
+        if self.theorem == Theorem::RaftRecovery {
+            self.show_doubt(side, machine);
+        }
         if let Some(leader) = machine.leader() {
             self.show_leader(side, leader, durable, committed);
         }
@@ -72,7 +75,9 @@ impl Things<'_> {
             self.show_confirmed(side, *id, durable.epoch, progress.round);
         }
         match self.theorem {
-            Theorem::Raft | Theorem::ReplicatedLog => self.show_reads(side, leader, epoch),
+            Theorem::Raft | Theorem::ReplicatedLog | Theorem::RaftRecovery => {
+                self.show_reads(side, leader, epoch)
+            }
             Theorem::InSyncSet => self.show_view(side, leader, durable.epoch),
             Theorem::JointConsensus => {}
         }
@@ -101,9 +106,13 @@ impl Things<'_> {
         match *message {
             Message::Append { epoch, commit, .. } | Message::Snapshot { epoch, commit, .. } => {
                 let Some(Chain(marks)) = Chain::in_message(message) else { return };
-                let (epoch, last) = (self.epoch(epoch), marks[marks.len() - 1]);
-                let is_snapshot = matches!(message, Message::Snapshot { .. });
+                let (is_snapshot, last) =
+                    (matches!(message, Message::Snapshot { .. }), marks[marks.len() - 1]);
                 let commit = if is_snapshot { commit.max(marks[0].position) } else { commit };
+                if self.theorem == Theorem::RaftRecovery {
+                    self.show_committed(side, epoch, commit.min(last.position));
+                }
+                let epoch = self.epoch(epoch);
                 self.account.show(side, "won", &[sender, epoch]);
                 self.show_up_to(side, "logged", &[epoch], last);
                 let is_decided =
@@ -160,7 +169,13 @@ impl Things<'_> {
     }
 
     /// `relation` holds for `first` with `last`, and with each entry that precedes it.
-    fn show_up_to(&mut self, side: Side, relation: &str, first: &[Thing], last: LogMark) {
+    pub(super) fn show_up_to(
+        &mut self,
+        side: Side,
+        relation: &str,
+        first: &[Thing],
+        last: LogMark,
+    ) {
         self.entry(last);
         for thing in self.those(|mark| self.precedes(mark, last)) {
             self.account.show(side, relation, &[first, &[thing]].concat());
@@ -181,7 +196,7 @@ impl Things<'_> {
         }
     }
 
-    fn those(&self, is_meant: impl Fn(LogMark) -> bool) -> Vec<Thing> {
+    pub(super) fn those(&self, is_meant: impl Fn(LogMark) -> bool) -> Vec<Thing> {
         self.entries.iter().filter(|(mark, _)| is_meant(*mark)).map(|(_, thing)| *thing).collect()
     }
 }

@@ -112,10 +112,14 @@ pub(super) struct Things<'a> {
 
 impl<'a> Things<'a> {
     /// The things of every step of the participant `id`.
-    pub(super) fn new(mut account: Account<'a>, policy: &'a SingleLeader, id: ReplicaId) -> Self {
+    pub(super) fn new(
+        mut account: Account<'a>,
+        (policy, theorem): (&'a SingleLeader, Theorem),
+        id: ReplicaId,
+    ) -> Self {
         let mut things = Self {
             me: account.thing::<sort::Replica>(id),
-            theorem: Theorem::of(policy),
+            theorem,
             account,
             policy,
             id,
@@ -369,6 +373,9 @@ impl<'a> Things<'a> {
                         Some(self.members(by)),
                     ));
                 }
+            }
+            Theorem::RaftRecovery => {
+                kinds.push((is_majority(counted, members), "is_majority", None))
             }
             Theorem::InSyncSet => {}
         }

@@ -1,0 +1,196 @@
+//! Recovery by merging: a replica in doubt merges the states of all others, and shares the result. Home regions recover in the
+//! same way. An update is known by its name: a dot, or the number of an entry.
+//!
+//! One replica is in doubt at a time. Otherwise an update can move from a replica that has not answered to one that has,
+//! before the first forgets it (Michael and others, *Recovering Shared Objects Without Stable Storage*, 2017).
+
+use holdfast_prove::prelude::*;
+
+sorts! {
+    /// A replica.
+    Replica,
+    /// The name of an update.
+    Update,
+}
+
+fn maker(update: Update) -> Replica {
+    update.map("maker")
+}
+
+state! {
+    /// Updates, and the last recovery. Answers with an earlier nonce are ignored, so a new doubt clears them.
+    pub struct Merging {
+        /// {replica} has {update}
+        has(replica: Replica, update: Update),
+        /// {update} is on its way from {sender} to {receiver}
+        sent(sender: Replica, receiver: Replica, update: Update),
+        /// {replica} is in doubt
+        doubts(replica: Replica),
+        /// {replica} has answered the one in doubt
+        answered(replica: Replica),
+        /// the answer of {replica} has {update}
+        told(replica: Replica, update: Update),
+        /// the answer of {replica} is merged
+        merged(replica: Replica),
+        /// {replica} has taken the shared state
+        took(replica: Replica),
+        /// another replica had {update} when the last disk forgot
+        survived(update: Update),
+        /// the name {update} was given while a replica had another update of that name
+        reused(update: Update),
+    }
+}
+
+/// The theorem.
+pub(crate) const MERGING_RECOVERY: Theorem = Theorem {
+    name: "merging-recovery",
+    sentence: "When a doubt ends, all replicas have every update that another one had kept, and no name of a kept update is given again.",
+    system: |safeguards| {
+        let s = &Merging::before();
+        let actions = [replication(s, safeguards), recovery(s, safeguards)].concat();
+        System::from(Protocol { axioms: vec![], actions, statements }).leaving_out(&[
+            "two replicas in doubt at a time",
+            "a disk that forgets and is not doubted",
+        ])
+    },
+};
+
+type Action = holdfast_prove::protocol::Action<Merging>;
+
+fn replication(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
+    vec![
+        action("start: there is no update", |()| Step { when: TRUE, then: Merging::empty() }),
+        action("update: {0} makes {1}", |(n, u)| Step {
+            when: maker(u).is(n)
+                & !s.has(n, u)
+                & safeguards.demand("lost-updates-recovered", !s.doubts(n)),
+            then: Merging {
+                has: s.has.with((n, u)),
+                reused: s.reused.or(|v| v.is(u) & exists(|m| s.has(m, u))),
+                ..s.clone()
+            },
+        }),
+        action("send: {0} sends {2} to {1}", |(n, m, u)| Step {
+            when: s.has(n, u) & !n.is(m),
+            then: Merging { sent: s.sent.with((n, m, u)), ..s.clone() },
+        }),
+        action("receive: {0} applies {2} from {1}", |(n, m, u)| Step {
+            when: s.sent(m, n, u),
+            then: Merging { has: s.has.with((n, u)), ..s.clone() },
+        }),
+    ]
+}
+
+fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
+    let none = Merging::empty();
+    let all_others =
+        |n, holds: &dyn Fn(Replica) -> Formula| forall(|m: Replica| m.is(n) | holds(m));
+    vec![
+        // An older copy is a blank disk that receives again what it had.
+        action("forget: {0} loses its disk, and doubts", |n| Step {
+            when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.doubts(m))),
+            then: Merging {
+                has: s.has.and(|(m, _)| !m.is(n)),
+                sent: s.sent.clone(),
+                reused: s.reused.clone(),
+                doubts: s.doubts.with(n),
+                survived: none.survived.or(|u| exists(|m: Replica| !m.is(n) & s.has(m, u))),
+                ..none.clone()
+            },
+        }),
+        action("recall: the disk of {0} still has {1}", |(n, u)| Step {
+            when: s.doubts(n) & (maker(u).is(n) | s.has(maker(u), u)),
+            then: Merging { has: s.has.with((n, u)), ..s.clone() },
+        }),
+        // From then on it drops what the earlier start has sent.
+        action("answer: {0} answers {1} with its state", |(n, r)| Step {
+            when: s.doubts(r) & !r.is(n) & !s.answered(n),
+            then: Merging {
+                sent: s.sent.and(|(from, to, _)| !from.is(r) | !to.is(n)),
+                answered: s.answered.with(n),
+                told: s.told.or(|(m, u)| m.is(n) & s.has(n, u)),
+                ..s.clone()
+            },
+        }),
+        action("merge: {0} merges the answer of {1}", |(n, m)| Step {
+            when: s.doubts(n) & s.answered(m),
+            then: Merging {
+                has: s.has.or(|(other, u)| other.is(n) & s.told(m, u)),
+                merged: s.merged.with(m),
+                ..s.clone()
+            },
+        }),
+        // The shared state may have more, as other messages may.
+        action("take: {0} merges the state that {1} shares", |(n, r)| Step {
+            when: s.doubts(r) & all_others(r, &|m| s.merged(m)),
+            then: Merging {
+                has: s.has.or(|(other, u)| other.is(n) & exists(|m| s.told(m, u))),
+                took: s.took.with(n),
+                ..s.clone()
+            },
+        }),
+        action("rejoin: {0} ends its doubt", |n| Step {
+            when: s.doubts(n) & all_others(n, &|m| s.merged(m) & s.took(m)),
+            then: Merging { doubts: s.doubts.and(|m| !m.is(n)), ..s.clone() },
+        }),
+    ]
+}
+
+fn statements(s: &Merging) -> Statements {
+    // Its own state or an answer will bring the update to the replica in doubt.
+    let is_due =
+        |r, u| exists(|m: Replica| !m.is(r) & (s.told(m, u) | s.has(m, u) & !s.answered(m)));
+    vec![
+        (
+            "once no replica is in doubt, each has every update that survived the last loss",
+            forall(|(n, u)| implies(s.survived(u), s.has(n, u) | exists(|r| s.doubts(r)))),
+        ),
+        ("no name of a kept update is given again", forall(|u| !s.reused(u))),
+        (
+            "a replica without doubt has each of its updates that exists anywhere",
+            forall(|(n, m, u)| {
+                let is_there = s.has(n, u) | s.sent(n, m, u) | s.told(n, u);
+                implies(is_there, s.has(maker(u), u) | s.doubts(maker(u)))
+            }),
+        ),
+        ("one replica is in doubt", forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m)))),
+        (
+            "what survived will be in an answer",
+            forall(|(r, u)| implies(s.doubts(r) & s.survived(u), is_due(r, u))),
+        ),
+        (
+            "so will the updates of the replica in doubt that others have",
+            forall(|u| {
+                let (r, is_held) = (maker(u), exists(|n| s.has(n, u)));
+                implies(s.doubts(r) & is_held, s.has(r, u) | is_due(r, u))
+            }),
+        ),
+        (
+            "a sender has what it sent, unless the receiver has not heard of its doubt",
+            forall(|(n, m, u)| {
+                implies(s.sent(n, m, u), !n.is(m) & (s.has(n, u) | s.doubts(n) & !s.answered(m)))
+            }),
+        ),
+        (
+            "answers are true, merged and shared",
+            forall(|(r, n, m, u)| {
+                let is_merged = implies(s.merged(m), s.has(r, u));
+                let is_shared = implies(s.took(n), s.has(n, u));
+                implies(
+                    s.doubts(r) & s.told(m, u),
+                    s.answered(m) & s.has(m, u) & is_merged & is_shared,
+                )
+            }),
+        ),
+        (
+            "the state is shared after all answers",
+            forall(|(r, n, m)| {
+                implies(s.merged(m), s.answered(m))
+                    & implies(
+                        s.doubts(r),
+                        !s.answered(r) & implies(s.took(n), m.is(r) | s.merged(m)),
+                    )
+            }),
+        ),
+    ]
+}

@@ -1,0 +1,179 @@
+//! The refinement mapping: which actions a step of the machine takes, for each key. The theorem says whether they are allowed.
+//!
+//! It is trusted for the order of stamps and epochs. Values and replies are not judged.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
+
+use holdfast_cluster::{Handled, Place};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
+use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
+
+use super::theorem::{self as sort, ONE_HOME, OWN};
+use crate::{Change, Durable, Entry, HomeRegion, Message, Record, Stamp};
+
+/// What an entry or a state says of a key: the home of an epoch, and a version with which it may begin.
+#[derive(Clone, Copy)]
+struct Claim {
+    epoch: Epoch,
+    home: ReplicaId,
+    version: Option<Stamp>,
+}
+
+impl Claim {
+    fn of_record(record: &Record) -> Self {
+        Self {
+            epoch: record.epoch,
+            home: record.home,
+            version: record.latest().map(|(stamp, _)| *stamp),
+        }
+    }
+
+    fn of_entry(maker: ReplicaId, entry: &Entry) -> Option<Self> {
+        let Entry { time, epoch, .. } = *entry;
+        let (home, version) = match &entry.change {
+            Change::Put { .. } => (maker, Some(Stamp { epoch, time, home: maker })),
+            Change::Move { to, latest, .. } => (*to, latest.as_ref().map(|(stamp, _)| *stamp)),
+            Change::Keep(_) => return None,
+        };
+        Some(Self { epoch, home, version })
+    }
+}
+
+impl HomeRegion {
+    /// Whether the theorem allows `step`.
+    pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
+        static MADE: OnceLock<Result<Refinement, String>> = OnceLock::new();
+        let refinement = MADE.get_or_init(|| Refinement::of(&ONE_HOME, OWN)).as_ref()?;
+        // A region that is lost for good takes no more steps, and one that starts knows of no key.
+        let Some(was) = durable(step.before).filter(|_| !step.after.is_gone) else { return Ok(()) };
+        let is = durable(step.after).ok_or("its disk has lost what was synced")?;
+        let records = was.records.iter().chain(is.records.iter());
+        let keys: BTreeSet<_> = records.map(|(key, _)| key).collect();
+        keys.into_iter().try_for_each(|key| {
+            let account = refinement.account(step.is_told);
+            judge(step, key, (was, is), account).map_err(|reason| format!("at {key}, {reason}"))
+        })
+    }
+}
+
+fn durable(place: &Place<HomeRegion>) -> Option<&Durable> {
+    let running = place.process.as_ref().map(|process| &process.replica.durable);
+    running.or(place.disk.written.as_deref())
+}
+
+fn judge(
+    step: &Handled<'_, HomeRegion>,
+    key: &Key,
+    (was, is): (&Durable, &Durable),
+    account: Account<'_>,
+) -> Result<(), String> {
+    let (me, policy) = (step.me, step.protocol);
+    let (before, after) =
+        (Claim::of_record(&was.record(policy, key)), Claim::of_record(&is.record(policy, key)));
+    let heard = heard(step, key, (was, is));
+    let made = is.entries.after(Some(&was.applied(me))).map(|(_, entry)| entry);
+    let made: Vec<_> =
+        made.filter(|it| it.key == *key).filter_map(|it| Claim::of_entry(me, it)).collect();
+    let mut things = Things::of(account, [&[before, after], &heard[..], &made].concat());
+    let region = things.region(me);
+    things.show_region(Side::Before, me, before);
+    for claim in heard {
+        let [epoch, home, version] = things.show_claim(Side::Before, claim);
+        things.account.take("learn", &[region, epoch, home, version]);
+    }
+    for claim in made {
+        let ([epoch, home, version], [own, ..]) =
+            (things.show_claim(Side::After, claim), things.named(before));
+        if claim.home == me {
+            things.account.take("write", &[region, epoch, version]);
+        } else {
+            things.account.take("hand over", &[region, own, epoch, home, version]);
+        }
+    }
+    things.show_region(Side::After, me, after);
+    things.account.judge(region)
+}
+
+/// The claims about `key` in the entries or the state that the step applies.
+fn heard(step: &Handled<'_, HomeRegion>, key: &Key, (was, is): (&Durable, &Durable)) -> Vec<Claim> {
+    let Some(Input::Message { from, message }) = step.input else { return Vec::new() };
+    match message {
+        Message::Entries(entries) => {
+            let applied = was.applied(*from) + 1..=is.applied(*from);
+            let entries =
+                entries.iter().filter(|it| it.key == *key && applied.contains(&it.number));
+            entries.filter_map(|entry| Claim::of_entry(*from, entry)).collect()
+        }
+        Message::Recover { told, .. } => Vec::from_iter(
+            told.as_ref().and_then(|told| told.records.get(key)).map(Claim::of_record),
+        ),
+        Message::Have { .. }
+        | Message::Forward { .. }
+        | Message::Answer { .. }
+        | Message::Recovered { .. } => Vec::new(),
+    }
+}
+
+/// The account of a step, with the epochs and versions in it.
+struct Things<'a> {
+    account: Account<'a>,
+    epochs: BTreeMap<Epoch, Thing>,
+    versions: BTreeMap<Option<Stamp>, Thing>,
+}
+
+impl<'a> Things<'a> {
+    fn of(mut account: Account<'a>, claims: Vec<Claim>) -> Self {
+        let (mut epochs, mut versions) = (BTreeMap::new(), BTreeMap::new());
+        for Claim { epoch, version, .. } in claims {
+            let name = version
+                .map_or("no version".to_owned(), |it| format!("version {it} in {}", it.epoch));
+            epochs.insert(epoch, account.thing::<sort::Epoch>(epoch));
+            versions.insert(version, account.thing::<sort::Version>(name));
+        }
+        let orders = [
+            ("until", Vec::from_iter(epochs.values())),
+            ("no_newer", Vec::from_iter(versions.values())),
+        ];
+        for (order, things) in orders {
+            for (at, one) in things.iter().enumerate() {
+                things[at..]
+                    .iter()
+                    .for_each(|other| account.show(Side::Before, order, &[**one, **other]));
+            }
+        }
+        Self { account, epochs, versions }
+    }
+
+    fn region(&mut self, id: ReplicaId) -> Thing {
+        self.account.thing::<sort::Region>(id)
+    }
+
+    fn named(&mut self, claim: Claim) -> [Thing; 3] {
+        [self.epochs[&claim.epoch], self.region(claim.home), self.versions[&claim.version]]
+    }
+
+    fn show_claim(&mut self, side: Side, claim: Claim) -> [Thing; 3] {
+        let [epoch, home, version] = self.named(claim);
+        self.account.show(side, "written", &[version]);
+        for (_, newer) in self.versions.range(claim.version..) {
+            self.account.show(side, "moved", &[epoch, home, *newer]);
+        }
+        [epoch, home, version]
+    }
+
+    /// A region with the record that makes `claim`.
+    fn show_region(&mut self, side: Side, id: ReplicaId, claim: Claim) {
+        let (me, [epoch, home, _]) = (self.region(id), self.show_claim(side, claim));
+        if home == me {
+            self.account.show(side, "is_home", &[me, epoch]);
+        }
+        self.epochs
+            .range(..=claim.epoch)
+            .for_each(|(_, it)| self.account.show(side, "knows", &[me, *it]));
+        self.versions
+            .range(..=claim.version)
+            .for_each(|(_, it)| self.account.show(side, "holds", &[me, *it]));
+    }
+}

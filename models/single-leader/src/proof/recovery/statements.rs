@@ -1,0 +1,189 @@
+//! The statements of `raft-recovery`. Where `raft` says that a replica remembers, these add: or it is in doubt, or it no
+//! longer matters.
+
+use holdfast_prove::prelude::*;
+
+use super::{contested, examined, is_majority, records};
+use crate::proof::log::Logs;
+use crate::proof::log::statements::{
+    about_commits, about_epochs, about_logs, about_losses, about_results, about_rounds, promises,
+};
+use crate::proof::vocabulary::*;
+
+pub(super) fn all(s: &Logs) -> Statements {
+    let shared = [
+        promises,
+        about_results,
+        about_epochs,
+        about_logs,
+        about_commits,
+        about_losses,
+        about_rounds,
+    ];
+    let own = [about_doubt, about_candidates, about_majorities];
+    shared.into_iter().chain(own).flat_map(|part| part(s)).collect()
+}
+
+/// A candidacy in `t` whose log ends with `last` lacks the earlier entry `e`.
+fn lacks(t: Epoch, last: Entry, e: Entry) -> Formula {
+    before(epoch(e), t) & !precedes(e, last)
+}
+
+fn about_doubt(s: &Logs) -> Statements {
+    vec![
+        (
+            "a replica has synced what it acknowledged, or is in doubt, or that is dead",
+            forall(|(n, e)| implies(s.acked(n, e), s.synced(n, e) | s.is_in_doubt(n) | s.dead(e))),
+        ),
+        (
+            "a voter remembers, or is in doubt, or has an entry of that epoch, or the candidacy is doomed",
+            forall(|(n, t)| {
+                let remembers = forall(|(c, last, d)| {
+                    let only = implies(s.chose(n, t, d), d.is(c) | s.won(d, t));
+                    implies(s.granted(n, t, c, last), s.spent(n, t) & only | s.doomed(t, last))
+                });
+                let is_ahead = exists(|e| s.synced(n, e) & epoch(e).is(t));
+                remembers & implies(s.won(n, t), s.spent(n, t))
+                    | s.left(n, t)
+                    | s.is_in_doubt(n)
+                    | is_ahead
+            }),
+        ),
+        (
+            "a replica that acknowledged or elected has left older epochs, or is in doubt",
+            forall(|(n, t, e)| {
+                let has_acked = s.acked(n, e) & !s.dead(e) & before(t, epoch(e));
+                implies(has_acked | s.barred(n, t), s.left(n, t) | s.is_in_doubt(n))
+            }),
+        ),
+        (
+            "what a replica in doubt has promised is older than its return",
+            forall(|(n, k, e, t, c)| {
+                let has_promised = s.acked(n, e) | s.granted(n, t, c, e);
+                implies(s.doubts(n, k) & has_promised, !records(e, k))
+            }),
+        ),
+        (
+            "no leader that a replica has helped to depose ends its doubt",
+            forall(|(n, t, e, k)| {
+                let is_later = !s.created(e) | s.doubts(n, k) & records(e, k);
+                implies(s.barred(n, t) & until(epoch(e), t) & is_later, s.dead(e))
+            }),
+        ),
+        (
+            "a replica in doubt neither stands nor leads",
+            forall(|(n, t, k)| implies(s.doubts(n, k), !s.stands(n, t) & !s.leads(n, t))),
+        ),
+        (
+            "a replica acknowledges what was appended, with its prefix in that epoch",
+            forall(|(n, e, f)| {
+                let is_prefix = precedes(f, e) & epoch(f).is(epoch(e));
+                implies(s.acked(n, e), s.created(e) & implies(is_prefix, s.acked(n, f)))
+            }),
+        ),
+    ]
+}
+
+fn about_candidates(s: &Logs) -> Statements {
+    vec![
+        (
+            "a log that lacks a committed entry is doomed",
+            forall(|(t, last, e)| implies(s.committed(e) & lacks(t, last, e), s.doomed(t, last))),
+        ),
+        (
+            "of two votes in an epoch, one is for a doomed candidacy or the winner",
+            forall(|(n, t, c, d, e, f)| {
+                let both = s.granted(n, t, c, e) & s.granted(n, t, d, f);
+                let is_harmless = s.doomed(t, e) | s.doomed(t, f) | s.won(c, t) | s.won(d, t);
+                implies(both, c.is(d) | is_harmless)
+            }),
+        ),
+        (
+            "a candidate has what its voters acknowledged, or that is dead, or it is doomed",
+            forall(|(n, t, c, last, e)| {
+                let misses = s.granted(n, t, c, last) & s.acked(n, e) & lacks(t, last, e);
+                implies(misses, s.dead(e) | s.doomed(t, last))
+            }),
+        ),
+        (
+            "votes are for logs that were appended before their epoch",
+            forall(|(n, t, c, last)| {
+                let is_earlier = before(epoch(last), t) | last.is(root()) & s.won(c, t);
+                implies(
+                    s.granted(n, t, c, last) | s.asked(c, t, last),
+                    s.created(last) & is_earlier,
+                )
+            }),
+        ),
+        (
+            "a candidate is in its epoch, has no entry of it, and has not won",
+            forall(|(n, t, u, e)| {
+                let is_earlier = implies(s.has(n, e), before(epoch(e), t));
+                let is_in = s.spent(n, t) & !s.left(n, t) & !s.leads(n, u);
+                implies(s.stands(n, t), is_in & is_earlier & !s.won(n, t))
+            }),
+        ),
+        (
+            "a winner had older entries, or they are dead, and is not doomed",
+            forall(|(t, last, e)| {
+                implies(
+                    s.began(t, last),
+                    !s.doomed(t, last) & implies(lacks(t, last, e), s.dead(e)),
+                )
+            }),
+        ),
+        (
+            "a winner has deposed all earlier leaders",
+            forall(|(n, t, u)| implies(s.won(n, t) & before(u, t), s.barred(n, u))),
+        ),
+        ("only winners begin", forall(|(t, last)| implies(s.began(t, last), s.elected(t)))),
+    ]
+}
+
+fn about_majorities(s: &Logs) -> Statements {
+    let majority =
+        |holds: &dyn Fn(Replica) -> Formula| exists(|q| is_majority(q) & all_of(q, holds));
+    vec![
+        (
+            "a majority voted for the winner, and otherwise for doomed candidacies",
+            forall(|t| {
+                let elects = exists(|(c, last)| {
+                    let only = |n| {
+                        forall(move |(d, e)| {
+                            implies(s.granted(n, t, d, e), s.won(d, t) | s.doomed(t, e))
+                        })
+                    };
+                    s.won(c, t)
+                        & s.began(t, last)
+                        & majority(&|n| s.granted(n, t, c, last) & only(n))
+                });
+                implies(contested(t) & s.elected(t), elects)
+            }),
+        ),
+        (
+            "a majority has an entry that a doomed candidacy lacks, and never votes for it",
+            forall(|(t, last)| {
+                let refuses = |n, e| s.acked(n, e) & forall(|c| !s.granted(n, t, c, last));
+                let is_refused =
+                    exists(|e| s.committed(e) & lacks(t, last, e) & majority(&|n| refuses(n, e)));
+                implies(contested(t) & examined(last) & s.doomed(t, last), is_refused)
+            }),
+        ),
+        (
+            "a majority elected a later leader without acknowledging a dead entry",
+            forall(|e| implies(s.dead(e), majority(&|n| s.barred(n, epoch(e)) & !s.acked(n, e)))),
+        ),
+        (
+            "a majority acknowledged a committed entry",
+            forall(|e| implies(s.committed(e), majority(&|n| s.acked(n, e)))),
+        ),
+        (
+            "no majority confirms a leader after a later one has committed",
+            forall(|(n, t, r, k, e)| {
+                let waits = s.leads(n, t) & s.waits(n, r, k) & s.expects(n, r, e);
+                let refuses = majority(&|m| s.acked(m, e) & !s.confirmed(m, t, k));
+                implies(waits & before(t, epoch(e)), refuses)
+            }),
+        ),
+    ]
+}
