@@ -1,12 +1,14 @@
-//! Tests that the promises of the protocols that nodes run are complete, and agree with the table.
+//! Tests that the promises of the protocols that nodes run are complete, and agree with the table and with their warnings.
 
-use holdfast_cluster::{Conditions, Verdict};
+use holdfast_cluster::script::{client, delete, read, write};
+use holdfast_cluster::{Client, Conditions, Environment, Verdict};
 use holdfast_family::family::Protocols;
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::SingleLeader;
 
 macro_rules! of_all {
@@ -52,4 +54,92 @@ fn no_scenario_violates_what_its_settings_promise() {
         broken
     }
     assert_eq!(of_all!(broken), Vec::<String>::new());
+}
+
+/// What operators expect a cluster to survive, one at a time.
+fn troubles() -> [Conditions; 3] {
+    const CLIENTS: &[Client] = &[client(&[write("x", "1", 0), delete("x", 0), read("x", 0)])];
+    let failover = Environment::CALM.in_order().with_suspicions(1);
+    [
+        failover.with_unclean_crashes(1),
+        failover.with_permanent_crashes(1),
+        failover.with_older_copies(1),
+    ]
+    .map(|environment| Conditions::of(environment, CLIENTS))
+}
+
+/// The configurations of so many nodes with up to two chosen settings, each with these in words.
+fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
+    let (deployment, repertoire) = (Deployment::<P>::of(), P::repertoire().expect("nodes run it"));
+    let mut choices = Vec::new();
+    for setting in deployment.settings() {
+        let listed = repertoire.values.iter().filter(|(name, _)| *name == setting.name);
+        let values =
+            listed.flat_map(|(_, values)| *values).chain(&setting.names).chain(&["1", "2", "3"]);
+        choices.extend(values.map(|value| (setting.name, *value)));
+    }
+    let pairs = choices.iter().flat_map(|one| choices.iter().map(move |other| [*one, *other]));
+    let pairs = pairs.filter(|[one, other]| one == other || one.0 < other.0);
+    let read = |pair: [_; 2]| {
+        Some((format!("{nodes} nodes, {pair:?}"), deployment.read(nodes, &pair).ok()?))
+    };
+    pairs.filter_map(read).collect()
+}
+
+#[test]
+fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
+    const TO_CLIENTS: &[&str] = &[
+        "no-acknowledged-update-is-lost",
+        "no-read-is-undone",
+        "acknowledged-transactions-are-remembered",
+        "homes-count-what-was-acknowledged",
+        "equal-updates-mean-equal-stores",
+        "no-write-gives-way-unseen",
+        "replicas-recover",
+        "linearizable",
+    ];
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let promises = |policy: &P, property: &str, under: &Conditions| {
+            let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
+            made.flat_map(|promise| promise.properties).any(|it| it.name == property)
+        };
+        let (troubles, mut wrong) = (troubles(), Vec::new());
+        for nodes in [3, 5] {
+            let usual = Deployment::<P>::of().read(nodes, &[]).expect("defaults fit");
+            for (chosen, policy) in pairs::<P>(nodes) {
+                let is_given_up = |property: &&str| {
+                    troubles.iter().any(|it| {
+                        promises(&usual, property, it) && !promises(&policy, property, it)
+                    })
+                };
+                let warned: Vec<_> = policy.gives_up().iter().map(|it| it.property).collect();
+                let unsaid =
+                    TO_CLIENTS.iter().copied().find(is_given_up).filter(|_| warned.is_empty());
+                wrong.extend(unsaid.map(|property| format!("{chosen} gives up {property}")));
+                let untrue = warned.into_iter().filter(|property| !is_given_up(property));
+                wrong.extend(untrue.map(|property| format!("{chosen} keeps {property}")));
+            }
+        }
+        wrong
+    }
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
+}
+
+#[test]
+fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_none() {
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
+        let defaults = (1..=7).filter_map(|nodes| deployment.read(nodes, &[]).ok());
+        let mut wrong: Vec<_> = defaults.flat_map(|usual| usual.gives_up()).collect();
+        let is_violated = |(_, verdict): &(_, Verdict)| matches!(verdict, Verdict::Violated { .. });
+        for warning in pairs::<P>(3).iter().flat_map(|(_, policy)| policy.gives_up()) {
+            let entry = holdfast_check::catalog::find(&families, warning.scenario);
+            let is_known = deployment.settings().iter().any(|it| it.name == warning.setting);
+            if !is_known || !entry.is_ok_and(|entry| entry.claims.iter().any(is_violated)) {
+                wrong.push(warning);
+            }
+        }
+        wrong.iter().map(|warning| format!("{}: {warning:?}", P::NAME)).collect()
+    }
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
 }

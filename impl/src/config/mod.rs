@@ -32,6 +32,7 @@ pub(crate) use keys::read_secret;
 pub use keys::{Keys, Secret};
 use members::{HostNames, Resolver};
 pub use members::{Named, Port};
+pub(crate) use policies::warnings;
 pub use reference::reference;
 pub use timers::{Patience, Timers};
 pub use users::{Rights, Users};

@@ -2,7 +2,7 @@
 //! always has all of them.
 
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
-use holdfast_models::settings::{Deployed, Deployment};
+use holdfast_models::settings::{Deployed, Deployment, GivenUp};
 
 use super::members::HostNames;
 use super::{Chosen, Cluster, Family, file, with_protocol};
@@ -64,6 +64,24 @@ pub(super) fn written(family: &Family) -> String {
     let (own, log) = with_protocol!(family, policy => (lines(policy, false), lines(policy, true)));
     let log = if log.is_empty() { log } else { format!("\n[policies.log]\n{log}") };
     format!("[policies]\n{own}{log}")
+}
+
+/// A sentence for each promise of the defaults that the policies give up.
+pub(crate) fn warnings(family: &Family) -> Vec<String> {
+    with_protocol!(family, policy => warnings_of(policy))
+}
+
+fn warnings_of<P: Deployed>(policy: &P) -> Vec<String> {
+    let deployment = Deployment::<P>::of();
+    let told = |GivenUp { property, setting, scenario, .. }| {
+        let mut settings = deployment.settings().iter();
+        let chosen = settings.find(|it| it.name == setting).map(|it| value(&it.text(policy)));
+        let chosen = chosen.unwrap_or_default();
+        format!(
+            "{setting} = {chosen} gives up the promise {property}: `holdfast explain {scenario}` shows what can happen"
+        )
+    };
+    policy.gives_up().into_iter().map(told).collect()
 }
 
 /// The lines for the policies of the protocol itself, or for those of the log below it.

@@ -11,7 +11,7 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-pub use deployed::{Deployed, Deployment};
+pub use deployed::{Deployed, Deployment, GivenUp};
 use spelt::NONE;
 pub use spelt::{Spelt, replica};
 pub use table::{Table, Unfit};

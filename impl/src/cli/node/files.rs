@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::Failure;
-use crate::config::{Cluster, Keys, with_protocol};
+use crate::config::{Cluster, Keys, warnings, with_protocol};
 use crate::disk::Directory;
 use crate::hosted::Hosted;
 use crate::trace;
@@ -23,7 +23,10 @@ pub(super) fn say(text: &str) -> Result<(), Failure> {
 
 /// Prints the meaning of a cluster file.
 pub(super) fn check_config(file: &Path) -> Result<(), Failure> {
-    say(&Cluster::load_with_all_names(file).map_err(Failure::of)?.written())
+    let cluster = Cluster::load_with_all_names(file).map_err(Failure::of)?;
+    // As comments: what is printed is a cluster file.
+    let warnings = warnings(&cluster.family).into_iter().map(|it| format!("\n# warning: {it}\n"));
+    say(&(cluster.written() + &warnings.collect::<String>()))
 }
 
 pub(super) fn keygen(path: &Path, pairs: Option<u8>) -> Result<(), Failure> {

@@ -23,6 +23,42 @@ pub trait Deployed: Configured {
     /// The same configuration with sizes that the few updates and ticks of a model reach. No mechanism is switched off.
     #[must_use]
     fn scaled_down(self) -> Self;
+
+    /// The promises that nodes make by default, and this configuration does not. Nodes link no model checker, so they cannot
+    /// ask the protocol's `promises.rs`: a test compares the two for all pairs of settings.
+    fn gives_up(&self) -> Vec<GivenUp> {
+        Vec::new()
+    }
+}
+
+/// A promise that a setting gives up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct GivenUp {
+    /// The name of the promised property.
+    pub property: &'static str,
+    /// The name of the setting.
+    pub setting: &'static str,
+    /// A scenario that shows what can go wrong.
+    pub scenario: &'static str,
+}
+
+impl GivenUp {
+    /// The first of the `causes` that holds, each with its setting and scenario.
+    #[must_use]
+    pub fn first(
+        property: &'static str,
+        causes: &[(bool, &'static str, &'static str)],
+    ) -> Option<Self> {
+        let &(_, setting, scenario) = causes.iter().find(|(holds, ..)| *holds)?;
+        Some(Self { property, setting, scenario })
+    }
+
+    /// The same cause, for another property.
+    #[must_use]
+    pub const fn of(self, property: &'static str) -> Self {
+        Self { property, ..self }
+    }
 }
 
 /// The reader of a [`Deployed`] protocol's settings.

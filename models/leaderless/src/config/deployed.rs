@@ -1,7 +1,10 @@
 //! What leaderless nodes run: their defaults, and the settings that they refuse.
 
-use crate::{Leaderless, Patience, Versions};
-use holdfast_contract::settings::{Deployed, Unfit};
+use crate::{
+    Agreement, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak, Versions,
+    WriteBack,
+};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
     const PROTOCOL: &'static str = "leaderless";
@@ -39,5 +42,31 @@ impl Deployed for Leaderless {
         // Nodes take these from their timers. In a model, a request may be overdue at any moment.
         let patience = Some(Patience { fallback: 0, deadline: 0 });
         Self { versions, patience, batch: self.batch.min(2), ..self }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        let is_clocked = !matches!(self.versions, Versions::Query | Versions::Siblings);
+        let losses = [
+            (self.write_quorum == 1 && self.replicas > 1, "w", "only-copy-never-returns"),
+            (is_clocked, "versions", "skewed-clocks"),
+            (self.ties != TieBreak::Author, "ties", "latest-arrival-wins"),
+            (
+                self.agreement == Agreement::Conditional,
+                "agreement",
+                "plain-writes-beside-agreement",
+            ),
+            (self.partial == PartialWrite::Failed, "partial", "partial-write-is-called-failed"),
+        ];
+        let stale_reads = [
+            (self.write_quorum + self.read_quorum <= self.copies, "r", "one-of-three"),
+            (self.fallback == Fallback::CountsForWrites, "fallback", "hints-count-for-writes"),
+            (self.fallback == Fallback::CountsForReads, "fallback", "stand-ins-count-for-reads"),
+            (self.deletion == Deletion::Erased, "deletion", "deletion-leaves-no-tombstone"),
+            (self.deletion != Deletion::Tombstone, "deletion", "late-write-after-the-tombstone"),
+            (self.write_back != WriteBack::WriteQuorum, "write-back", "query-without-write-back"),
+            (self.versions == Versions::Siblings, "versions", "session-moves-on"),
+        ];
+        let lost = GivenUp::first("no-acknowledged-update-is-lost", &losses);
+        lost.into_iter().chain(GivenUp::first("linearizable", &stale_reads)).collect()
     }
 }

@@ -1,8 +1,11 @@
 //! What single-leader nodes run: their defaults, and the settings that they refuse.
 
-use crate::{AckRule, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader};
-use holdfast_contract::settings::{Deployed, Unfit};
-use holdfast_contract::vocabulary::ReplicaSet;
+use crate::{
+    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
+    SingleLeader, Truncation, Visibility,
+};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
 /// The default length of the log before compaction: a log on disk must not grow for ever.
 const COMPACT_AFTER: u64 = 16_384;
@@ -81,5 +84,96 @@ impl Deployed for SingleLeader {
             },
             ..self
         }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        Vec::from_iter(
+            self.loses_updates().or_else(|| self.shows_too_much()).or_else(|| self.reads_stale()),
+        )
+    }
+}
+
+impl SingleLeader {
+    /// Why a failover, a power failure, or the loss of one replica or disk can take an acknowledged update.
+    #[must_use]
+    pub fn loses_updates(&self) -> Option<GivenUp> {
+        let members = self.members.len();
+        let (is_alone, meets_majorities) = match self.ack {
+            AckRule::Asynchronous => (true, false),
+            AckRule::Followers(count) => {
+                (count == 0, usize::from(count) + 1 + majority(members) > members)
+            }
+            AckRule::All => (self.eviction != Eviction::Never, true),
+            AckRule::InSync { at_least } => (at_least < 2, false),
+            AckRule::Majority => (false, true),
+        };
+        let is_in_sync =
+            matches!(self.ack, AckRule::InSync { .. }) && self.eviction == Eviction::Registered;
+        let lacks_updates = match self.election {
+            Election::Never => false,
+            Election::Majority | Election::PreVote => !meets_majorities,
+            Election::Appointed { unclean } => unclean || !is_in_sync,
+            Election::Anyone | Election::BestReachable | Election::Fenced => true,
+        };
+        let is_unsynced = self.persistence != Persistence::BeforeAck && !self.sends_first();
+        let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
+        let is_witnessed = self.ack == AckRule::Majority
+            && !self.witnesses.is_empty()
+            && majority(members) < self.witnesses.len() + 2;
+        let causes = [
+            (is_alone, "ack", "asynchronous-failover"),
+            (self.ack_timeout == AckTimeout::Degrade, "ack-timeout", "leader-stops-waiting"),
+            (
+                self.ack_means == AckMeans::Received,
+                "ack-means",
+                "follower-acknowledges-from-memory",
+            ),
+            (is_unsynced, "persistence", "majority-on-lazy-disks"),
+            (
+                self.truncation == Truncation::HighWatermark,
+                "truncation",
+                "truncation-to-the-high-watermark",
+            ),
+            (self.truncation == Truncation::Never, "truncation", "majority-without-truncation"),
+            (lacks_updates && self.elects_by_majority(), "ack", "majority-of-five-elects"),
+            (lacks_updates && self.controller().is_some(), "election", "anybody-may-be-appointed"),
+            (lacks_updates, "election", "unreachable-follower-had-it"),
+            (is_misled, "visibility", "readers-see-what-is-committed"),
+            (is_witnessed, "witnesses", "leader-dies-and-the-witness-knows-more"),
+            (
+                self.rejoin == Rejoin::Trusted && self.replicas >= 3,
+                "rejoin",
+                "disk-returns-to-an-older-copy",
+            ),
+        ];
+        GivenUp::first("no-acknowledged-update-is-lost", &causes)
+    }
+
+    /// Why readers can see an entry that the next leader lacks.
+    #[must_use]
+    pub fn shows_too_much(&self) -> Option<GivenUp> {
+        let causes = [
+            (self.visibility == Visibility::Appended, "visibility", "readers-see-what-is-appended"),
+            (self.ack_means == AckMeans::Applied, "ack-means", "followers-show-what-not-all-have"),
+            (
+                self.ack_timeout == AckTimeout::Expose,
+                "ack-timeout",
+                "indeterminate-update-is-shown",
+            ),
+        ];
+        GivenUp::first("no-read-is-undone", &causes)
+    }
+
+    fn reads_stale(&self) -> Option<GivenUp> {
+        let outlives =
+            matches!(self.read, ReadRule::Lease { duration, promise } if duration > promise);
+        let lags = self.visibility == Visibility::Committed && self.ack != AckRule::Majority;
+        let causes = [
+            (self.reads_anywhere(), "read", "red-packet"),
+            (self.read == ReadRule::LeaderLocal, "read", "leader-reads-without-asking"),
+            (outlives, "read", "lease-outlives-its-promise"),
+            (lags, "visibility", "readers-see-what-is-committed"),
+        ];
+        GivenUp::first("linearizable", &causes)
     }
 }

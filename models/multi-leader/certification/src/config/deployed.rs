@@ -1,7 +1,7 @@
 //! What certifying nodes run: the log of single-leader nodes, without the settings that transactions cannot rely on.
 
 use crate::{Certification, SnapshotRule};
-use holdfast_contract::settings::{Deployed, Unfit};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 use holdfast_single_leader::{AckMeans, Election, SingleLeader, Visibility};
 
 impl Deployed for Certification {
@@ -33,5 +33,10 @@ impl Deployed for Certification {
 
     fn scaled_down(self) -> Self {
         Self { log: self.log.scaled_down(), ..self }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        let cause = self.log.loses_updates().or_else(|| self.log.shows_too_much());
+        Vec::from_iter(cause.map(|cause| cause.of("acknowledged-transactions-are-remembered")))
     }
 }

@@ -1,10 +1,10 @@
 //! What convergent nodes run: their defaults, and the settings that they refuse.
 
 use crate::{
-    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule,
+    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, Ties,
     Topology,
 };
-use holdfast_contract::settings::{Deployed, Unfit};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 /// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
 const BATCH: u16 = 1_024;
@@ -23,6 +23,44 @@ impl Deployed for Convergent {
 
     fn scaled_down(self) -> Self {
         Self { batch: self.batch.min(2), ..self }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        let by_arrival =
+            matches!(self.register, RegisterRule::LastWriter { ties: Ties::LaterArrival, .. });
+        let adds_twice =
+            self.counter == CounterRule::Additions && self.propagation == Propagation::States;
+        let divergence = [
+            (self.register == RegisterRule::LastArrived, "register", "last-arrival-wins"),
+            (by_arrival, "register", "equal-timestamps-by-arrival"),
+            (self.counter == CounterRule::LargerTotal, "counter", "larger-total-wins"),
+            (self.counter == CounterRule::SumOfTotals || adds_twice, "counter", "totals-are-added"),
+            (self.set == SetRule::Elements, "set", "elements-removed"),
+            (self.set == SetRule::Additions, "set", "additions-removed-in-any-order"),
+            (
+                self.collection == Collection::AfterAWhile,
+                "collection",
+                "tombstones-dropped-after-a-while",
+            ),
+            (
+                self.collection == Collection::WhenAllHaveThem,
+                "collection",
+                "tombstones-dropped-before-late-messages",
+            ),
+            (self.delivery != Delivery::Causal, "delivery", "typed-on-as-it-arrives"),
+            (self.register == RegisterRule::KeepWinner, "register", "only-the-winner-is-kept"),
+        ];
+        let overwriting = [(self.register != RegisterRule::KeepAll, "register", "lamport-clock")];
+        let relaying = [
+            (self.topology == Topology::Ring, "topology", "broken-ring"),
+            (self.topology == Topology::Star, "topology", "star-without-its-hub"),
+        ];
+        let all = [
+            GivenUp::first("equal-updates-mean-equal-stores", &divergence),
+            GivenUp::first("no-write-gives-way-unseen", &overwriting),
+            GivenUp::first("replicas-recover", &relaying),
+        ];
+        all.into_iter().flatten().collect()
     }
 }
 

@@ -1,7 +1,7 @@
 //! What nodes of home regions run.
 
-use crate::HomeRegion;
-use holdfast_contract::settings::{Deployed, Unfit};
+use crate::{Disaster, HomeRegion};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 /// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
 const BATCH: u16 = 1_024;
@@ -20,5 +20,11 @@ impl Deployed for HomeRegion {
 
     fn scaled_down(self) -> Self {
         Self { batch: self.batch.min(2), ..self }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        let causes =
+            [(self.disaster == Disaster::TakeOver, "disaster", "silent-home-was-not-gone")];
+        Vec::from_iter(GivenUp::first("homes-count-what-was-acknowledged", &causes))
     }
 }

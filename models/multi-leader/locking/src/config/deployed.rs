@@ -1,7 +1,7 @@
 //! What locking nodes run: their defaults, and the settings that they refuse.
 
-use crate::{Conflict, LockLife, Locking};
-use holdfast_contract::settings::{Deployed, Unfit};
+use crate::{Conflict, LockLife, Locking, ReadRule};
+use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 impl Deployed for Locking {
     const PROTOCOL: &'static str = "multi-leader/locking";
@@ -30,5 +30,11 @@ impl Deployed for Locking {
             LockLife::UntilReleased => self,
             LockLife::Ticks(_) => Self { life: LockLife::Ticks(1), ..self },
         }
+    }
+
+    fn gives_up(&self) -> Vec<GivenUp> {
+        let causes =
+            [(self.read != ReadRule::Respectful, "read", "reads-do-not-care-about-promises")];
+        Vec::from_iter(GivenUp::first("linearizable", &causes))
     }
 }
