@@ -25,6 +25,7 @@ pub mod gateway;
 pub mod hosted;
 #[cfg(any(test, fuzzing))]
 pub mod hostile;
+mod lineage;
 pub mod moment;
 pub mod native;
 pub mod node;

@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
-use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply, Request};
 use serde::Serialize;
 
 pub use crate::config::Addresses;
@@ -97,6 +97,8 @@ struct Shared {
     forwarded: Mutex<Vec<(ClientId, Reply)>>,
     directory: RwLock<Vec<Addresses>>,
     status: RwLock<Status>,
+    /// Replicas of an earlier release, whose answers may reach a later start than the one that has asked.
+    unbound: RwLock<ReplicaSet>,
     is_stopping: AtomicBool,
     waiting: AtomicUsize,
     waiting_at_most: AtomicUsize,
@@ -143,6 +145,7 @@ impl Submitter {
             forwarded: Mutex::default(),
             directory: RwLock::new(directory),
             status: RwLock::new(status),
+            unbound: RwLock::default(),
             is_stopping: AtomicBool::new(false),
             waiting: AtomicUsize::new(0),
             waiting_at_most: AtomicUsize::new(usize::MAX),
@@ -294,6 +297,14 @@ impl Submitter {
     /// Sets the status. Called by the driver.
     pub fn publish(&self, status: Status) {
         *self.shared.status.write().unwrap_or_else(PoisonError::into_inner) = status;
+    }
+
+    pub(crate) fn unbound(&self) -> ReplicaSet {
+        *self.shared.unbound.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn set_unbound(&self, replicas: ReplicaSet) {
+        *self.shared.unbound.write().unwrap_or_else(PoisonError::into_inner) = replicas;
     }
 }
 

@@ -49,6 +49,19 @@ impl DiskError {
         move |error| Self::Failed { doing, file, error }
     }
 
+    pub(crate) fn forgotten() -> Self {
+        Self::failed("comparing", "the folder with what others have heard")(io::Error::other(
+            Forgotten,
+        ))
+    }
+
+    /// Whether another replica has heard of more than the disk has. The disk knows that now: start the replica again, and it
+    /// is in doubt.
+    #[must_use]
+    pub fn has_forgotten(&self) -> bool {
+        matches!(self, Self::Failed { error, .. } if error.get_ref().is_some_and(|it| it.is::<Forgotten>()))
+    }
+
     pub(super) fn unreadable(file: &str, offset: usize, reason: impl Into<String>) -> Self {
         Self::Unreadable { file: file.to_owned(), offset: offset as u64, reason: reason.into() }
     }
@@ -79,3 +92,14 @@ impl fmt::Display for DiskError {
 }
 
 impl std::error::Error for DiskError {}
+
+#[derive(Debug)]
+struct Forgotten;
+
+impl fmt::Display for Forgotten {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("it has forgotten something. Start the replica again, and it recovers")
+    }
+}
+
+impl std::error::Error for Forgotten {}

@@ -1,5 +1,7 @@
 //! Recovery at a start: reads the durable state, and checks that no synced data is missing.
 
+use serde::{Deserialize, Serialize};
+
 use super::files::{
     BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
     segment_name, snapshot_name, unknown,
@@ -8,6 +10,7 @@ use super::record::{Found, known_to_be_synced, write_record};
 use super::snapshot::{Checked, LENGTHS};
 use super::window::Window;
 use super::{Change, Disk, DiskError, Journal};
+use crate::lineage::Lineage;
 
 /// The result of recovery.
 pub(super) struct Recovered<J> {
@@ -24,11 +27,14 @@ pub(super) struct Recovered<J> {
 }
 
 /// The content of the file `boot`.
-#[derive(Clone, Copy, Default)]
+#[derive(Default, Serialize, Deserialize)]
 pub(super) struct Starts {
     pub(super) count: u64,
     /// What is added to the number of synced records that other replicas are told.
     pub(super) skipped: u64,
+    pub(super) lineage: Lineage,
+    /// Whether the replica has run although the disk had forgotten something, and has not doubted it yet.
+    pub(super) is_outlived: bool,
 }
 
 /// Whether no replica was ever started on the disk.
@@ -54,9 +60,10 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
     }
     if names.iter().any(|name| name == BOOT) {
         let content = read(disk, BOOT)?;
-        let (count, skipped) = decode(&content, BOOT, identity)
-            .or_else(|_| decode(&content, BOOT, identity).map(|count| (count, 0)))?;
-        return Ok(Starts { count, skipped });
+        // Earlier releases write the count alone, and ignore what follows it.
+        let count = || decode(&content, BOOT, identity);
+        let earlier = |_| count().map(|count| Starts { count, ..Starts::default() });
+        return decode(&content, BOOT, identity).or_else(earlier);
     }
     let first = segment_name(FIRST_SEGMENT);
     for name in names.iter().filter(|name| is_content(name)) {
@@ -77,20 +84,16 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
 /// If it cannot be written.
 pub fn succeed<D: Disk>(disk: &D, identity: DiskIdentity, started: u64) -> Result<(), DiskError> {
     claim(disk, identity)?;
-    count_start(disk, identity, Starts { count: started, skipped: 0 })
+    count_start(disk, identity, &Starts { count: started, ..Starts::default() })
 }
 
 /// Counts a start.
 pub(super) fn count_start<D: Disk>(
     disk: &D,
     identity: DiskIdentity,
-    Starts { count, skipped }: Starts,
+    starts: &Starts,
 ) -> Result<(), DiskError> {
-    let head = &Head::new(identity, 0);
-    // Releases that know only the count ignore what follows it.
-    let content =
-        if skipped == 0 { encode(head, 0, &count) } else { encode(head, 0, &(count, skipped)) };
-    replace(disk, BOOT, &content)
+    replace(disk, BOOT, &encode(&Head::new(identity, 0), 0, starts))
 }
 
 pub(super) fn is_content(name: &str) -> bool {

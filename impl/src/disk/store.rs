@@ -1,6 +1,7 @@
 //! The durable state of one replica on its disk.
 
 mod size;
+mod starts;
 mod syncs;
 
 use std::thread::JoinHandle;
@@ -103,8 +104,9 @@ impl<D: Disk, J: Journal> Store<D, J> {
         let recovered: Recovered<J> = recover(&disk, identity)?;
         let names = list(&disk)?;
         let evidence = evidence::find(&disk, &names, recovered.sequence)?;
+        let evidence = evidence.or(starts.is_outlived.then_some(Evidence::Copied));
         // Not earlier: on a full disk, recovery frees space first.
-        count_start(&disk, identity, starts)?;
+        count_start(&disk, identity, &starts)?;
         let is_new = evidence.is_some() || !names.iter().any(|name| name == SYNCED);
         let syncer = Syncer { disk: disk.clone(), identity, witness: Witness::new(is_new) };
         // The recovered data may still be in the cache of the operating system only, so it is synced again. Evidence
@@ -147,57 +149,10 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.durable.as_ref()
     }
 
-    /// The number of starts on this disk, this one included.
-    #[must_use]
-    pub const fn boot(&self) -> u64 {
-        self.starts.count
-    }
-
-    /// Counts this start as number `at_least`, if fewer were counted: a disk that may be an older copy has missed some.
-    ///
-    /// # Errors
-    /// If it cannot be written.
-    pub fn count_from(&mut self, at_least: u64) -> Result<(), DiskError> {
-        if self.starts.count < at_least {
-            self.starts.count = at_least;
-            count_start(&self.disk, self.identity, self.starts)?;
-        }
-        Ok(())
-    }
-
-    /// The number of synced records that other replicas are told. It never falls unless the disk forgets.
-    pub(crate) const fn told_synced(&self) -> u64 {
-        self.starts.skipped + self.safe
-    }
-
-    /// Tells numbers above `earlier` from now on. Otherwise a replica that has heard only of the disk before this one would
-    /// take this one for an older copy.
-    pub(crate) fn tell_above(&mut self, earlier: u64) -> Result<(), DiskError> {
-        self.starts.skipped = self.starts.skipped.max(earlier);
-        count_start(&self.disk, self.identity, self.starts)
-    }
-
     /// The length of a torn record that was cut off at this start.
     #[must_use]
     pub const fn cut(&self) -> u64 {
         self.cut
-    }
-
-    /// Evidence that the disk has lost synced data before this start.
-    #[must_use]
-    pub const fn evidence(&self) -> Option<Evidence> {
-        self.evidence
-    }
-
-    /// Takes note that another replica has heard of `synced` records of this one.
-    pub(crate) fn was_heard_at(&mut self, synced: u64) {
-        let evidence = match synced.saturating_sub(self.told_synced()) {
-            0 => None,
-            // Numbers were skipped since.
-            records if records > u64::from(u32::MAX) => Some(Evidence::Copied),
-            records => Some(Evidence::Short { records }),
-        };
-        self.evidence = self.evidence.or(evidence);
     }
 
     /// The number of bytes written since the start, without snapshots.

@@ -80,6 +80,10 @@ impl Bulk {
         }
     }
 
+    pub(super) fn drop_message_to(&mut self, to: ReplicaId) {
+        self.encoding.remove(&to);
+    }
+
     /// Messages whose encoding has finished since the last call.
     pub(super) fn take_encoded(&mut self) -> Vec<(ReplicaId, usize, Vec<u8>)> {
         let finished = self.encoding.extract_if(.., |_, encoding| encoding.bytes.is_finished());

@@ -16,12 +16,17 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// synced what it depends on.
     ///
     /// # Errors
-    /// If the disk fails. Then nothing that depends on the write has left, and the driver must not be used any more.
+    /// If the disk fails, or [has forgotten](DiskError::has_forgotten) what another replica has heard of. Then nothing that
+    /// depends on the write has left, and the driver must not be used any more.
     pub fn commit(
         &mut self,
         now: Moment,
         mut transmit: impl FnMut(ReplicaId, &[u8]),
     ) -> Result<(), DiskError> {
+        if let Some(heard) = self.wire.lacking() {
+            self.store.was_outlived(heard.count)?;
+            return Err(DiskError::forgotten());
+        }
         self.send_encoded(now);
         self.store.hear()?;
         loop {

@@ -48,6 +48,10 @@ impl<P: Hosted> Lingering<P> {
         std::mem::take(&mut self.said).send
     }
 
+    pub(super) fn drop_messages_to(&mut self, to: ReplicaId) {
+        self.said.drop_messages_to(to);
+    }
+
     pub(super) const fn deadline(&self) -> Option<Moment> {
         self.until
     }

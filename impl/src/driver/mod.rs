@@ -186,17 +186,27 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Handles a datagram, of any origin.
     pub fn datagram(&mut self, datagram: &mut [u8], now: Moment) {
         let mut delivered = Vec::new();
-        let header = Header::read(datagram, VERSION);
+        let header = Header::read(datagram, VERSION).ok();
+        let before = header.and_then(|header| self.wire.boot_of(header.from));
         // Errors are counted where they are found. A sender without authentication gets no answer.
-        if let (Ok(()), Ok(header)) = (self.wire.open(datagram, now, &mut delivered), header)
-            && header.boot.count > GREETED_AT
-            && self.bulk.heard(header.from, now)
-        {
-            (self.meet)(header.from);
+        let is_opened = self.wire.open(datagram, now, &mut delivered).is_ok();
+        let Some(Header { from, boot, .. }) = header else { return };
+        if before.is_some() && before != self.wire.boot_of(from) {
+            self.drop_messages_to(from);
+        }
+        if is_opened && boot.count > GREETED_AT && self.bulk.heard(from, now) {
+            (self.meet)(from);
         }
         for delivery in delivered {
             self.deliver(delivery, now);
         }
+    }
+
+    /// Drops what waits for a replica that has restarted: it may answer what its earlier start has asked.
+    fn drop_messages_to(&mut self, to: ReplicaId) {
+        self.outbox.drop_messages_to(to);
+        self.lingering.drop_messages_to(to);
+        self.bulk.drop_message_to(to);
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {

@@ -83,6 +83,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let (waiting, boot) = (self.waiting(), self.boot());
         let status = Status { observation, waiting, boot, ..before };
         submitter.publish(status.clone());
+        submitter.set_unbound(self.wire.unbound());
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);
         let stored = Stored { bytes: self.store.size(), limit: self.settings.limits.store };

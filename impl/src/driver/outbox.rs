@@ -96,6 +96,10 @@ impl<P: Hosted> Outbox<P> {
         self.waiting.pop_front_if(|(needed, _)| progress.reaches(*needed)).map(|(_, said)| said)
     }
 
+    pub(super) fn drop_messages_to(&mut self, to: ReplicaId) {
+        self.waiting.iter_mut().for_each(|(_, said)| said.drop_messages_to(to));
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
@@ -116,6 +120,12 @@ impl<P: Hosted> Said<P> {
         for (to, message) in messages {
             self.send(protocol, to, message, room(to));
         }
+    }
+
+    pub(super) fn drop_messages_to(&mut self, to: ReplicaId) {
+        self.send.retain(|(receiver, _)| *receiver != to);
+        // The indices have moved. Later messages are merged with each other only.
+        self.last.clear();
     }
 
     fn send(&mut self, protocol: &P, to: ReplicaId, message: P::Message, room: usize) {

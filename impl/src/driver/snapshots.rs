@@ -25,7 +25,8 @@ use crate::wire::{Dropped, WITH_PIECES, Way};
 /// The beginning of a note. No message of a protocol with snapshots begins so: it would be its variant 2³² − 1.
 const MARK: [u8; 5] = [0xFF, 0xFF, 0xFF, 0xFF, 0x0F];
 
-/// The length of a piece in bytes, unless that is more than a sixteenth of the longest message.
+/// The length of a piece in bytes, unless that is more than half the longest message. A round trip carries one, so it
+/// has to fill the wire's window.
 const PIECE: usize = 1 << 20;
 
 /// The longest pause after which a transfer goes on. Meanwhile it holds an earlier version of the store in memory.
@@ -182,7 +183,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn piece_length(&self) -> usize {
-        PIECE.min(self.settings.limits.message / 16)
+        PIECE.min(self.settings.limits.message / 2)
     }
 
     fn grace(&self) -> Duration {

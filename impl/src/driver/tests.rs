@@ -221,3 +221,35 @@ fn no_snapshot_is_encoded_for_a_replica_that_is_not_there() {
         "both followers still get heartbeats"
     );
 }
+
+/// It would leave with the salt of the new start.
+#[test]
+fn a_vote_that_waits_for_the_disk_is_dropped_when_its_candidate_has_restarted() {
+    for restarts in [false, true] {
+        let disk = (FaultyDisk::default(), Writing::WhenTold);
+        let (mut voter, now) =
+            (on(disk, SingleLeader::majority(3), 3, 1 << 20), Clock::new().now());
+        let start = |count| {
+            let boot = Boot { count, salt: count };
+            let identity =
+                Identity { me: ReplicaId(1), replicas: 3, cluster: 1, configuration: 1, boot };
+            Wire::new(identity, &Keys::Cluster(Secret([7; 32])), 1_200, 1 << 20)
+        };
+        let mut say = |wire: &mut Wire, message: Message| {
+            wire.send(ME, sending::encode(&message), false, now);
+            wire.flush(now, |_, datagram| voter.datagram(&mut datagram.to_vec(), now));
+        };
+        let mut candidate = start(1);
+        say(&mut candidate, Message::RequestVote { epoch: Epoch(2), last: Default::default() });
+        if restarts {
+            candidate = start(2);
+            say(&mut candidate, Message::PreVoted { epoch: Epoch(1) });
+        }
+        let mut delivered = Vec::new();
+        let hear =
+            |_, datagram: &[u8]| _ = candidate.open(&mut datagram.to_vec(), now, &mut delivered);
+        voter.commit_all(now, hear).expect("nothing fails");
+        let vote = sending::encode(&Message::Vote { epoch: Epoch(2), granted: true });
+        assert_eq!(delivered.contains(&(ME, vote)), !restarts);
+    }
+}

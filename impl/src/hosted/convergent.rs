@@ -22,6 +22,8 @@ impl Hosted for Convergent {
 
     const KINDS: &'static [&'static str] = Message::LABELS;
 
+    const NAMES_UPDATES: bool = true;
+
     fn kind(message: &Message) -> usize {
         message.number()
     }

@@ -92,6 +92,10 @@ pub trait Hosted:
     /// Whether keys can have deadlines, in ticks of the leader's clock.
     const EXPIRES: bool = false;
 
+    /// Whether merging relies on names that replicas give their updates. One that has run on a disk that forgot has given some
+    /// twice, so it returns as after the loss of its disk.
+    const NAMES_UPDATES: bool = false;
+
     /// [`Self::KINDS`], also for protocols that derive the names at run time.
     #[must_use]
     fn kinds() -> Vec<&'static str> {

@@ -3,7 +3,7 @@
 //! say if it has run before: then it is not new, and has lost its disk.
 //!
 //! At every other start it asks how many records it has told them to have synced: a disk with fewer has forgotten something,
-//! however whole it looks.
+//! however whole it looks. Those that answer too late are asked on while the replica runs.
 //!
 //! A replica whose disk was restored asks in the same way which of its starts they know: they drop messages of earlier ones.
 

@@ -38,7 +38,7 @@ use crate::private;
 use crate::submission::{Status, Submitted, Submitter};
 use crate::tls::{self, Certificates};
 use crate::trace::Tracer;
-use crate::wire::{Boot, VERSION};
+use crate::wire::{Boot, VERSION, WITH_BINDING};
 
 /// The settings of a node besides its cluster file.
 #[derive(Clone, Debug)]
@@ -76,7 +76,7 @@ impl Node {
         with_protocol!(cluster.family, protocol => Self::host(protocol, cluster, options, None))
     }
 
-    /// The same with held timers: see [`Driver::hold_timers`].
+    /// The same with held timers: see [`Driver::hold_timers`]. Like the networks of the model, its wire binds no message to a start.
     ///
     /// # Errors
     /// As [`Self::open`].
@@ -156,8 +156,10 @@ impl Node {
         if store.cut() > 0 && store.evidence().is_none() {
             tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
         }
+        // A director delivers only the messages of a trace, so no inquiry would be answered.
+        let version = if names.is_some() { WITH_BINDING - 1 } else { VERSION };
         let Started { store, wire, boot } =
-            Self::announce(&protocol, cluster, options, (member, keys), store)?;
+            Self::announce(&protocol, cluster, options, (member, keys, version), store)?;
         let addresses = cluster.members.iter().map(|member| member.peers).collect();
         let bound = |what, address| move |error| StartError::Bind { what, address, error };
         let own = member.own(member.peers);
@@ -200,13 +202,12 @@ impl Node {
         protocol: &P,
         cluster: &Cluster<impl Chosen>,
         options: &Options,
-        (member, keys): (&Member, &Keys),
+        (member, keys, version): (&Member, &Keys, u8),
         store: Store<Directory, P::Durable>,
     ) -> Result<Started<P, Directory>, StartError> {
         let (me, is_new, restored) = (options.me, options.is_new, options.data.join(RESTORED));
         let (met, salt) = (members::met(options), random_word()?);
-        let origin =
-            Origin { me, is_new, is_restored: restored.exists(), met, salt, version: VERSION };
+        let origin = Origin { me, is_new, is_restored: restored.exists(), met, salt, version };
         let mut starting = Starting::new(cluster, keys, origin, store);
         let own = member.own(member.peers);
         let bound = |error| StartError::Bind { what: "peers", address: own, error };
@@ -239,7 +240,7 @@ impl Node {
     /// Runs until `stop` is set or the disk fails.
     ///
     /// # Errors
-    /// If the disk fails.
+    /// If the disk fails, or [has forgotten](DiskError::has_forgotten) something. Then the replica has to be opened again.
     pub fn run(self, stop: &AtomicBool) -> Result<(), NodeError> {
         let ended = (self.drive)(&self.submitter, &self.board, stop);
         // The gateway sends the driver's last answers, and then closes its connections.

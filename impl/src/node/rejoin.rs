@@ -26,6 +26,18 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
     let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));
+    if store.is_outlived()
+        && P::NAMES_UPDATES
+        && let Some(blank) = blank_in_doubt(protocol, me)
+    {
+        tracing::error!(
+            "this disk has forgotten something, and the replica has run on it: it takes the state of the others, and serves \
+             no client until then. Updates that it alone has acknowledged meanwhile are lost"
+        );
+        store.count_from(starts_before())?;
+        store.replace(&blank)?;
+        return store.sync();
+    }
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
     }

@@ -97,7 +97,11 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
             Question::IsNew | Question::LatestStart => GREETED_AT,
             Question::Synced { .. } => self.store.boot(),
         };
-        self.greeting = Some(Greeting::new(question, (self.wire_of)(count), self.replicas));
+        let mut wire = (self.wire_of)(count);
+        if count != GREETED_AT {
+            wire.inquire(&self.store.lineage().with(self.store.start(self.origin.salt)));
+        }
+        self.greeting = Some(Greeting::new(question, wire, self.replicas));
     }
 
     /// Handles a datagram, of any origin.
@@ -128,6 +132,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
                 Question::IsNew | Question::LatestStart => {}
                 Question::Synced { .. } => {
                     self.store.was_heard_at(self.heard);
+                    wire.lacking().into_iter().for_each(|heard| self.store.lacks(heard));
                     self.greeted = Some(wire);
                     if self.store.evidence().is_some() {
                         self.ask(Question::LatestStart);
@@ -149,10 +154,18 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
         // Not before the doubt is synced: the others' numbers may be the only evidence.
         if origin.is_restored || store.evidence().is_some() {
-            store.tell_above(rejoin::records_before().max(heard))?;
+            // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
+            store.count_from(counted + u64::from(greeted.is_some()))?;
+            store.enter_anew(origin.salt, rejoin::records_before().max(heard))?;
+        } else {
+            store.enter(origin.salt)?;
         }
         let count = store.boot();
-        let wire = greeted.filter(|_| count == counted).unwrap_or_else(|| wire_of(count));
+        let wire = greeted.filter(|_| count == counted).unwrap_or_else(|| {
+            let mut wire = wire_of(count);
+            wire.inquire(store.lineage());
+            wire
+        });
         Ok(Started { store, wire, boot: Boot { count, salt: origin.salt } })
     }
 }

@@ -1,17 +1,32 @@
-//! What two replicas know of each other's past, and the greetings with which one that starts asks for it.
+//! What two replicas know of each other's past, and how one that starts asks for it.
+//!
+//! A *greeting* is answered within the start, or never. The *inquiry* goes on until the peer answers, however late, and the two
+//! exchange no messages before: so a replica that has forgotten something never works with one that knows better.
 
-use super::frame::{Frame, GREETING, NEVER_HEARD, OUTLIVED, UNDERSTOOD};
+use std::time::Duration;
+
+use super::frame::{Frame, GREETING, NEVER_HEARD, OUTLIVED, Salt, UNDERSTOOD};
+use super::header::Boot;
+use crate::lineage::{Lineage, Start};
+use crate::moment::Moment;
+
+/// The first pause between two inquiries, and the longest.
+const ASKED_AFTER: Duration = Duration::from_millis(20);
+const ASKED_AFTER_AT_MOST: Duration = Duration::from_millis(500);
 
 /// The knowledge of one side of a link.
 #[derive(Default)]
 pub(super) struct Acquaintance {
     /// Whether the peer has ever been heard, apart from the greetings of a new replica.
     pub(super) is_known: bool,
-    /// The number of records that the peer has last said its disk has synced.
-    pub(super) synced: u64,
+    /// The last start of the peer that has said how much its disk has synced. It has been told about the one before.
+    pub(super) heard: Option<Start>,
     /// What the next flush sends, a greeting or the answer to one: the number of no message, and a mark.
     note: Option<(u64, Option<u32>)>,
     pub(super) answer: Option<Answer>,
+    inquiry: Option<Inquiry>,
+    /// The start of the peer whose inquiry the next flush answers, and the count of one that outdates it.
+    inquirer: Option<(Salt, Option<u64>)>,
 }
 
 /// The peer's answer to a greeting. One that starts itself knows nothing.
@@ -21,6 +36,15 @@ pub(super) struct Answer {
     pub(super) outlived: Option<u64>,
     /// The number of records that this replica has last told it to have synced.
     pub(super) synced: u64,
+}
+
+/// The question whether the peer has heard of more than this disk has.
+struct Inquiry {
+    lineage: Lineage,
+    due: Moment,
+    pause: Duration,
+    /// What it has heard, if so. Then the inquiry never ends.
+    lacking: Option<Start>,
 }
 
 impl Acquaintance {
@@ -35,16 +59,92 @@ impl Acquaintance {
             Some(if was_known { (OUTLIVED, later) } else { (UNDERSTOOD, Some(NEVER_HEARD)) });
     }
 
+    /// A peer that greets starts itself, which is its answer as well.
+    pub(super) fn on_greeting(&mut self, was_known: bool) {
+        self.answer_greeting(was_known, None);
+        self.answered();
+    }
+
+    /// `marks`: the peer's version, then the start that outdates this one, if it knows which.
+    pub(super) fn on_outlived(&mut self, marks: &[u32]) {
+        self.answered().outlived = Some(marks.get(1).map_or(0, |start| u64::from(*start)));
+    }
+
     pub(super) fn answered(&mut self) -> &mut Answer {
         self.answer.get_or_insert_default()
     }
 
+    /// Lets the next flush send a datagram, if only to show this start.
+    pub(super) fn show_up(&mut self) {
+        self.note.get_or_insert((UNDERSTOOD, None));
+    }
+
     /// The frame of a greeting or an answer, if one is due.
-    pub(super) fn take_note(&mut self, newest: u8) -> Option<Frame<'static>> {
+    pub(super) fn take_note(&mut self, newest: u8, now: Moment) -> Option<Frame<'static>> {
+        if let Some(inquiry) = self.inquiry.as_mut().filter(|inquiry| inquiry.due <= now) {
+            inquiry.due = now + inquiry.pause;
+            inquiry.pause = (inquiry.pause * 2).min(ASKED_AFTER_AT_MOST);
+            self.show_up();
+        }
         let (transfer, mark) = self.note.take()?;
         Some(Frame::Received {
             transfer,
             pieces: [newest.into()].into_iter().chain(mark).collect(),
         })
+    }
+
+    pub(super) fn note_synced(&mut self, Boot { count, salt }: Boot, records: u64) {
+        // Datagrams may overtake each other.
+        let before = self.heard.filter(|heard| (heard.count, heard.salt) == (count, salt));
+        let synced = before.map_or(records, |before| before.synced.max(records));
+        self.heard = Some(Start { count, salt, synced });
+    }
+}
+
+/// The inquiry.
+impl Acquaintance {
+    pub(super) fn inquire(&mut self, lineage: Lineage) {
+        self.inquiry = Some(Inquiry { lineage, due: Moment(0), pause: ASKED_AFTER, lacking: None });
+    }
+
+    /// When it is repeated, unless it has ended.
+    pub(super) fn inquires_at(&self) -> Option<Moment> {
+        self.inquiry.as_ref().map(|inquiry| inquiry.due)
+    }
+
+    /// Repeats it at once: the peer has started.
+    pub(super) const fn hurry(&mut self) {
+        if let Some(inquiry) = &mut self.inquiry {
+            (inquiry.due, inquiry.pause) = (Moment(0), ASKED_AFTER);
+        }
+    }
+
+    /// Ends it without an answer: the peer is of an earlier release.
+    pub(super) fn stop_inquiring(&mut self) {
+        self.inquiry.take_if(|inquiry| inquiry.lacking.is_none());
+    }
+
+    pub(super) const fn answer_inquiry(&mut self, of: Boot, later: Option<u64>) {
+        self.inquirer = Some((Salt::of(of), later));
+    }
+
+    /// The frame of that answer, if one is due.
+    pub(super) fn take_known(&mut self) -> Option<Frame<'static>> {
+        self.inquirer.take().map(|(to, later)| Frame::Known { to, later, heard: self.heard })
+    }
+
+    /// Handles the peer's answer to the start `me`.
+    pub(super) fn on_known(&mut self, me: Boot, later: Option<u64>, heard: Option<Start>) {
+        let Some(inquiry) = &mut self.inquiry else { return };
+        let later = later.filter(|count| *count >= me.count);
+        let lacking = heard.filter(|heard| inquiry.lineage.lacks(*heard));
+        let lacking = lacking.or(later.map(|count| Start { count, salt: 0, synced: 0 }));
+        inquiry.lacking = inquiry.lacking.or(lacking);
+        self.stop_inquiring();
+    }
+
+    /// A start of this replica that the peer has heard, and that the disk lacks in whole or in part.
+    pub(super) fn lacking(&self) -> Option<Start> {
+        self.inquiry.as_ref()?.lacking
     }
 }

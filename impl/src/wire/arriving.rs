@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::Dropped;
-use super::transfer::{GIVE_UP_AFTER, IN_FLIGHT_AT_MOST, SPREAD};
+use super::frame::Frame;
+use super::transfer::{GIVE_UP_AFTER, MESSAGES_AT_MOST, SPREAD};
 use crate::moment::Moment;
 
 /// The least length of a piece that is not the last: even the shortest datagrams have room for more.
@@ -21,6 +22,8 @@ pub(crate) struct Arriving {
     to_confirm: BTreeMap<u64, Vec<u32>>,
     /// Complete messages that wait for earlier ones, with their time of completion.
     early: BTreeMap<u64, (Vec<u8>, Moment)>,
+    /// The numbers of the bundles that are not delivered yet.
+    bundles: BTreeSet<u64>,
     /// The highest number that was delivered, if messages are missed of which no piece has arrived.
     delivered: Option<u64>,
 }
@@ -48,6 +51,7 @@ impl Arriving {
             last: 0,
             to_confirm: BTreeMap::new(),
             early: BTreeMap::new(),
+            bundles: BTreeSet::new(),
             delivered: None,
         }
     }
@@ -71,7 +75,11 @@ impl Arriving {
             }
             let Some((transfer, (message, _))) = self.early.pop_first() else { break };
             self.delivered = self.delivered.map(|delivered| delivered.max(transfer));
-            complete.push(message);
+            if self.bundles.remove(&transfer) {
+                complete.extend(unbundled(&message));
+            } else {
+                complete.push(message);
+            }
         }
         complete
     }
@@ -109,7 +117,7 @@ impl Arriving {
         let is_one_more = count > 1 && !self.messages.contains_key(&transfer);
         let is_too_long =
             held + bytes.len() > self.limit || count as usize > self.limit / SHORTEST_PIECE + 1;
-        if is_too_long || is_one_more && self.messages.len() >= IN_FLIGHT_AT_MOST {
+        if is_too_long || is_one_more && self.messages.len() >= MESSAGES_AT_MOST {
             return Err(Dropped::TooMuch);
         }
         if self.last == 0 {
@@ -139,6 +147,12 @@ impl Arriving {
         Ok(())
     }
 
+    /// Notes that the message of which a piece was just taken is a bundle.
+    pub(super) fn note_bundle(&mut self, transfer: u64) {
+        self.bundles.insert(transfer);
+        self.bundles.retain(|it| self.messages.contains_key(it) || self.early.contains_key(it));
+    }
+
     fn confirm(&mut self, transfer: u64, index: u32) {
         self.to_confirm.entry(transfer).or_default().push(index);
     }
@@ -164,6 +178,15 @@ impl Arriving {
     pub(crate) fn take_confirmations(&mut self) -> BTreeMap<u64, Vec<u32>> {
         std::mem::take(&mut self.to_confirm)
     }
+}
+
+/// The messages of a bundle, up to the first frame that is none.
+fn unbundled(mut rest: &[u8]) -> impl Iterator<Item = Vec<u8>> {
+    std::iter::from_fn(move || {
+        let (Frame::Message(message), after) = Frame::read(rest)? else { return None };
+        rest = after;
+        Some(message.to_vec())
+    })
 }
 
 #[cfg(test)]
@@ -200,14 +223,15 @@ mod tests {
         assert_eq!(take(5, 0, 103), [vec![4; 2]], "waiting is bounded");
     }
 
+    /// The sender limits only the number of those with several pieces.
     #[test]
     fn a_short_message_arrives_while_as_many_long_ones_as_possible_are_incomplete() {
         let mut arriving = Arriving::new(1 << 20).missing_lost_ones();
         let now = Moment(1);
-        for transfer in 1..=IN_FLIGHT_AT_MOST as u64 {
+        for transfer in 1..=MESSAGES_AT_MOST as u64 {
             arriving.take(transfer, 0, 2, &[1], now).expect("it is one of the first");
         }
-        let next = IN_FLIGHT_AT_MOST as u64 + 1;
+        let next = MESSAGES_AT_MOST as u64 + 1;
         assert_eq!(arriving.take(next, 0, 2, &[1], now), Err(Dropped::TooMuch));
         assert_eq!(arriving.take(next, 0, 1, &[1], now), Ok(()));
     }

@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize, Serializer};
 
+use super::header::Boot;
+use crate::lineage::Start;
+
 /// A frame.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Frame<'a> {
@@ -30,6 +33,39 @@ pub(super) enum Frame<'a> {
     Synced(u64),
     /// Part of the answer to a greeting: the last such number that its sender has heard of the receiver.
     HeardSynced(u64),
+    /// The start of the receiver that the sender knows. Any other start ignores the datagram's messages.
+    For(Salt),
+    /// The answer to an inquiry.
+    Known {
+        /// The start that has asked.
+        to: Salt,
+        /// The count of a start that outdates it.
+        later: Option<u64>,
+        /// The last start of the receiver that has sent `Synced`, with the greatest such number.
+        heard: Option<Start>,
+    },
+    /// A piece of a bundle: a long message that is a series of frames `Message`. Its fields are those of `Piece`.
+    Bundled {
+        /// Its number.
+        transfer: u64,
+        /// The index of the piece.
+        index: u32,
+        /// The number of pieces.
+        count: u32,
+        /// The bytes of the piece.
+        #[serde(serialize_with = "as_bytes")]
+        bytes: &'a [u8],
+    },
+}
+
+/// The salt of a start, little-endian.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Salt([u8; 8]);
+
+impl Salt {
+    pub(super) const fn of(boot: Boot) -> Self {
+        Self(boot.salt.to_le_bytes())
+    }
 }
 
 /// The number of no long message. With it, a replica states the newest version that it supports: older releases take
@@ -48,8 +84,14 @@ pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 /// Earlier releases neither send nor mind it.
 pub(super) const NEVER_HEARD: u32 = u32::MAX;
 
+/// Stands beside the version in each datagram of a replica whose inquiry is not answered. Earlier releases do not mind it.
+pub(super) const INQUIRING: u32 = u32::MAX - 1;
+
+/// The greatest length of the content of `Known`.
+pub(super) const KNOWN_LENGTH: usize = 50;
+
 /// The greatest length of a frame without its content, together with the frames that begin every datagram.
-pub(super) const FRAME_OVERHEAD: usize = 32;
+pub(super) const FRAME_OVERHEAD: usize = 48;
 
 /// The greatest number of pieces in one acknowledgement: each takes up to five bytes, and the shortest datagrams have
 /// room for them.

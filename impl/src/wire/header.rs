@@ -13,8 +13,11 @@ pub(crate) const WITH_PIECES: u8 = 2;
 /// The version from which on replicas tell each other how much they have synced.
 pub(super) const WITH_SYNCS: u8 = 2;
 
-/// The version from which on a replica receives many long messages at a time.
-pub(super) const WITH_MANY_IN_FLIGHT: u8 = 3;
+/// The version from which on messages that wait for their turn travel together.
+pub(super) const WITH_BUNDLES: u8 = 3;
+
+/// The version from which on messages are bound to a start of their receiver, and replicas answer inquiries.
+pub(crate) const WITH_BINDING: u8 = 3;
 
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;

@@ -7,11 +7,12 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::acquaintance::Acquaintance;
 use super::arriving::Arriving;
 use super::frame::{
-    FRAME_OVERHEAD, Frame, GREETING, NEVER_HEARD, OUTLIVED, RECEIVED_AT_MOST, UNDERSTOOD,
+    FRAME_OVERHEAD, Frame, GREETING, INQUIRING, KNOWN_LENGTH, NEVER_HEARD, OUTLIVED,
+    RECEIVED_AT_MOST, Salt, UNDERSTOOD,
 };
 use super::header::{
-    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_MANY_IN_FLIGHT,
-    WITH_SYNCS,
+    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_BINDING,
+    WITH_BUNDLES, WITH_SYNCS,
 };
 use super::keys::Key;
 use super::transfer::Leaving;
@@ -59,8 +60,6 @@ struct Incoming {
     arriving: Arriving,
     /// The newest version that it is known to support.
     understands: u8,
-    /// The most records that it has said its disk has synced.
-    synced: u64,
 }
 
 impl Link {
@@ -117,10 +116,15 @@ impl Link {
     }
 
     pub(super) fn deadline(&self) -> Option<Moment> {
-        self.leaving.deadline()
+        self.leaving.deadline().into_iter().chain(self.acquaintance.inquires_at()).min()
     }
 
-    /// Whether this is an authentic datagram of the peer, although it is dropped. A greeting gets an answer.
+    /// The start of the peer, once it was heard.
+    pub(super) fn boot(&self) -> Option<Boot> {
+        self.incoming.as_ref().map(|known| known.boot)
+    }
+
+    /// Whether this is an authentic datagram of the peer, although it is dropped. A greeting or an inquiry gets an answer.
     pub(super) fn hear_stranger(
         &mut self,
         header: &Header,
@@ -132,9 +136,12 @@ impl Link {
         let Some(mut rest) = key.open(header.sequence, datagram) else { return false };
         while let Some((frame, after)) = Frame::read(rest) {
             rest = after;
-            if matches!(frame, Frame::Received { transfer: GREETING, .. }) {
-                let later = self.incoming.as_ref().map(|known| known.boot.count);
+            let Frame::Received { transfer, pieces } = frame else { continue };
+            let later = self.boot().map(|boot| boot.count);
+            if transfer == GREETING {
                 self.acquaintance.answer_greeting(was_known, later);
+            } else if transfer == UNDERSTOOD && pieces.contains(&INQUIRING) {
+                self.acquaintance.answer_inquiry(header.boot, later);
             }
         }
         true
@@ -144,7 +151,7 @@ impl Link {
     pub(super) fn open(
         &mut self,
         header: &Header,
-        me: ReplicaId,
+        (me, boot, newest): (ReplicaId, Boot, u8),
         datagram: &mut [u8],
         now: Moment,
         delivered: &mut Vec<Delivery>,
@@ -169,62 +176,83 @@ impl Link {
                 window.mark(header.sequence);
                 if self.incoming.is_some() {
                     self.leaving.give_up();
+                    self.waiting.clear();
                 }
+                self.acquaintance.hurry();
                 let arriving = Arriving::new(self.message_limit).missing_lost_ones();
                 let (boot, understands) = (header.boot, header.version);
-                self.incoming =
-                    Some(Incoming { boot, key, window, arriving, understands, synced: 0 });
+                self.incoming = Some(Incoming { boot, key, window, arriving, understands });
                 body
             }
         };
-        self.read(header, body, now, delivered)
+        self.read(header, (boot, newest), body, now, delivered)
     }
 
-    /// Handles the frames of an authentic datagram.
+    /// Handles the frames of an authentic datagram at the start `me`, which supports the version `newest`.
     fn read(
         &mut self,
         header: &Header,
+        (me, newest): (Boot, u8),
         mut rest: &[u8],
         now: Moment,
         delivered: &mut Vec<Delivery>,
     ) -> Result<(), Dropped> {
-        let was_known = self.acquaintance.is_known;
-        self.acquaintance.is_known |= header.boot.count > GREETED_AT;
-        self.leaving.hear_peer(now);
-        let Some(known) = &mut self.incoming else { return Err(Dropped::Forged) };
+        let Self { incoming, acquaintance, leaving, .. } = self;
+        let was_known = acquaintance.is_known;
+        acquaintance.is_known |= header.boot.count > GREETED_AT;
+        leaving.hear_peer(now);
+        let Some(known) = incoming else { return Err(Dropped::Forged) };
         known.understands = known.understands.max(header.version);
+        let (mut is_for_me, mut is_inquiring) = (true, false);
         while !rest.is_empty() {
             let (frame, after) = Frame::read(rest).ok_or(Dropped::Malformed)?;
             rest = after;
+            if let Frame::Received { transfer: UNDERSTOOD, pieces } = &frame {
+                let versions = pieces.iter().filter_map(|version| u8::try_from(*version).ok());
+                known.understands = versions.fold(known.understands, u8::max);
+            }
+            if known.understands < WITH_BINDING {
+                acquaintance.stop_inquiring();
+            }
+            let is_open = is_for_me && !is_inquiring && acquaintance.inquires_at().is_none();
             match frame {
-                Frame::Message(bytes) => delivered.push((header.from, bytes.to_vec())),
-                Frame::Piece { transfer, index, count, bytes } => {
-                    known.arriving.take(transfer, index, count, bytes, now)?;
+                Frame::For(salt) if salt == Salt::of(me) => {}
+                Frame::For(_) => {
+                    is_for_me = false;
+                    acquaintance.show_up();
                 }
-                Frame::Received { transfer: GREETING, .. } => {
-                    self.acquaintance.answer_greeting(was_known, None);
-                    self.acquaintance.answered();
+                Frame::Known { to, later, heard } if to == Salt::of(me) => {
+                    acquaintance.on_known(me, later, heard);
                 }
-                Frame::Received { transfer: OUTLIVED, pieces } => {
-                    let start = pieces.get(1).map_or(0, |start| u64::from(*start));
-                    self.acquaintance.answered().outlived = Some(start);
-                }
+                Frame::Received { transfer: GREETING, .. } => acquaintance.on_greeting(was_known),
+                Frame::Received { transfer: OUTLIVED, pieces } => acquaintance.on_outlived(&pieces),
                 Frame::Received { transfer: UNDERSTOOD, pieces } => {
                     if pieces.contains(&NEVER_HEARD) {
-                        self.acquaintance.answered();
+                        acquaintance.answered();
                     }
-                    let newest = pieces.iter().filter_map(|version| u8::try_from(*version).ok());
-                    known.understands = newest.fold(known.understands, u8::max);
+                    if pieces.contains(&INQUIRING) && newest >= WITH_BINDING {
+                        is_inquiring = true;
+                        acquaintance.answer_inquiry(header.boot, None);
+                    }
                 }
-                Frame::Received { transfer, pieces } => {
-                    self.leaving.received(transfer, &pieces, now);
+                Frame::HeardSynced(records) => acquaintance.answered().synced = records,
+                Frame::Synced(records) => acquaintance.note_synced(header.boot, records),
+                Frame::Message(bytes) if is_open => delivered.push((header.from, bytes.to_vec())),
+                Frame::Piece { transfer, index, count, bytes } if is_open => {
+                    known.arriving.take(transfer, index, count, bytes, now)?;
                 }
-                // Datagrams may overtake each other. Only a new start can have fewer.
-                Frame::Synced(records) => {
-                    known.synced = known.synced.max(records);
-                    self.acquaintance.synced = known.synced;
+                Frame::Bundled { transfer, index, count, bytes } if is_open => {
+                    known.arriving.take(transfer, index, count, bytes, now)?;
+                    known.arriving.note_bundle(transfer);
                 }
-                Frame::HeardSynced(records) => self.acquaintance.answered().synced = records,
+                Frame::Received { transfer, pieces } if is_for_me => {
+                    leaving.received(transfer, &pieces, now);
+                }
+                Frame::Known { .. }
+                | Frame::Message(_)
+                | Frame::Piece { .. }
+                | Frame::Bundled { .. }
+                | Frame::Received { .. } => {}
             }
         }
         let complete = known.arriving.take_complete(now);
@@ -232,8 +260,7 @@ impl Link {
         Ok(())
     }
 
-    /// Seals queued frames into as few datagrams as possible. Returns their number. Until the peer uses the `newest`
-    /// version, each of them states that this side supports it. Each states the number of `synced` records.
+    /// Seals queued frames into as few datagrams as possible. Returns their number.
     pub(super) fn flush(
         &mut self,
         template: Header,
@@ -243,14 +270,7 @@ impl Link {
     ) -> u64 {
         let sequence = self.sequence;
         let mut datagram = Vec::new();
-        self.preamble.clear();
-        if template.version < newest {
-            let pieces = vec![newest.into()];
-            Frame::Received { transfer: UNDERSTOOD, pieces }.write(&mut self.preamble);
-        }
-        if template.version >= WITH_SYNCS && synced > 0 {
-            Frame::Synced(synced).write(&mut self.preamble);
-        }
+        self.write_preamble(template.version, (newest, synced));
         if let Some(known) = &mut self.incoming {
             for (transfer, pieces) in known.arriving.take_confirmations() {
                 for pieces in pieces.chunks(RECEIVED_AT_MOST) {
@@ -259,19 +279,27 @@ impl Link {
                 }
             }
         }
-        if let Some(note) = self.acquaintance.take_note(newest) {
+        if let Some(known) = self.acquaintance.take_known() {
+            self.pack(&known, KNOWN_LENGTH, template, &mut datagram, &mut transmit);
+        }
+        if let Some(note) = self.acquaintance.take_note(newest, now) {
             let is_answer = matches!(note, Frame::Received { transfer: OUTLIVED, .. });
             // With room for the next frame: an answer arrives whole or not at all.
             self.pack(&note, 20 + FRAME_OVERHEAD, template, &mut datagram, &mut transmit);
             if is_answer && template.version >= WITH_SYNCS {
-                Frame::HeardSynced(self.acquaintance.synced).write(&mut datagram);
+                let synced = self.acquaintance.heard.map_or(0, |heard| heard.synced);
+                Frame::HeardSynced(synced).write(&mut datagram);
             }
         }
         while let Some(message) = self.waiting.pop_front() {
             let frame = Frame::Message(&message);
             self.pack(&frame, message.len(), template, &mut datagram, &mut transmit);
         }
-        self.leaving.allow_many(template.version >= WITH_MANY_IN_FLIGHT);
+        self.leaving.bundle_within(if template.version >= WITH_BUNDLES {
+            self.message_limit
+        } else {
+            0
+        });
         if self.leaving.take_blocked(now) {
             let (replica, datagram) = (template.to.0, self.capacity + HEADER_LENGTH + TAG_LENGTH);
             tracing::warn!(
@@ -284,11 +312,32 @@ impl Link {
         for piece in self.leaving.due(now) {
             let bytes = self.leaving.bytes(&piece);
             let (transfer, index, count) = (piece.transfer, piece.index, piece.count);
-            let frame = Frame::Piece { transfer, index, count, bytes: &bytes };
+            let frame = if piece.is_bundle {
+                Frame::Bundled { transfer, index, count, bytes: &bytes }
+            } else {
+                Frame::Piece { transfer, index, count, bytes: &bytes }
+            };
             self.pack(&frame, bytes.len(), template, &mut datagram, &mut transmit);
         }
         self.seal(&mut datagram, template, &mut transmit);
         self.sequence - sequence
+    }
+
+    /// Begins the datagrams of `version` with the `newest` one until the peer uses it, with the peer's start, and with the
+    /// number of `synced` records.
+    fn write_preamble(&mut self, version: u8, (newest, synced): (u8, u64)) {
+        self.preamble.clear();
+        let mark = self.acquaintance.inquires_at().map(|_| INQUIRING);
+        if version < newest || mark.is_some() {
+            let pieces = [newest.into()].into_iter().chain(mark).collect();
+            Frame::Received { transfer: UNDERSTOOD, pieces }.write(&mut self.preamble);
+        }
+        if let Some(boot) = self.boot().filter(|_| version >= WITH_BINDING) {
+            Frame::For(Salt::of(boot)).write(&mut self.preamble);
+        }
+        if version >= WITH_SYNCS && synced > 0 && mark.is_none() {
+            Frame::Synced(synced).write(&mut self.preamble);
+        }
     }
 
     /// Adds a frame to `datagram`, which is sent first if it is full.

@@ -14,6 +14,9 @@
 //! Replicas of different releases can communicate: each begins with the oldest version, states the newest that it
 //! supports, and continues with the newest that both support.
 //!
+//! A message is bound to the start of its receiver that the sender knows, as on a TCP connection. So an answer reaches only
+//! the start that has asked.
+//!
 //! Short messages to one peer share datagrams. A long one is split into pieces with acknowledgements and flow
 //! control: see `transfer`. Protocols tolerate message loss, so messages without room in the queue are dropped.
 
@@ -46,9 +49,11 @@ pub use window::{REPLAY_WINDOW, ReplayWindow};
 #[cfg(any(test, fuzzing))]
 use crate::config::Secret;
 use crate::config::{Keys, LONGEST_DATAGRAM};
+use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
 use acquaintance::Answer;
 use frame::FRAME_OVERHEAD;
+pub(crate) use header::WITH_BINDING;
 use keys::Key;
 use link::Link;
 pub(crate) use link::Way;
@@ -146,7 +151,7 @@ impl Wire {
         now: Moment,
         delivered: &mut Vec<Delivery>,
     ) -> Result<(), Dropped> {
-        let Identity { me, cluster, configuration, .. } = self.identity;
+        let Identity { me, cluster, configuration, boot, .. } = self.identity;
         // The limit of other replicas may be higher than this one's.
         if datagram.len() > LONGEST_DATAGRAM {
             return Err(Dropped::TooLong);
@@ -162,12 +167,37 @@ impl Wire {
         let from = header.from;
         let link = self.links.get_mut(usize::from(from.0)).and_then(Option::as_mut);
         let link = link.ok_or(Dropped::UnknownSender)?;
-        link.open(&header, me, datagram, now, delivered)
+        link.open(&header, (me, boot, self.newest), datagram, now, delivered)
     }
 
     /// Asks all others for an answer, which shows their configuration. The next [`Self::flush`] sends that.
     pub(crate) fn greet(&mut self) {
         self.links.iter_mut().flatten().for_each(|link| link.acquaintance.greet());
+    }
+
+    /// Asks each other replica whether it has heard of more than `lineage` has, until it answers. The two exchange no messages
+    /// before.
+    pub(crate) fn inquire(&mut self, lineage: &Lineage) {
+        let links = self.links.iter_mut().flatten().filter(|_| self.newest >= WITH_BINDING);
+        links.for_each(|link| link.acquaintance.inquire(lineage.clone()));
+    }
+
+    /// The latest start of this replica that another one has heard, and that its lineage lacks in whole or in part.
+    pub(crate) fn lacking(&self) -> Option<Start> {
+        let lacking = self.links.iter().flatten().filter_map(|link| link.acquaintance.lacking());
+        lacking.max_by_key(|start| start.count)
+    }
+
+    /// The start of `peer`, once it was heard.
+    pub(crate) fn boot_of(&self, peer: ReplicaId) -> Option<Boot> {
+        self.links.get(usize::from(peer.0))?.as_ref()?.boot()
+    }
+
+    /// The replicas that were heard, and do not bind their answers: they are of an earlier release.
+    pub(crate) fn unbound(&self) -> ReplicaSet {
+        let is_older =
+            |id: &ReplicaId| self.boot_of(*id).is_some() && self.version(*id) < WITH_BINDING;
+        (0..self.identity.replicas).map(ReplicaId).filter(is_older).collect()
     }
 
     /// The replica of this cluster with another configuration that sent a datagram, if it is authentic.

@@ -1,7 +1,8 @@
 //! Fragmentation of messages that exceed a datagram, with acknowledgements for each piece and a sliding window.
 //!
 //! A lost piece is retransmitted alone, and the window prevents that most of a thousand pieces are lost at once.
-//! Memory and time are bounded on both sides.
+//! Memory and time are bounded on both sides: few messages are in flight. Those that wait for their turn leave as one *bundle*,
+//! or a far peer would get only so few in a round trip (Nagle's algorithm, RFC 896).
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
@@ -9,6 +10,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use super::flow::Flow;
+use super::frame::Frame;
 use crate::moment::Moment;
 
 /// A peer with such a recent acknowledgement is reachable. Another one gets short messages without delay.
@@ -17,11 +19,14 @@ const NEAR: Duration = Duration::from_millis(50);
 /// How long a message without new acknowledgements is kept.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_secs(5);
 
-/// The greatest number of messages in flight to one peer.
-pub(super) const IN_FLIGHT_AT_MOST: usize = 128;
+/// The greatest number of messages of several pieces in flight to one peer.
+pub(super) const MESSAGES_AT_MOST: usize = 8;
 
-/// The same for messages of several pieces, to a peer of an earlier release. A far one gets only so many in a round trip.
-const FEW_IN_FLIGHT: usize = 8;
+/// The greatest number of messages in flight to one peer, with those of one piece.
+const IN_FLIGHT_AT_MOST: usize = 128;
+
+/// The greatest length of a bundle: so many of them fill the window.
+const BUNDLE: usize = 96 << 10;
 
 /// The size of the queue of long messages, in bytes. A single message may exceed it.
 const WAITING_AT_MOST: usize = 64 << 20;
@@ -39,8 +44,8 @@ pub(crate) struct Leaving {
     piece_length: usize,
     last: u64,
     messages: VecDeque<Departure>,
-    /// The greatest number of those that have several pieces.
-    long_at_most: usize,
+    /// The greatest length of a bundle; 0 for a peer that knows none.
+    bundle: usize,
     /// The ticket of the last queued message.
     issued: Ticket,
     /// Queued messages, each with its ticket unless it is bulky.
@@ -63,8 +68,9 @@ pub(crate) struct Leaving {
 struct Departure {
     transfer: u64,
     message: Vec<u8>,
-    /// A bulky message has none.
+    /// That of the first message of a bundle. A bulky message has none.
     ticket: Option<Ticket>,
+    is_bundle: bool,
     /// Pieces in flight.
     under_way: BTreeMap<u32, Sent>,
     /// The first piece that was never sent.
@@ -86,6 +92,7 @@ pub(crate) struct Due {
     pub(crate) transfer: u64,
     pub(crate) index: u32,
     pub(crate) count: u32,
+    pub(super) is_bundle: bool,
 }
 
 impl Leaving {
@@ -94,7 +101,7 @@ impl Leaving {
             piece_length,
             last: 0,
             messages: VecDeque::new(),
-            long_at_most: FEW_IN_FLIGHT,
+            bundle: 0,
             issued: Ticket(0),
             waiting: VecDeque::new(),
             waiting_length: 0,
@@ -112,9 +119,9 @@ impl Leaving {
         Self { last, ..self }
     }
 
-    /// Sets whether the peer receives many long messages at a time.
-    pub(super) const fn allow_many(&mut self, is_allowed: bool) {
-        self.long_at_most = if is_allowed { IN_FLIGHT_AT_MOST } else { FEW_IN_FLIGHT };
+    /// Allows bundles, for a peer that has room for `limit` bytes of incomplete messages.
+    pub(super) fn bundle_within(&mut self, limit: usize) {
+        self.bundle = BUNDLE.min(limit / (2 * MESSAGES_AT_MOST));
     }
 
     /// Queues a message. Returns whether there was room for it.
@@ -178,7 +185,7 @@ impl Leaving {
         let is_near = |first: &Departure| self.last + 1 < first.transfer + SPREAD;
         !self.waiting.is_empty()
             && self.messages.len() < IN_FLIGHT_AT_MOST
-            && self.messages.iter().filter(|of| of.count > 1).count() < self.long_at_most
+            && self.messages.iter().filter(|of| of.count > 1).count() < MESSAGES_AT_MOST
             && self.messages.front().is_none_or(is_near)
     }
 
@@ -186,18 +193,38 @@ impl Leaving {
         while self.has_turn() {
             let Some((message, ticket)) = self.waiting.pop_front() else { return };
             self.waiting_length -= message.len();
+            let bundle = ticket.and_then(|_| self.bundle_behind(&message));
+            let (is_bundle, message) = (bundle.is_some(), bundle.unwrap_or(message));
             self.last += 1;
             let count = message.len().div_ceil(self.piece_length) as u32;
             self.messages.push_back(Departure {
                 transfer: self.last,
                 message,
                 ticket,
+                is_bundle,
                 under_way: BTreeMap::new(),
                 unsent: 0,
                 count,
                 progress_at: now,
             });
         }
+    }
+
+    /// `first` with the queued messages that fit into a bundle, if there are any.
+    fn bundle_behind(&mut self, first: &[u8]) -> Option<Vec<u8>> {
+        let (mut room, mut bundle) = (self.bundle.saturating_sub(first.len()), None);
+        while let Some((next, _)) =
+            self.waiting.pop_front_if(|(next, ticket)| ticket.is_some() && next.len() < room)
+        {
+            (room, self.waiting_length) = (room - next.len(), self.waiting_length - next.len());
+            let bundle = bundle.get_or_insert_with(|| {
+                let mut bundle = Vec::new();
+                Frame::Message(first).write(&mut bundle);
+                bundle
+            });
+            Frame::Message(&next).write(bundle);
+        }
+        bundle
     }
 
     pub(super) const fn hear_peer(&mut self, now: Moment) {
@@ -228,7 +255,7 @@ impl Leaving {
         let mut due = Vec::new();
         let mut under_way: usize = self.messages.iter().map(|of| of.under_way.len()).sum();
         for departure in &mut self.messages {
-            let Departure { transfer, count, .. } = *departure;
+            let Departure { transfer, count, is_bundle, .. } = *departure;
             let progress_at = departure.progress_at;
             for (index, Sent { last: sent_at, count: times, .. }) in &mut departure.under_way {
                 // Later ones have arrived: it is lost (RFC 8985).
@@ -237,7 +264,7 @@ impl Leaving {
                     *sent_at = now;
                     *times += 1;
                     self.flow.on_loss(now);
-                    due.push(Due { transfer, index: *index, count });
+                    due.push(Due { transfer, index: *index, count, is_bundle });
                 }
             }
             while under_way < self.flow.window() && departure.unsent < count {
@@ -245,7 +272,7 @@ impl Leaving {
                 departure
                     .under_way
                     .insert(departure.unsent, Sent { first: now, last: now, count: 1 });
-                due.push(Due { transfer, index: departure.unsent, count });
+                due.push(Due { transfer, index: departure.unsent, count, is_bundle });
                 departure.unsent += 1;
             }
         }

@@ -75,6 +75,18 @@ fn check_config_succeeds_when_its_reader_closes_the_pipe() {
 }
 
 #[test]
+fn check_config_names_the_promise_that_a_setting_gives_up() {
+    let said = |policies| {
+        let processes = Processes::of("leaderless", "warned", 3, policies);
+        String::from_utf8_lossy(&run(&["check-config"], &processes.file()).stdout).into_owned()
+    };
+    let warning = "# warning: partial = \"failed\" gives up the promise no-acknowledged-update-is-lost: \
+                   `holdfast explain partial-write-is-called-failed`";
+    assert!(said("partial = \"failed\"").contains(warning));
+    assert!(!said("").contains("warning"));
+}
+
+#[test]
 fn users_need_passwords_and_have_the_permissions_in_the_file() {
     let mut processes = Processes::new("users", 1, "[clients]\nusers = \"users.toml\"");
     let users = processes.folder.join("users.toml");

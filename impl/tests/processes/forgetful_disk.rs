@@ -93,6 +93,40 @@ fn no_acknowledged_update_is_lost_if_an_older_copy_is_written_over_the_files() {
     assert_no_loss_with_a_forgetful_disk(three("written-over", ""), copy, put_back);
 }
 
+/// The others are paused for longer than a start waits for them.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers() {
+    for protocol in ["multi-leader/convergent", "multi-leader/home-region", "multi-leader/locking"]
+    {
+        let mut processes = Processes::of(protocol, "noticed-late", 3, "");
+        processes.is_traced = false;
+        processes.start_all();
+        let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+        let has = |of: &Processes, key: &str| {
+            (0..3).all(|at| of.ask(at, &["GET", key]).is_ok_and(|it| it == "1"))
+        };
+        let write = |of: &Processes, key: &str| {
+            assert_eq!(of.ask_again(1, &["SET", key, "1"]), "+OK", "{protocol}");
+            of.wait("all have it", |of| has(of, key));
+        };
+        write(&processes, "copied");
+        processes.signal(1, "STOP");
+        copy_files(&folder, &copy);
+        processes.signal(1, "CONT");
+        write(&processes, "forgotten");
+        [0, 2].into_iter().for_each(|other| processes.signal(other, "STOP"));
+        processes.kill(1);
+        copy_files(&copy, &folder);
+        processes.start(1);
+        processes.wait("it takes its disk for whole", |of| of.readiness(1).1 == "ok\n");
+        [0, 2].into_iter().for_each(|other| processes.signal(other, "CONT"));
+        processes.wait("it recovers", |of| has(of, "copied") && has(of, "forgotten"));
+        write(&processes, "new");
+        assert_eq!(processes.state(1).expect("it runs")["answers_are_bound"], true);
+    }
+}
+
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_cluster_that_has_grown_from_one_member_doubts_an_older_copy() {

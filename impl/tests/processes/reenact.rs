@@ -83,6 +83,17 @@ fn a_message_that_no_node_has_sent_is_said_to_be_missing() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_message_that_the_trace_delivers_is_taken() {
+    let delivered = LOST_WRITE.replace(
+        "act.fire = { replica = 1, timer = \"Suspect\", after = 0 }",
+        "act.deliver = { from = 0, to = 1, sent = 2 }",
+    );
+    let (has_ended, said, _) = reenacted("delivered-message", &delivered);
+    assert!(has_ended && !said.contains("not as in the trace"), "{said}");
+}
+
+#[test]
 fn what_no_node_can_be_told_is_refused_before_anything_runs() {
     for (from, to, reason) in [
         ("ack = \"async\"", "ack = \"nobody\"", "policies.ack"),

@@ -18,7 +18,10 @@ struct Stranger(Wire);
 
 impl Stranger {
     fn new(identity: Identity, keys: &Keys) -> Self {
-        Self(Wire::new(identity, keys, 1_200, 1 << 20))
+        let mut wire = Wire::new(identity, keys, 1_200, 1 << 20);
+        // From version 3 on, it would have to answer the node's inquiry first.
+        wire.forget_versions_after(2);
+        Self(wire)
     }
 
     fn says(&mut self, message: &[u8]) -> Vec<Vec<u8>> {

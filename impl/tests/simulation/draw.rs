@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::config::{Chosen, Family, Limits, Timers};
-use holdfast_node::disk::Injected;
+use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 use holdfast_node::redis::commands::COMMANDS;
@@ -49,8 +49,32 @@ impl<P: Subject> Plan<P> {
             // A member misses the changes.
             plan.faults.push((*at, Fault::Outage { replica: any_of(random, policy.members()) }));
         }
+        if (seed / 10).is_multiple_of(2) && !plan.is_upgraded() {
+            plan.hide_a_copy(random);
+        }
         plan.faults.sort_by_key(|(at, _)| *at);
         plan
+    }
+
+    /// Whether most nodes begin as an earlier release, which tells no replica what it has heard of it.
+    pub(crate) const fn is_upgraded(&self) -> bool {
+        self.seed.is_multiple_of(3)
+    }
+
+    /// Lets a copy that is put back look whole. Only the others can tell then, so they keep running and stay in reach.
+    fn hide_a_copy(&mut self, random: &mut Random) {
+        let put_back = self.faults.iter().find_map(|(at, fault)| match *fault {
+            Fault::PutBack { replica, after } => Some((*at, replica, after)),
+            _ => None,
+        });
+        let Some((at, replica, after)) = put_back else { return };
+        let is_alone_for = millis(random, 4_000);
+        self.faults = vec![(at, Fault::WrittenOver { replica, after, is_alone_for })];
+        if random.per_mille(500) {
+            let (damage, down) = (CrashDamage::Lost, millis(random, 200));
+            self.faults
+                .push((at + after + is_alone_for / 2, Fault::Crash { replica, damage, down }));
+        }
     }
 
     fn fault(&self, random: &mut Random) -> (Duration, Fault) {

@@ -30,6 +30,8 @@ pub(crate) enum Fault {
     Pause { replica: ReplicaId, lasts: Duration },
     /// `node backup`, whose copy is put back later.
     PutBack { replica: ReplicaId, after: Duration },
+    /// The same with a copy that looks whole, as of a virtual machine. The replica is cut off when it starts on it.
+    WrittenOver { replica: ReplicaId, after: Duration, is_alone_for: Duration },
     /// A lost disk, for which `node restore` makes a new one.
     DiskLoss { replica: ReplicaId },
 }
@@ -67,6 +69,10 @@ impl fmt::Display for Fault {
             Self::PutBack { replica, after } => {
                 write!(f, "the folder of {replica} is copied, and put back after {after:?}")
             }
+            Self::WrittenOver { replica, after, is_alone_for } => write!(
+                f,
+                "the machine of {replica} returns after {after:?} to what it is now, and is cut off for {is_alone_for:?}"
+            ),
             Self::DiskLoss { replica } => write!(f, "{replica} loses its disk, and is restored"),
         }
     }

@@ -123,8 +123,9 @@ fn core<P: Subject>(world: &World<P>, desk: &Desk, random: &mut Random) -> Repli
         Some(Procedure::Leave { .. }) | None => None,
     };
     // A replica that may be in doubt needs all others, or a majority without it.
-    let repairs =
-        |(_, fault): &(_, Fault)| matches!(fault, Fault::PutBack { .. } | Fault::DiskLoss { .. });
+    let repairs = |(_, fault): &(_, Fault)| {
+        matches!(fault, Fault::PutBack { .. } | Fault::WrittenOver { .. } | Fault::DiskLoss { .. })
+    };
     let tries =
         if world.plan.faults.iter().any(repairs) { 0 } else { any(random, &[0, 20, 20, 20]) };
     for _ in 0..tries {

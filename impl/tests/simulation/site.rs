@@ -34,7 +34,7 @@ pub(crate) struct Site<P: Subject> {
     /// Whether its first start has not ended yet, and whether `node restore` has made its disk.
     is_new: bool,
     pub(crate) is_restored: bool,
-    /// Whether its disk was replaced since its last start.
+    /// Whether its disk was replaced, and no start has noticed that.
     pub(crate) has_forgotten: bool,
     /// The replicas that it has ever heard, as in the label of a folder.
     pub(crate) met: Arc<Mutex<ReplicaSet>>,
@@ -146,7 +146,7 @@ impl<P: Subject> Site<P> {
             has_refused: false,
             // Digests of every state take longer than the rest of the run.
             is_traced: plan.seed.is_multiple_of(16) && plan.sessions.is_empty(),
-            is_upgraded: plan.seed.is_multiple_of(3) && id != 0,
+            is_upgraded: plan.is_upgraded() && id != 0,
             traces: Vec::new(),
             arrived: Vec::new(),
             woken: Alarm::default(),
@@ -199,7 +199,8 @@ impl<P: Subject> Site<P> {
         {
             return Err(Stopped::Doubted(evidence));
         }
-        (self.is_new, self.is_restored, self.has_forgotten) = (false, false, false);
+        self.has_forgotten &= !self.is_restored && store.evidence().is_none();
+        (self.is_new, self.is_restored) = (false, false);
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };
         let tracer = self.is_traced.then(|| {

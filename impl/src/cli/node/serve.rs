@@ -11,13 +11,15 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
 use super::{Failure, Serve};
-use crate::config::Cluster;
+use crate::config::{Cluster, warnings};
+use crate::driver::NodeError;
 use crate::node::{Node, Options};
 use crate::submission::Status;
 
 pub(super) fn serve(said: &Serve) -> Result<(), Failure> {
     run(said, |options, names| {
         let cluster = Cluster::load(&said.cluster).map_err(Failure::of)?;
+        warnings(&cluster.family).iter().for_each(|warning| tracing::warn!("{warning}"));
         let node = match names {
             Some(names) => Node::open_directed(&cluster, options, names),
             None => Node::open(&cluster, options),
@@ -49,9 +51,32 @@ pub(super) fn run(
     let stop = stop_when_told(said.stop_with_input, sender).map_err(Failure::of)?;
     let Status { boot, cluster, .. } = node.submitter().status();
     tracing::info!(cluster, replica = said.replica, boot, "started");
-    node.run(&stop).map_err(Failure::of)?;
-    tracing::info!("stopped");
-    Ok(())
+    match node.run(&stop) {
+        Err(NodeError::Disk(error)) if error.has_forgotten() && !stop.load(Ordering::Acquire) => {
+            tracing::error!(
+                "another replica has heard of more than this disk has: the node starts again"
+            );
+            Err(Failure(format!("{error} ({})", start_again())))
+        }
+        ended => ended.map(|()| tracing::info!("stopped")).map_err(Failure::of),
+    }
+}
+
+/// Replaces this process by the same command: clients' ids and all else begin with a start. Returns only if that fails.
+#[cfg(unix)]
+fn start_again() -> std::io::Error {
+    use std::os::unix::process::CommandExt;
+
+    let arguments = std::env::args_os().skip(1).filter(|argument| argument != "--new");
+    match std::env::current_exe() {
+        Ok(program) => std::process::Command::new(program).args(arguments).exec(),
+        Err(error) => error,
+    }
+}
+
+#[cfg(not(unix))]
+fn start_again() -> std::io::Error {
+    std::io::ErrorKind::Unsupported.into()
 }
 
 /// Logs what `RUST_LOG` selects, as in `debug` or `warn,holdfast_node::driver=trace`.

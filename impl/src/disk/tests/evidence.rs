@@ -83,7 +83,7 @@ fn a_disk_that_tells_higher_numbers_does_so_after_a_restart_and_its_copies_do_no
     let disk = FaultyDisk::default();
     written(disk.clone(), 5);
     let copy = disk.copy();
-    open(&disk).expect("it is ours").tell_above(EARLIER).expect("nothing fails");
+    open(&disk).expect("it is ours").enter_anew(7, EARLIER).expect("nothing fails");
     let evidence = |disk: &FaultyDisk, heard| {
         let mut store = open(disk).expect("it is ours");
         store.was_heard_at(heard);

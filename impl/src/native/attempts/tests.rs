@@ -48,6 +48,20 @@ fn an_update_without_an_answer_of_its_coordinator_is_indeterminate() {
     assert!(coordinated(false).0.may_move());
 }
 
+/// It would count twice: replicas do not recognise each other's requests.
+#[test]
+fn an_addition_is_never_repeated_at_another_convergent_replica() {
+    use crate::hosted::Hosted;
+    use holdfast_models::multi_leader::convergent::Convergent;
+
+    let (coordination, now) = (Convergent::keeping_all(3).service().coordination, Instant::now());
+    let mut asked = Attempts::new(true, coordination, ZERO, now, now + SECOND);
+    asked.on_asked(Way::Network, now);
+    assert!(!asked.may_move());
+    let next = asked.on_answer(ZERO, Outcome::Refused(Refusal::Behind), now);
+    assert_eq!(next, Next::Finish(Err(Failure::Indeterminate)));
+}
+
 const fn not_leader(leader: Option<ReplicaId>) -> Outcome {
     Outcome::Refused(Refusal::NotLeader { leader })
 }

@@ -28,14 +28,19 @@ fn messages_of_one_piece_are_not_limited_to_a_few_in_flight() {
 }
 
 #[test]
-fn only_a_peer_of_an_earlier_release_gets_few_long_messages_at_a_time() {
-    let mut leaving = Leaving::new(1_000);
-    (0..20).for_each(|_| assert!(leaving.add(vec![0; 2_000], false, at(1))));
-    assert_eq!(leaving.due(at(1)).len(), 2 * FEW_IN_FLIGHT);
-    leaving.allow_many(true);
-    assert_eq!(leaving.due(at(1)).len(), 2 * (20 - FEW_IN_FLIGHT));
-    leaving.received(1, &[0, 1], at(2));
-    assert_eq!(leaving.in_transit(), Some(Ticket(2)..=Ticket(20)));
+fn messages_that_wait_leave_together_unless_the_peer_is_of_an_earlier_release() {
+    for (limit, settled) in [(0, 10), (1 << 20, 21)] {
+        let mut leaving = Leaving::new(1_000);
+        leaving.bundle_within(limit);
+        (0..20).for_each(|_| assert!(leaving.add(vec![0; 2_000], false, at(1))));
+        assert!(leaving.add(vec![0; 2_000], true, at(1)));
+        for transfer in 1..=9 {
+            leaving.due(at(transfer));
+            leaving.received(transfer, &Vec::from_iter(0..30), at(transfer));
+        }
+        assert_eq!(leaving.in_transit().map_or(21, |all| all.start().0), settled);
+        assert!(leaving.has_bulk(), "it is in no bundle");
+    }
 }
 
 #[test]

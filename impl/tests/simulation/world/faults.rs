@@ -15,7 +15,8 @@ use crate::simulation::subject::Subject;
 
 /// What is left to do about the disk of a site.
 pub(crate) enum Repair {
-    PutBack(usize, FaultyDisk, ReplicaSet),
+    /// With the replicas that the copy has met, and the time for which it is cut off.
+    PutBack(usize, (FaultyDisk, ReplicaSet), Duration),
     Restore(usize),
     AwaitReady(usize),
 }
@@ -52,14 +53,17 @@ impl<P: Subject> World<P> {
                 (site.mute_until, site.deaf_until) = (now + lasts, now + lasts);
             }
             Fault::Pause { replica, lasts } => self.sites[at(replica)].paused_until = now + lasts,
-            Fault::PutBack { .. } | Fault::DiskLoss { .. } if self.repair.is_some() => {}
+            Fault::PutBack { .. } | Fault::WrittenOver { .. } | Fault::DiskLoss { .. }
+                if self.repair.is_some() => {}
             Fault::PutBack { replica, after } => {
-                let site = &self.sites[at(replica)];
-                let (copy, met) =
-                    (site.disk.copy(), *site.met.lock().expect("there is one thread"));
-                copy.crash(CrashDamage::Kept, &mut self.random);
-                mark_as_copy(&copy).expect("the copy does not fail");
-                self.repair = Some(Repair::PutBack(at(replica), copy, met));
+                let copy = self.copy(at(replica));
+                mark_as_copy(&copy.0).expect("the copy does not fail");
+                self.repair = Some(Repair::PutBack(at(replica), copy, Duration::ZERO));
+                self.after(after, What::Repair);
+            }
+            Fault::WrittenOver { replica, after, is_alone_for } => {
+                let copy = self.copy(at(replica));
+                self.repair = Some(Repair::PutBack(at(replica), copy, is_alone_for));
                 self.after(after, What::Repair);
             }
             Fault::DiskLoss { replica } => {
@@ -68,6 +72,12 @@ impl<P: Subject> World<P> {
                 self.after(self.plan.round_trip() + LOOKED_AT_EVERY, What::Repair);
             }
         }
+    }
+
+    fn copy(&mut self, site: usize) -> (FaultyDisk, ReplicaSet) {
+        let copy = self.sites[site].disk.copy();
+        copy.crash(CrashDamage::Kept, &mut self.random);
+        (copy, *self.sites[site].met.lock().expect("there is one thread"))
     }
 
     pub(crate) fn keep_down(&mut self, site: usize) {
@@ -94,8 +104,11 @@ impl<P: Subject> World<P> {
             None => return,
             Some(Repair::AwaitReady(site)) if self.sites[site].is_ready() => return,
             Some(Repair::AwaitReady(site)) => self.repair = Some(Repair::AwaitReady(site)),
-            Some(Repair::PutBack(site, copy, met)) => {
-                self.lose_disk(site, (copy, met));
+            Some(Repair::PutBack(site, copy, lasts)) => {
+                self.lose_disk(site, copy);
+                if !lasts.is_zero() {
+                    self.fail(Fault::Isolate { replica: self.sites[site].me, lasts });
+                }
                 self.repair = Some(Repair::AwaitReady(site));
                 self.bring_up(site);
             }

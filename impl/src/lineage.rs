@@ -1,0 +1,95 @@
+//! The starts that a disk remembers. What another replica has heard has to fit them, or the disk has forgotten something.
+//!
+//! A number of synced records alone would not do: a replica that runs on an older copy soon has as many as it has lost.
+
+use serde::{Deserialize, Serialize};
+
+/// The number of starts that are kept. Earlier ones are judged by their numbers of records alone.
+const KEPT: usize = 32;
+
+/// A start of a replica, with a number of synced records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Start {
+    /// The number of starts on the disk.
+    pub(crate) count: u64,
+    /// The salt of its datagrams.
+    pub(crate) salt: u64,
+    /// On a disk, the records at its beginning. From another replica, the most that it has heard of.
+    pub(crate) synced: u64,
+}
+
+/// The latest starts on a disk, oldest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Lineage(Vec<Start>);
+
+impl Lineage {
+    /// That of a disk which is doubted at `start`: nothing that was heard before counts against it.
+    pub(crate) fn anew(start: Start) -> Self {
+        Self(vec![Start { synced: u64::MAX, ..start }])
+    }
+
+    /// The same, followed by `start`.
+    pub(crate) fn with(&self, start: Start) -> Self {
+        let kept = &self.0[self.0.len().saturating_sub(KEPT - 1)..];
+        Self([kept, &[start]].concat())
+    }
+
+    /// Whether the disk lacks a start that was `heard`, or records of it.
+    pub(crate) fn lacks(&self, heard: Start) -> bool {
+        let is_known = self.0.iter().any(|own| (own.count, own.salt) == (heard.count, heard.salt));
+        let is_earlier = self.0.first().is_some_and(|first| heard.count < first.count);
+        let next = self.0.iter().find(|own| own.count > heard.count);
+        !is_known && !is_earlier || next.is_some_and(|next| next.synced < heard.synced)
+    }
+
+    /// Whether the replica has run on this disk after the start that was `heard`, or in its place.
+    pub(crate) fn has_run_since(&self, heard: Start) -> bool {
+        self.0.last().is_some_and(|last| last.count >= heard.count && last.salt != heard.salt)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const fn start(count: u64, synced: u64) -> Start {
+        Start { count, salt: 10 * count, synced }
+    }
+
+    fn of(starts: &[Start]) -> Lineage {
+        starts.iter().fold(Lineage::default(), |lineage, start| lineage.with(*start))
+    }
+
+    #[test]
+    fn a_whole_disk_lacks_nothing_that_it_has_told() {
+        let lineage = of(&[start(3, 10), start(4, 20), start(5, 30)]);
+        for heard in [start(1, 10), start(3, 20), start(4, 30), start(5, 900)] {
+            assert!(!lineage.lacks(heard), "{heard:?}");
+        }
+    }
+
+    #[test]
+    fn lost_records_are_noticed_although_more_were_written_since() {
+        let lineage = of(&[start(3, 10), start(4, 20), start(5, 900)]);
+        assert!(lineage.lacks(start(3, 21)));
+        assert!(lineage.has_run_since(start(3, 21)));
+        assert!(!of(&[start(3, 10)]).has_run_since(start(3, 21)));
+    }
+
+    #[test]
+    fn a_lost_start_is_noticed_although_its_number_was_used_again() {
+        let lineage = of(&[start(3, 10), start(4, 20), start(5, 900)]);
+        assert!(lineage.lacks(Start { salt: 1, ..start(4, 21) }));
+        assert!(lineage.lacks(start(6, 1)));
+    }
+
+    #[test]
+    fn a_disk_is_doubted_once_for_one_loss() {
+        let lineage = Lineage::anew(start(7, 5));
+        assert!(!lineage.lacks(start(6, 900)));
+        let later: Vec<_> = (8..100).map(|count| start(count, 1_000)).collect();
+        let lineage = later.iter().fold(lineage, |lineage, start| lineage.with(*start));
+        assert_eq!(lineage.0.len(), KEPT);
+        assert!(!lineage.lacks(start(6, 900)));
+    }
+}

@@ -1,0 +1,86 @@
+//! Messages are for one start of their receiver, and a start asks what was heard of those before it.
+
+use super::*;
+
+const ZERO: ReplicaId = ReplicaId(0);
+const ONE: ReplicaId = ReplicaId(1);
+
+fn restarted(count: u64, salt: u64) -> Wire {
+    wire_of(identity(0, Boot { count, salt }), 1)
+}
+
+/// Lets replica 0 speak, and then replica 1. Returns the messages that arrive.
+fn round(zero: &mut Wire, one: &mut Wire, second: u64) -> Vec<Delivery> {
+    let pass = |from: &mut Wire, to: &mut Wire| {
+        let datagrams = flush(from, second * 1_000_000_000);
+        datagrams.iter().flat_map(|it| open(to, it).unwrap_or_default()).collect::<Vec<_>>()
+    };
+    [pass(zero, one), pass(one, zero)].concat()
+}
+
+/// Replica 1 after it has heard that the first start of replica 0 has synced 17 records.
+fn knowing() -> Wire {
+    let (mut zero, mut one) = (wire(0), wire(1));
+    zero.tell_synced(17);
+    versions_spoken(&mut zero, &mut one, 2);
+    one
+}
+
+#[test]
+fn an_answer_reaches_only_the_start_that_has_asked_unless_its_sender_is_older() {
+    for (newest, arriving) in [(VERSION, 0), (2, 1)] {
+        let (mut zero, mut one) = (wire(0), wire(1));
+        one.forget_versions_after(newest);
+        open(&mut one, &said(&mut zero, b"vote for me")).expect("it is authentic");
+        one.send(ZERO, b"yes".to_vec(), false, Moment(0));
+        let answer = flush(&mut one, 0).remove(0);
+        let mut again = restarted(2, 8);
+        assert_eq!(open(&mut again, &answer).map(|all| all.len()), Ok(arriving));
+        assert_eq!(again.unbound().len(), arriving);
+        assert_eq!(open(&mut zero, &answer).map(|all| all.len()), Ok(1));
+    }
+}
+
+#[test]
+fn a_queued_answer_is_dropped_when_the_next_start_is_heard() {
+    let mut one = knowing();
+    one.send(ZERO, b"yes".to_vec(), false, Moment(0));
+    let mut again = restarted(2, 8);
+    again.send(ONE, b"hello".to_vec(), false, Moment(0));
+    assert_eq!(round(&mut again, &mut one, 0), [(ZERO, b"hello".to_vec())]);
+}
+
+#[test]
+fn replicas_exchange_messages_only_once_nothing_is_lacking() {
+    let first = Lineage::default().with(Start { count: 1, salt: BOOT.salt, synced: 0 });
+    for (synced, is_whole) in [(17, true), (16, false)] {
+        let (mut again, mut one) = (restarted(2, 8), knowing());
+        again.inquire(&first.with(Start { count: 2, salt: 8, synced }));
+        again.tell_synced(900);
+        // The first inquiries are lost.
+        (0..60).for_each(|second| drop(flush(&mut again, second * 1_000_000_000)));
+        assert_eq!(round(&mut again, &mut one, 60), []);
+        again.send(ONE, vec![0], false, Moment(0));
+        one.send(ZERO, vec![1], false, Moment(0));
+        assert_eq!(round(&mut again, &mut one, 61).len(), if is_whole { 2 } else { 0 });
+        assert_eq!(again.lacking().map(|heard| heard.synced), (!is_whole).then_some(17));
+    }
+}
+
+#[test]
+fn a_start_whose_datagrams_are_dropped_as_old_is_told_so() {
+    let (mut again, mut one) = (restarted(1, 8), knowing());
+    again.inquire(&Lineage::default().with(Start { count: 1, salt: 8, synced: 900 }));
+    round(&mut again, &mut one, 0);
+    assert_eq!(again.lacking().map(|heard| heard.count), Some(1));
+}
+
+#[test]
+fn an_earlier_release_need_not_answer_an_inquiry() {
+    let (mut zero, mut one) = (wire(0), wire(1));
+    one.forget_versions_after(2);
+    zero.inquire(&Lineage::default());
+    zero.send(ONE, vec![0], false, Moment(0));
+    one.send(ZERO, vec![1], false, Moment(0));
+    assert_eq!(round(&mut zero, &mut one, 0).len(), 2);
+}
