@@ -112,6 +112,11 @@ impl<P: Remembering> Property<P> {
             view.running().any(|(_, replica)| P::is_in_doubt(replica))
         });
 
+        /// Two replicas are in doubt at the same time.
+        pub const TWO_REPLICAS_ARE_IN_DOUBT = witness("two-replicas-are-in-doubt", |view| {
+            view.running().filter(|(_, replica)| P::is_in_doubt(replica)).count() >= 2
+        });
+
         /// A replica that was in doubt takes part again.
         pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
             view.running().any(|(id, replica)| !P::is_in_doubt(replica) && view.doubts(id) > 0)

@@ -50,7 +50,7 @@ fixed! {
 }
 
 const LEFT_OUT: &[&str] = &[
-    "disks that are lost or put back",
+    "recovery, beyond the theorem quorum-recovery",
     "changes of homes",
     "requests that run twice",
     "a client's own quorum",

@@ -95,6 +95,12 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 
+    "two-homes-recover-together"
+        "Does a read from one replica see a write to all three if two of them return to older copies at the same time?"
+        quorums(3, 1, 3), FORGETFUL.with_older_copies(2).sparing(&[2]), WRITE_AND_READ;
+        reached A_READ_FINDS_A_VALUE, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
+        holds REGISTERS_ARE_WELL_FORMED, SAFE;
+
     "quorums-trust-an-older-copy"
         "May a replica whose disk returned to an older copy answer reads at once?"
         without(Safeguard::LostRegistersRecovered, quorums(2, 2, 3)), FORGETFUL, WRITE_AND_READ;

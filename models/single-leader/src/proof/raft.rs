@@ -23,8 +23,7 @@ fixed! {
     contested(epoch: Epoch),
 }
 
-/// `raft-recovery` covers it in other clusters.
-const RECOVERY_AND_CHANGES: &str = "recovery in a cluster whose members change";
+const RECOVERY_AND_CHANGES: &str = "recovery while members change (otherwise: raft-recovery)";
 
 /// The theorem.
 pub(crate) const RAFT: Theorem = Theorem {

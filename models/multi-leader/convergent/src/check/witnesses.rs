@@ -10,6 +10,7 @@ use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId};
 common_properties! { for Convergent;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED A_READ_FINDS_A_VALUE EVERY_CLIENT_IS_DONE
     AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_SIBLINGS ALL_AGREE_AT_REST A_REPLICA_IS_IN_DOUBT A_DOUBT_ENDS
+    TWO_REPLICAS_ARE_IN_DOUBT
 }
 
 properties! { for Convergent;

@@ -72,7 +72,7 @@ fn takes_away(update: Update, item: Item) -> Formula {
 }
 
 const LEFT_OUT: &[&str] = &[
-    "disks that are lost or put back",
+    "recovery, beyond the theorem merging-recovery",
     "that updates arrive",
     "totals of counters",
     "the order of texts",

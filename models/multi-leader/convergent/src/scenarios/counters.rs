@@ -125,6 +125,12 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         holds NAMES_ARE_UNIQUE, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_COUNTED, QUIET_MEANS_AGREED;
 
+    "two-of-three-recover-together"
+        "Do three replicas agree on a counter if two of them return to older copies at the same time?"
+        Convergent::keeping_all(3), FORGETFUL.with_older_copies(2).sparing(&[2]), TWICE_AT_ONE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
+        holds NAMES_ARE_UNIQUE, EQUAL_UPDATES_MEAN_EQUAL_STORES, REPLICAS_RECOVER;
+
     "counter-trusts-an-older-copy"
         "May a replica whose disk returned to an older copy take updates at once?"
         without(Safeguard::LostUpdatesRecovered, Convergent::keeping_all(2)), FORGETFUL,

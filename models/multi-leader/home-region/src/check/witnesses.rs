@@ -9,6 +9,7 @@ use holdfast_contract::vocabulary::{Epoch, Outcome, Refusal};
 common_properties! { for HomeRegion;
     AN_UPDATE_IS_ACKNOWLEDGED EVERY_UPDATE_IS_ACKNOWLEDGED AN_UPDATE_COMES_TOO_LATE A_READ_FINDS_A_VALUE
     A_READ_IS_ANSWERED EVERY_CLIENT_IS_DONE ALL_AGREE_AT_REST A_REPLICA_IS_IN_DOUBT A_DOUBT_ENDS
+    TWO_REPLICAS_ARE_IN_DOUBT
 }
 
 properties! { for HomeRegion;

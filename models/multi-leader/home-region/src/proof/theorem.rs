@@ -54,7 +54,7 @@ pub const ONE_HOME: Theorem = Theorem {
                 "taking over from a silent home",
                 "reads",
                 "repeated requests",
-                "disks that are lost or put back",
+                "recovery, beyond the theorem merging-recovery",
             ],
         )
     },

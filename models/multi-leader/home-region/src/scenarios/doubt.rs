@@ -25,6 +25,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that forget"
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds HOMES_HAVE_THE_LATEST, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
+    "two-of-three-regions-recover-together"
+        "Do three regions agree if a home and another one return to older copies at the same time?"
+        HomeRegion::fixed(3), FORGETFUL.with_older_copies(2).sparing(&[0]),
+        &[client(&[add("n", 1, 2), add("n", 2, 2)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
+        holds EQUAL_UPDATES_MEAN_EQUAL_STORES, REPLICAS_RECOVER;
+
     "doubt-ends-although-a-message-is-lost"
         "Does a region in doubt ask again if its question or the answer is lost?"
         HomeRegion::fixed(2), CALM.with_older_copies(1).with_losses(1).repeating(),

@@ -83,7 +83,11 @@ pub const TWO_PHASE_LOCKING: Theorem = Theorem {
         let statements =
             |s: &TwoPhase| [promises(s), about_participants(s), about_coordinators(s)].concat();
         System::from(Protocol { axioms: vec![], actions: actions.concat(), statements })
-            .leaving_out(&["reads", "repeated requests", "disks that are lost or put back"])
+            .leaving_out(&[
+                "reads",
+                "repeated requests",
+                "recovery, beyond the theorem locking-recovery",
+            ])
     },
 };
 

@@ -41,7 +41,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
     "all-return-from-different-copies"
         "Do replicas agree if all their disks return to older copies, of any two moments?"
         Locking::wait_die(2), QUIET.with_older_copies(2).with_repeats(1).in_order(), ONE_WRITER;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, COUNTERS_SHOW_NO_MORE_THAN_ASKED, REPLICAS_RECOVER;
 
     "coordinator-recovers-its-decision"
