@@ -31,6 +31,16 @@ pub(super) struct Bulk {
     encoding: BTreeMap<ReplicaId, Encoding>,
     /// When each was last sent a heartbeat in place of a bulky message.
     told_at: BTreeMap<ReplicaId, Moment>,
+    turns: BTreeMap<ReplicaId, Turns>,
+}
+
+/// The kinds of bulky messages that compete for one link.
+#[derive(Default)]
+struct Turns {
+    /// The one that has had the link last.
+    last: Option<usize>,
+    /// Others that were dropped since, first one first, each with the time until which it keeps its place.
+    waiting: Vec<(usize, Moment)>,
 }
 
 /// A bulky message that a thread is encoding, with its kind.
@@ -113,6 +123,30 @@ impl Bulk {
             times(REST_AFTER_NOTHING, last.length)
         };
         now >= last.seen_at + rest
+    }
+
+    /// Whether a message of `kind` may take the link to `to`, if that `is_free`. Otherwise its kind keeps a place `until` then:
+    /// or a stream of updates would keep the messages of a recovery out for ever.
+    pub(super) fn take_turn(
+        &mut self,
+        (to, kind): (ReplicaId, usize),
+        is_free: bool,
+        now: Moment,
+        until: Moment,
+    ) -> bool {
+        let Turns { last, waiting } = self.turns.entry(to).or_default();
+        waiting.retain(|(_, until)| now < *until);
+        if is_free && waiting.first().is_none_or(|(first, _)| *first == kind) {
+            waiting.retain(|(other, _)| *other != kind);
+            *last = Some(kind);
+            return true;
+        }
+        match waiting.iter_mut().find(|(other, _)| *other == kind) {
+            Some(place) => place.1 = until,
+            None if *last == Some(kind) => {}
+            None => waiting.push((kind, until)),
+        }
+        false
     }
 
     /// Whether a reachable replica is being sent a bulky message, or is applying one.
@@ -200,6 +234,18 @@ mod tests {
         bulk.is_under_way(TO, at(10));
         assert!(bulk.is_taken_in(at(18)));
         assert!(!bulk.is_taken_in(at(19)));
+    }
+
+    #[test]
+    fn kinds_take_turns_and_one_that_asks_no_more_loses_its_place() {
+        let mut bulk = Bulk::default();
+        let mut asks =
+            |kind, is_free, now| bulk.take_turn((TO, kind), is_free, at(now), at(now + 2));
+        assert!(asks(0, true, 0) && !asks(0, false, 0) && !asks(1, false, 0) && !asks(2, false, 0));
+        assert_eq!([0, 2, 1].map(|kind| asks(kind, true, 1)), [false, false, true]);
+        assert_eq!([0, 1, 2].map(|kind| asks(kind, true, 2)), [false, false, true]);
+        assert!(!asks(1, true, 3), "the first kind waits");
+        assert!(asks(1, true, 4));
     }
 
     #[test]

@@ -133,11 +133,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if is_under_way {
             self.bulk.is_under_way(to, now);
         }
-        if is_under_way || !self.bulk.is_due(to, now) {
+        let (kind, timers) = (P::kind(&message), &self.settings.timers);
+        let is_free = !is_under_way && self.bulk.is_due(to, now);
+        // Protocols repeat their messages within one of these times.
+        let until = now + timers.heartbeat.max(timers.compare) * 2;
+        if !self.bulk.take_turn((to, kind), is_free, now, until) {
             self.wire.reject(Dropped::NotSent);
             return self.send_sign_of_life(to, &message, now);
         }
-        let kind = P::kind(&message);
         match self.store.writing() {
             Writing::AtOnce | Writing::WhenTold => {
                 self.hand_over(to, kind, encode(&message), Way::Bulk, now);

@@ -46,13 +46,12 @@ fn whole_nodes_keep_their_promises_and_make_progress() {
 
 /// Worlds in which a defect was found, and which the usual seeds lack: a store whose client id is never idle, a far learner of long
 /// values, early updates of a lost disk, a restart after a restore, a burst of long updates for a far convergent replica, a far follower
-/// whose link has a long queue, and far learners of many short entries. A change of what seeds draw needs new ones.
+/// whose link has a long queue, far learners of many short entries, and a recovery beside a stream of long updates. A change of what seeds draw needs new ones.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_worlds_are_kept() {
-    assert_each([47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294].into_iter(), |seed| {
-        broken(seed, true)
-    });
+    let seeds = [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294];
+    assert_each(seeds.into_iter(), |seed| broken(seed, true));
 }
 
 /// Seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words.
