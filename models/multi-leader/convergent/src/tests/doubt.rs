@@ -58,6 +58,20 @@ fn an_update_is_kept_for_a_replica_that_may_have_forgotten_it() {
 }
 
 #[test]
+fn only_the_waiting_updates_of_a_replica_in_doubt_are_dropped() {
+    let second = |me| {
+        let mut replica = Bench::start(THREE, me);
+        replica.write(me.into(), 1);
+        replica.write(me.into(), 2)
+    };
+    let (mut one, doubted, other) = (Bench::start(THREE, 1), second(0), second(2));
+    one.hear(0, &[&doubted]);
+    one.hear(2, &[&other]);
+    one.receive(0, Message::Recover { nonce: NONCE, told: None });
+    assert_eq!(Vec::from_iter(one.waiting.keys()), [&other.dot]);
+}
+
+#[test]
 fn a_waiting_update_counts_once_if_a_shared_state_brings_its_predecessor() {
     let policy = Convergent { counter: CounterRule::Additions, ..THREE };
     let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));

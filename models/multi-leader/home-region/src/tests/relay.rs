@@ -1,7 +1,7 @@
 //! Entries that reach a region through others.
 
 use super::bench::{Bench, add, number};
-use crate::{Durable, HomeRegion, Message, RELAY, Timer};
+use crate::{Disaster, Durable, HomeRegion, Message, RELAY, Timer};
 use holdfast_contract::bench::{Network, receivers};
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -24,7 +24,7 @@ fn a_region_gets_the_entries_of_a_silent_one_from_a_third() {
     assert_eq!(number(&network.replicas[0], "n"), Some(5));
     assert!(network.replicas[0].suspected.is_empty(), "it does not take over");
     let again = network.replicas[0].fire(SILENCE);
-    assert_eq!(receivers(&again), [1]);
+    assert_eq!((receivers(&again), &again.arm), (vec![1], &vec![SILENCE]));
     assert!(network.replicas[1].receive(0, again.send[0].1.clone()).is_empty(), "it has no more");
 }
 
@@ -51,6 +51,20 @@ fn progress_puts_off_the_silence_where_there_is_a_third_region() {
         let mut region = Bench::start(HomeRegion::fixed(regions), 0);
         assert_eq!(region.receive(1, Message::Have { applied: 0, made: 0, time: 0 }).arm, armed);
     }
+}
+
+#[test]
+fn two_regions_time_a_silence_only_to_take_over() {
+    assert_eq!(Vec::from_iter(Bench::start(HomeRegion::fixed(2), 0).armed), [Timer::Gossip]);
+    let policy = HomeRegion { disaster: Disaster::TakeOver, ..HomeRegion::fixed(2) };
+    assert_eq!(Bench::start(policy, 0).fire(Timer::Silence(ReplicaId(1))).arm, []);
+}
+
+#[test]
+fn a_region_that_may_take_over_arms_the_silence_once_for_a_message() {
+    let policy = HomeRegion { disaster: Disaster::TakeOver, ..HomeRegion::fixed(3) };
+    let have = Message::Have { applied: 0, made: 0, time: 0 };
+    assert_eq!(Bench::start(policy, 0).receive(2, have).arm, [SILENCE]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::bench::{add, key, lock, sent, transaction};
 use crate::{Durable, Locking, Message, Timer};
 use holdfast_contract::bench::Network;
-use holdfast_contract::vocabulary::{Outcome, Refusal};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, Value};
 
 const NONCE: u64 = 7;
 
@@ -143,10 +143,15 @@ fn states_count_only_after_all_others_have_disregarded_the_old_promises() {
 }
 
 /// All replicas return from these disks at once.
-fn restored(mut network: Network<Locking>, disks: [&Durable; 3]) -> Vec<Option<i64>> {
+fn all_return(disks: [&Durable; 3]) -> Network<Locking> {
+    let mut network = Network::start(Locking::wait_die(3));
     (0..).zip(disks).for_each(|(me, disk)| network.forget(me, disk, NONCE));
     network.deliver();
-    at_rest(network, [0, 1, 2])
+    network
+}
+
+fn restored(disks: [&Durable; 3]) -> Vec<Option<i64>> {
+    at_rest(all_return(disks), [0, 1, 2])
 }
 
 #[test]
@@ -162,7 +167,7 @@ fn where_all_are_in_doubt_all_take_the_latest_disk_wherever_it_is() {
         let newest = network.replicas[latest].durable.clone();
         let mut disks = [&newest, &older, &blank];
         disks.rotate_right(latest);
-        assert_eq!(restored(network, disks), [Some(6); 3]);
+        assert_eq!(restored(disks), [Some(6); 3]);
     }
 }
 
@@ -171,9 +176,9 @@ fn where_all_are_in_doubt_a_prepared_update_counts_if_one_has_applied_it_or_all_
     let blank = Durable::default();
     let disk = |me: usize| committed(0).replicas[me].durable.clone();
     let (applied, prepared) = (disk(1), disk(2));
-    assert_eq!(restored(committed(0), [&blank, &applied, &prepared]), [Some(5); 3]);
-    assert_eq!(restored(committed(0), [&prepared, &prepared, &prepared]), [Some(5); 3]);
-    assert_eq!(restored(committed(0), [&blank, &blank, &prepared]), [None; 3]);
+    assert_eq!(restored([&blank, &applied, &prepared]), [Some(5); 3]);
+    assert_eq!(restored([&prepared, &prepared, &prepared]), [Some(5); 3]);
+    assert_eq!(restored([&blank, &blank, &prepared]), [None; 3]);
 }
 
 #[test]
@@ -182,7 +187,37 @@ fn a_disk_with_an_update_is_later_than_one_that_has_only_locked_its_key() {
     locked.replicas[2].receive(0, lock(transaction(1, 0)));
     let (network, blank) = (committed(0), Durable::default());
     let applied = network.replicas[1].durable.clone();
-    assert_eq!(restored(network, [&blank, &applied, &locked.replicas[2].durable]), [Some(5); 3]);
+    assert_eq!(restored([&blank, &applied, &locked.replicas[2].durable]), [Some(5); 3]);
+}
+
+#[test]
+fn a_disk_that_has_missed_a_decision_is_the_latest_if_it_has_a_later_update() {
+    let mut network = committed(0);
+    let other = Key::from("m");
+    network.ask(0, 2, 1, Operation::Add { key: other.clone(), amount: 1 });
+    network.deliver_if(|_, _, message| matches!(message, Message::Lock(..)));
+    let earlier = network.replicas[1].durable.clone();
+    network.deliver();
+    let network = all_return([&Durable::default(), &network.replicas[2].durable, &earlier]);
+    for replica in &network.replicas {
+        assert_eq!(replica.number(), Some(5));
+        assert_eq!(replica.durable.cell(&other).value, Some(Value::from(1)));
+    }
+}
+
+#[test]
+fn a_prepared_update_is_answered_from_then_on_exactly_if_it_counts() {
+    let mut network = Network::start(Locking::wait_die(3));
+    network.ask(0, 1, 1, add(5));
+    network.deliver();
+    let before = network.replicas[1].durable.clone();
+    // The value stays, so it does not show that the update was applied.
+    network.ask(0, 1, 2, add(0));
+    network.deliver_if(|_, _, message| !is_decision(message));
+    let (decided, prepared) = (&network.replicas[0].durable, &network.replicas[2].durable);
+    let answered = |disks| all_return(disks).replicas[0].durable.answered.clone();
+    assert_eq!(answered([&before, &before, prepared]), before.answered);
+    assert_eq!(answered([prepared; 3]), decided.answered);
 }
 
 #[test]
