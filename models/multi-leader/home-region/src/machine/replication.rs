@@ -3,7 +3,7 @@
 use super::record::Stamp;
 use super::state::{Change, Entry};
 use super::step::Turn;
-use crate::{Disaster, Message, ReadRule, Safeguard, Timer};
+use crate::{Message, ReadRule, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
 impl Turn<'_> {
@@ -130,11 +130,11 @@ impl Turn<'_> {
     ///
     /// # Rule 2.4: On message `Have`
     /// 1. If it has applied `m.made` entries of the sender, raise its `closed` to `m.time`. Raise its `known` to
-    ///    `m.applied`.
+    ///    `m.applied`. With three regions or more, arm its `Silence`.
     /// 2. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
     /// 3. Answer `Entries` with up to `batch` own entries after `m.applied`, if there are any.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
-        if self.policy.relays() && self.policy.disaster == Disaster::Wait {
+        if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));
         }
         let has_all = self.replica.durable.applied(from) >= made;

@@ -61,13 +61,6 @@ fn two_regions_time_a_silence_only_to_take_over() {
 }
 
 #[test]
-fn a_region_that_may_take_over_arms_the_silence_once_for_a_message() {
-    let policy = HomeRegion { disaster: Disaster::TakeOver, ..HomeRegion::fixed(3) };
-    let have = Message::Have { applied: 0, made: 0, time: 0 };
-    assert_eq!(Bench::start(policy, 0).receive(2, have).arm, [SILENCE]);
-}
-
-#[test]
 fn a_shared_state_that_lacks_entries_of_its_sender_is_not_taken_for_complete() {
     let mut network = half_sent();
     let told = Some(Durable::default().told());

@@ -1,6 +1,6 @@
 //! Recovery of a replica whose disk has forgotten grants, votes and decisions.
 
-use super::bench::{add, key, lock, sent, transaction};
+use super::bench::{Bench, add, key, lock, sent, transaction};
 use crate::{Durable, Locking, Message, Timer};
 use holdfast_contract::bench::Network;
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, Value};
@@ -48,6 +48,16 @@ fn a_decision_on_the_disk_counts_although_another_replica_has_forgotten_its_vote
     network.forget(0, &disk, NONCE);
     network.deliver();
     assert_eq!(at_rest(network, [1, 2, 0]), [Some(5); 3]);
+}
+
+#[test]
+fn a_decision_on_the_disk_counts_although_another_replica_has_forgotten_unnoticed() {
+    let mut network = committed(0);
+    let disk = network.replicas[0].durable.clone();
+    network.replicas[1] = Bench::start(Locking::wait_die(3), 1);
+    network.forget(0, &disk, NONCE);
+    network.deliver();
+    assert_eq!(network.replicas[2].number(), Some(5));
 }
 
 #[test]
