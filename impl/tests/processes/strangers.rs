@@ -91,7 +91,7 @@ fn invalid_datagrams_are_counted_and_change_nothing() {
             [&["GET", "x"][..], &["DBSIZE"]].map(|words| of.ask(0, words).expect("it answers"));
         (of.state(0).expect("it answers"), asked)
     };
-    let before = held(&processes);
+    let mut before = held(&processes);
     let counted = |of: &Processes, reason: &str| {
         of.counted(0, &format!("holdfast_dropped_total{{reason=\"{reason}\"}}"))
     };
@@ -104,5 +104,7 @@ fn invalid_datagrams_are_counted_and_change_nothing() {
         *count += 1;
         processes.wait(reason.name(), |of| counted(of, reason.name()) == *count);
     }
+    // Some were authentic, and of wire version 2.
+    (before.0["answers_are_bound"], before.0["older_replicas"]) = (false.into(), [1].into());
     assert_eq!(held(&processes), before);
 }
