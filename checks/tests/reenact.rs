@@ -47,6 +47,17 @@ fn a_stale_read_at_a_follower_is_seen_by_a_redis_client() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn messages_that_arrive_once_are_delivered_and_a_power_failure_takes_what_was_not_synced() {
+    // On a busy machine a node may miss its step, and then the run says so.
+    let mut runs = std::iter::repeat_with(|| reenact("majority-on-lazy-disks")).take(5);
+    let is_faithful = |ran: Ran| {
+        ran.out.contains("Clients saw a violation") && !ran.out.contains("not as in the trace")
+    };
+    assert!(runs.any(is_faithful));
+}
+
+#[test]
 fn what_nodes_cannot_do_is_refused_with_the_reason() {
     for (scenario, reason) in [
         ("updates-are-applied-as-they-arrive", "this trace needs one off: prefix-checked"),

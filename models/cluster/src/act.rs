@@ -65,9 +65,10 @@ pub enum Act {
 
 /// The steps of a path, which consists of states and the actions after them. The last state has no action.
 pub fn acts<P: Protocol>(path: &[(State<P>, Option<Action<P>>)]) -> Vec<Act> {
-    path.iter().filter_map(|(_, action)| Some(act(path, action.as_ref()?))).collect()
+    (0..path.len()).filter_map(|at| Some(act(&path[..=at], path[at].1.as_ref()?))).collect()
 }
 
+/// The step after the last state of `path`.
 fn act<P: Protocol>(path: &[(State<P>, Option<Action<P>>)], action: &Action<P>) -> Act {
     match action {
         Action::Deliver(envelope) => match (envelope.from, envelope.to, &envelope.body) {

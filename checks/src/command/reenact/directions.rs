@@ -168,9 +168,14 @@ fn policies(entry: &Entry) -> Table {
         table.insert((*flag).to_owned(), typed(flag, value));
     }
     let is_log = entry.family == "single-leader" || has_log;
-    if is_log && !entry.settings.iter().any(|setting| setting.flag == "rejoin") {
+    if is_log {
         let table = if has_log { &mut log } else { &mut own };
-        table.insert("rejoin".to_owned(), Value::String("trusted".to_owned()));
+        // The defaults of models, where nodes have others.
+        for (flag, usual) in
+            [("rejoin", "trusted"), ("election", "majority"), ("persistence", "before-ack")]
+        {
+            table.entry(flag).or_insert_with(|| usual.into());
+        }
     }
     if has_log {
         own.insert("log".to_owned(), Value::Table(log));

@@ -81,7 +81,8 @@ impl Director {
         self.nodes.start(id).map_err(Failure::of)?;
         let is_ready = |of: &mut Self| of.nodes.counted(id, Count::Timers).map(drop);
         match self.wait(READY_WITHIN, is_ready)? {
-            Some(()) => self.nodes.note_synced(id).map_err(Failure::of),
+            // Its first sync has to be counted before any step of the trace, or it would seem to cover that.
+            Some(()) => self.rest(id),
             None => Err(Failure(format!("replica {id} is not ready after {READY_WITHIN:?}"))),
         }
     }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::fs::File;
 use std::io::{self, Read, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
@@ -160,23 +159,21 @@ impl Nodes {
         counts.reduce(|sum, count| sum + count)
     }
 
-    /// Records the synced length of each file, for [`Self::lose_power`].
+    /// Records what is synced of each file, for [`Self::lose_power`].
     pub(super) fn note_synced(&mut self, id: usize) -> io::Result<()> {
         let syncs = self.counted(id, Count::Syncs);
         if syncs.is_some() && syncs != self.disks[id].syncs {
-            self.disks[id] = Synced { syncs, lengths: lengths(&self.data(id))? };
+            self.disks[id] = Synced { syncs, contents: contents(&self.data(id))? };
         }
         Ok(())
     }
 
-    /// Kills a node and truncates its files to their synced length, as after a power failure.
+    /// Kills a node and takes its files back to what was synced, as after a power failure.
     pub(super) fn lose_power(&mut self, id: usize) -> io::Result<()> {
         self.kill(id)?;
-        for (path, length) in lengths(&self.data(id))? {
-            match self.disks[id].lengths.get(&path) {
-                Some(synced) if *synced < length => {
-                    File::options().write(true).open(&path)?.set_len(*synced)?;
-                }
+        for (path, content) in contents(&self.data(id))? {
+            match self.disks[id].contents.get(&path) {
+                Some(synced) if *synced != content => std::fs::write(&path, synced)?,
                 Some(_) => {}
                 None => std::fs::remove_file(&path)?,
             }
@@ -213,16 +210,16 @@ impl Count {
 struct Synced {
     /// The number of syncs until then, if known.
     syncs: Option<u64>,
-    /// The length of each file.
-    lengths: BTreeMap<PathBuf, u64>,
+    /// The content of each file. Lengths would not do: records are written over the zeros at the end of a log.
+    contents: BTreeMap<PathBuf, Vec<u8>>,
 }
 
-/// The length of each file in `folder`, without those that its node renames or removes meanwhile.
-fn lengths(folder: &Path) -> io::Result<BTreeMap<PathBuf, u64>> {
+/// The content of each file in `folder`, without those that its node renames or removes meanwhile.
+fn contents(folder: &Path) -> io::Result<BTreeMap<PathBuf, Vec<u8>>> {
     let files = std::fs::read_dir(folder)?;
     files
-        .map(|file| file.and_then(|file| Ok((file.path(), file.metadata()?.len()))))
-        .filter(|length| !matches!(length, Err(error) if error.kind() == io::ErrorKind::NotFound))
+        .map(|file| file.and_then(|file| Ok((file.path(), std::fs::read(file.path())?))))
+        .filter(|read| !matches!(read, Err(error) if error.kind() == io::ErrorKind::NotFound))
         .collect()
 }
 
