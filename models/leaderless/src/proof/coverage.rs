@@ -1,6 +1,6 @@
 //! Which configurations the theorems are about, and which properties follow from them.
 
-use holdfast_cluster::{Ask, Client, Environment, NetworkKind, Session, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind, Session, Step};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
@@ -22,7 +22,7 @@ impl Leaderless {
     ) -> Option<&'static Theorem> {
         let is_covered = self.steps_as_proved(clients)
             && self.write_quorum + self.read_quorum > self.copies
-            && disks_remember(environment)
+            && Conditions::of(*environment, &[]).disks_remember()
             && happens_once(environment);
         if !is_covered {
             return None;
@@ -89,11 +89,6 @@ impl Leaderless {
             WriteBack::Nobody | WriteBack::Asynchronous | WriteBack::Contacted => false,
         }
     }
-}
-
-/// Whether no disk loses what was synced.
-const fn disks_remember(environment: &Environment) -> bool {
-    environment.faults.amnesias == 0 && environment.faults.forgets == 0
 }
 
 /// Whether no request is carried out twice. A coordinator that restarts may take a late copy for a new request.

@@ -54,7 +54,7 @@ impl SingleLeader {
             return None;
         }
         let changes = changes(clients);
-        if !disks_remember(environment) {
+        if !Conditions::of(*environment, &[]).disks_remember() {
             (changes == 0 && self.recovers_as_proved(environment)).then_some(&RAFT_RECOVERY)
         } else if self.appoints_as_proved() {
             (changes == 0).then_some(&IN_SYNC_SET)
@@ -196,11 +196,6 @@ impl SingleLeader {
             && self.visibility == Visibility::Acknowledged
             && self.ack_means == AckMeans::Flushed
     }
-}
-
-/// Whether no disk loses what was synced.
-const fn disks_remember(environment: &Environment) -> bool {
-    environment.faults.amnesias == 0 && environment.faults.forgets == 0
 }
 
 fn requests(clients: &[Client]) -> impl Iterator<Item = &Ask> {

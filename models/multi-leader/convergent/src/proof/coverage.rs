@@ -1,6 +1,6 @@
 //! Which configurations the theorem is about, and which properties follow from it.
 
-use holdfast_cluster::{Client, Environment, Step};
+use holdfast_cluster::{Client, Conditions, Environment, Step};
 use holdfast_contract::vocabulary::{Edit, Operation};
 use holdfast_prove::theorem::Theorem;
 
@@ -24,7 +24,8 @@ impl Convergent {
     ) -> Option<&'static Theorem> {
         let faults = environment.faults;
         let edits_text = may_ask(clients, Self::edits_text);
-        if !self.steps_as_proved(edits_text) || faults.amnesias > 0 || faults.forgets > 0 {
+        let remembers = Conditions::of(*environment, &[]).disks_remember();
+        if !self.steps_as_proved(edits_text) || !remembers {
             return None;
         }
         // The two properties of siblings take every update of a key for a write.

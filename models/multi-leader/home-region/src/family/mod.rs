@@ -4,7 +4,7 @@ use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::proof::ONE_HOME;
 use crate::{HomeRegion, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Client, Environment, Property, Session};
+use holdfast_cluster::{Client, Conditions, Environment, Property, Session};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
@@ -77,12 +77,11 @@ impl Protocols for HomeRegion {
         environment: &Environment,
         _: &[Client],
     ) -> Option<&'static Theorem> {
-        let faults = environment.faults;
+        let under = Conditions::of(*environment, &[]);
         let is_meant = [ONE_HOME_AT_A_TIME, ONE_HOME_PER_EPOCH, HOMES_HAVE_THE_LATEST]
             .iter()
             .any(|it| it.name == name);
-        let remembers =
-            faults.amnesias == 0 && faults.forgets == 0 && faults.permanent_crashes == 0;
+        let remembers = under.disks_remember() && under.faults().permanent_crashes == 0;
         (is_meant && remembers && self.steps_as_proved()).then_some(&ONE_HOME)
     }
 

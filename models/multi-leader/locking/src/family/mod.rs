@@ -5,7 +5,7 @@ use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::proof::TWO_PHASE_LOCKING;
 use crate::proof::abstraction;
 use crate::{Locking, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Client, Environment, Property};
+use holdfast_cluster::{Client, Conditions, Environment, Property};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
@@ -72,9 +72,8 @@ impl Protocols for Locking {
         environment: &Environment,
         _: &[Client],
     ) -> Option<&'static Theorem> {
-        let faults = environment.faults;
-        let remembers =
-            faults.amnesias == 0 && faults.forgets == 0 && faults.permanent_crashes == 0;
+        let under = Conditions::of(*environment, &[]);
+        let remembers = under.disks_remember() && under.faults().permanent_crashes == 0;
         let is_meant = name == EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED.name;
         (is_meant && remembers && self.safeguards == Safeguards::ALL).then_some(&TWO_PHASE_LOCKING)
     }
