@@ -4,6 +4,7 @@
 //! and [`command`] the commands. [`report`] and `document` write the results, and `bench` measures the search.
 //! [`main`] does the same for a protocol outside this project.
 
+mod alone;
 #[cfg(feature = "documents")]
 pub mod atlas;
 #[cfg(feature = "documents")]

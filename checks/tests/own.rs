@@ -326,6 +326,13 @@ fn the_examples_have_the_claimed_verdicts() {
     {
         assert_as_claimed(&example(name), features, scenarios);
     }
+    let alone = run(&example("chain"), &["run", "chain:alone"]);
+    assert!(
+        alone.code == 0 && alone.out.contains("In 7 of 7 worlds"),
+        "{}{}",
+        alone.out,
+        alone.err
+    );
 }
 
 #[test]

@@ -163,7 +163,9 @@ fn a_theorem_without_a_safeguard_has_a_counterexample_and_a_trace() {
 }
 
 mod refinement {
+    use holdfast_prove::induction::Answer;
     use holdfast_prove::prelude::*;
+    use holdfast_prove::progress::{Run, Stage, stage};
     use holdfast_prove::refinement::{Refinement, Side};
 
     sorts!(Replica, Entry);
@@ -187,7 +189,7 @@ mod refinement {
                 when: TRUE,
                 then: Stores { has: s.has.with((n, e)), ..s.clone() },
             }),
-            action("tell: {0} tells of {1}", |(n, e)| tell(s, n, e)),
+            action("tell: {0} tells of {1}", |(n, e)| tell(s, n, e)).obliged(),
         ];
         Protocol { axioms: vec![], actions, statements: |_: &Stores| vec![] }.into()
     }
@@ -227,6 +229,63 @@ mod refinement {
         assert_eq!(
             judged(&[], false, true),
             "it takes no action, and then says that a client was told of x, which does not follow"
+        );
+    }
+
+    #[test]
+    fn an_obliged_action_may_be_omitted_only_while_its_guard_is_false() {
+        let refinement = of(|_| system(|s, n, e| telling(s, s.has(n, e), e))).expect("it is local");
+        let judged = |stores: bool| {
+            let mut step = refinement.account(true);
+            let (me, entry) = (step.thing::<Replica>("A"), step.thing::<Entry>("x"));
+            if stores {
+                step.take("store", &[me, entry]);
+                step.show(Side::After, "has", &[me, entry]);
+            }
+            step.omit("tell", &[me, entry]);
+            step.judge(me).err().unwrap_or_default()
+        };
+        assert_eq!(judged(false), "");
+        assert_eq!(
+            judged(true),
+            "it omits the obliged action \"tell\", whose guard holds: A tells of x"
+        );
+    }
+
+    /// A run in which a replica tells of an entry.
+    fn run(from: fn(&Stores) -> Formula, stages: fn(&Stores) -> Vec<Stage<Stores>>) -> System {
+        Run { axioms: vec![], from, stages, goal: |s| s.told(it().1), statements: |_| vec![] }
+            .into()
+    }
+
+    fn it() -> (Replica, Entry) {
+        (Replica::constant("A"), Entry::constant("x"))
+    }
+
+    fn tells(s: &Stores, ready: Formula, done: Formula) -> Vec<Stage<Stores>> {
+        let tell = action("tell: {0} tells of {1}", |(n, e)| telling(s, s.has(n, e), e)).obliged();
+        vec![stage(&[tell], "tell", |()| (it(), ready.clone(), done.clone()))]
+    }
+
+    #[test]
+    fn a_run_is_proved_only_if_it_goes_on_is_possible_and_ends() {
+        fn has(s: &Stores) -> Formula {
+            s.has(it().0, it().1)
+        }
+        let broken = |system| {
+            let proof = Theorem { name: "run", sentence: "", system }.prove(None, 1);
+            let broken =
+                proof.obligations.into_iter().filter(|it| !matches!(it.answer, Answer::Proved));
+            broken.map(|it| it.statement).next()
+        };
+        assert_eq!(broken(|_| run(has, |s| tells(s, TRUE, s.told(it().1)))), None);
+        let stops = broken(|_| run(|_| TRUE, |s| tells(s, has(s), s.told(it().1))));
+        assert_eq!(stops, Some("an action is due until the goal is reached"));
+        let is_impossible = broken(|_| run(|_| TRUE, |s| tells(s, TRUE, s.told(it().1))));
+        assert_eq!(is_impossible, Some("the guard of a due action holds"));
+        assert_eq!(
+            broken(|_| run(has, |s| tells(s, TRUE, FALSE))),
+            Some("an action that was taken stays done")
         );
     }
 

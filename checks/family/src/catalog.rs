@@ -9,6 +9,7 @@ use holdfast_prove::theorem::Theorem;
 
 pub use by_flags::{ByFlags, Surrounded};
 
+use crate::alone::{self, ALONE};
 pub use crate::case::Case;
 use crate::cluster_file;
 pub use crate::configuration::{Choice, Configuration, Worlds};
@@ -51,6 +52,7 @@ pub struct Family {
     by_flags: ByFlags,
     in_file: InFile,
     generated: fn() -> Option<Generated>,
+    alone: fn(Option<&str>) -> Vec<Entry>,
 }
 
 type InFile = fn(&Source<'_>, &[(&str, &str)]) -> Result<Option<Vec<Setting>>, ConfigError>;
@@ -94,6 +96,7 @@ impl Family {
             chosen: Configuration::chosen::<P>,
             by_flags: ByFlags::of::<P>(),
             generated: Generated::of::<P>,
+            alone: alone::worlds::<P>,
             in_file: cluster_file::settings::<P>,
         }
     }
@@ -129,6 +132,12 @@ impl Family {
     #[must_use]
     pub fn generated(&self) -> Option<Generated> {
         (self.generated)()
+    }
+
+    /// The worlds in which one of its replicas is explored alone.
+    #[must_use]
+    pub fn alone(&self) -> Vec<Entry> {
+        (self.alone)(None)
     }
 
     /// The settings that can be chosen.
@@ -181,10 +190,17 @@ pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a Entry, Failure
     found.and_then(Entry::sensible)
 }
 
-/// The generated world called `name`, if that begins with a family that has any.
+/// The generated world or the replica alone called `name`, if that begins with a family that has any.
 fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Failure>> {
     let (of, features) = name.split_once(SEPARATOR)?;
-    let world = family(families, of).ok()?.generated()?.world(features);
+    let family = family(families, of).ok()?;
+    let world = if name[of.len()..].starts_with(ALONE) {
+        let world = (family.alone)(Some(&format!("{}{SEPARATOR}{features}", family.name))).pop();
+        let names = || family.alone().into_iter().map(|world| world.name);
+        world.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
+    } else {
+        family.generated()?.world(features)
+    };
     // Leaked: a command names one.
     Some(world.map(|world| &*Box::leak(Box::new(world))))
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict};
 use holdfast_contract::settings::Table;
 
@@ -68,12 +69,22 @@ impl Entry {
         scenario: &Scenario<P>,
         table: Option<&Table<P>>,
     ) -> Self {
+        Self::isolated(section, scenario, table, &|whole| whole)
+    }
+
+    /// The same with the cluster that `isolate` makes of the scenario's.
+    pub(crate) fn isolated<P: Protocols>(
+        section: &'static str,
+        scenario: &Scenario<P>,
+        table: Option<&Table<P>>,
+        isolate: &dyn Fn(Cluster<Erased>) -> Cluster<Erased>,
+    ) -> Self {
         let claims =
             scenario.verdicts.iter().map(|(property, verdict)| (Statement::of(property), *verdict));
         let mut cluster = Cluster::new(scenario);
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
         let subjects = cluster.properties.iter().map(Property::subject).collect();
-        let cluster = AnyCluster(cluster.erased());
+        let cluster = AnyCluster(isolate(cluster.erased()));
         Self {
             family: P::NAME,
             section,

@@ -6,7 +6,7 @@ mod command_line;
 use std::fmt::Debug;
 
 use clap::{ArgMatches, Command};
-use holdfast_cluster::{Client, Environment, Narrate, Promise, Property, Section, interned};
+use holdfast_cluster::{Alone, Client, Environment, Narrate, Promise, Property, Section, interned};
 use holdfast_contract::settings::{self, Deployment, Table};
 use holdfast_prove::theorem::Theorem;
 
@@ -114,6 +114,12 @@ pub trait Protocols: Narrate {
     #[must_use]
     fn promises() -> &'static [Promise<Self>] {
         &[]
+    }
+
+    /// The worlds in which one replica is explored alone, the most telling first.
+    #[must_use]
+    fn alone() -> Vec<Alone<Self>> {
+        Vec::new()
     }
 
     /// Whether its reads rely on the tokens that clients send back.

@@ -5,6 +5,7 @@
 //! [`ask`] explores configurations without a scenario, [`schedule`] runs many searches, and [`verdict`] compares
 //! results with claims.
 
+pub mod alone;
 pub mod ask;
 pub mod calls;
 pub mod case;

@@ -44,9 +44,9 @@ pub mod prelude {
     pub use holdfast_cluster::Verdict::{Holds, Reached, Unreachable, Violated};
     pub use holdfast_cluster::script::{add, call, client, read, write, write_anywhere};
     pub use holdfast_cluster::{
-        Ask, At, Client, CrashPoints, Environment, FaultBudget, Handled, Heard, Links, Narrate,
-        NetworkKind, Property, Scenario, Section, Session, Stability, Step, Tier, View, claims,
-        properties, scenarios, then,
+        Alone, Ask, At, Client, CrashPoints, Environment, FaultBudget, Handled, Heard, Links,
+        Narrate, NetworkKind, Peers, Property, Scenario, Section, Session, Stability, Step, Tier,
+        View, claims, properties, scenarios, then,
     };
     pub use holdfast_contract::consistency::{Guarantee, Specification};
     pub use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};

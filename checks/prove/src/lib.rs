@@ -6,7 +6,8 @@
 //!
 //! In reading order: [`formula`] and [`protocol`] are the words in which a protocol is written, [`induction`] asks the
 //! questions, `solver` answers them, and [`counterexample`] tells why one is not answered. [`facts`] tries statements in the
-//! states of a protocol that runs, and [`refinement`] judges its steps by the actions.
+//! states of a protocol that runs, and [`refinement`] judges its steps by the actions. [`progress`] turns "these actions reach
+//! that goal" into such statements.
 
 pub mod formula;
 pub mod protocol;
@@ -18,6 +19,7 @@ mod solver;
 pub mod counterexample;
 pub mod induction;
 pub mod theorem;
+pub mod progress;
 pub mod facts;
 mod notation;
 pub mod refinement;

@@ -76,7 +76,8 @@ fn action(action: &Effect, mut scope: Scope) -> String {
             words.replace(&format!("{{{number}}}"), name)
         });
     let when = scope.formula(&action.guard, 0).broken(9);
-    let mut text = format!("\naction {name}({arguments})  -- {words}\n    when {when}");
+    let obliged = if action.is_obliged { "obliged " } else { "" };
+    let mut text = format!("\n{obliged}action {name}({arguments})  -- {words}\n    when {when}");
     if let Some(assumption) = &action.assumption {
         text += &format!("\n    assuming {}", scope.formula(assumption, 0).broken(13));
     }

@@ -202,12 +202,20 @@ pub struct Step<S> {
 pub struct Action<S> {
     /// Its name, and after a colon a sentence with the numbers of its arguments in braces.
     pub name: &'static str,
-    arguments: Vec<Variable>,
-    step: Step<S>,
+    pub(crate) arguments: Vec<Variable>,
+    pub(crate) step: Step<S>,
     assumption: Option<Formula>,
+    pub(crate) is_obliged: bool,
 }
 
 impl<S> Action<S> {
+    /// The same action, which a replica has to take if its guard holds when the input for it arrives. Safety does not depend
+    /// on that; [progress](crate::progress) does, and [refinement](crate::refinement::Account::omit) judges it.
+    #[must_use]
+    pub fn obliged(self) -> Self {
+        Self { is_obliged: true, ..self }
+    }
+
     /// The same action with an axiom about its arguments, such as an instance of well-founded induction. Like every axiom it
     /// is assumed, and has to be true in every state. It is no part of the guard: a machine need not establish it.
     #[must_use]
@@ -236,7 +244,8 @@ impl<S> Action<S> {
 /// An action called `name`, which `step` describes.
 pub fn action<S, A: Arguments>(name: &'static str, step: impl Fn(A) -> Step<S>) -> Action<S> {
     let arguments = A::fresh();
-    Action { name, arguments: arguments.variables(), step: step(arguments), assumption: None }
+    let (step, arguments) = (step(arguments), arguments.variables());
+    Action { name, arguments, step, assumption: None, is_obliged: false }
 }
 
 /// Statements with their names.
@@ -316,6 +325,7 @@ pub(crate) struct Effect {
     pub(crate) arguments: Vec<Variable>,
     /// When it is possible.
     pub(crate) guard: Formula,
+    pub(crate) is_obliged: bool,
     /// What its proofs may use beside the guard.
     pub(crate) assumption: Option<Formula>,
     /// The relations after it, said about the state before.
@@ -328,10 +338,11 @@ impl<S: State> From<Protocol<S>> for System {
     fn from(protocol: Protocol<S>) -> Self {
         let Protocol { axioms, actions, statements } = protocol;
         let before = S::before();
-        let effect = |Action { name, arguments, step, assumption }: Action<S>| Effect {
+        let effect = |Action { name, arguments, step, assumption, is_obliged }: Action<S>| Effect {
             name,
             arguments,
             guard: step.when,
+            is_obliged,
             assumption,
             relations: step.then.relations(),
             statements: statements(&step.then),

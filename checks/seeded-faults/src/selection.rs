@@ -109,7 +109,7 @@ impl Selection {
     }
 }
 
-/// The quick scenarios and generated worlds for `faults`, without those of other protocols.
+/// The quick scenarios, replicas alone and generated worlds for `faults`, without those of other protocols.
 pub(crate) fn scenarios<'a>(
     scope: &Scope,
     faults: impl IntoIterator<Item = &'a Fault>,
@@ -125,6 +125,9 @@ pub(crate) fn scenarios<'a>(
     let quick = entries(&families).filter(|entry| entry.tier == Tier::Quick);
     let table = quick.filter(|entry| is_wanted(entry.family)).map(|entry| entry.name);
     let mut names: Vec<_> = table.map(str::to_owned).collect();
+    let alone = families.iter().filter(|of| is_wanted(of.name)).flat_map(Family::alone);
+    names
+        .extend(alone.filter(|world| world.tier == Tier::Quick).map(|world| world.name.to_owned()));
     for generated in families.iter().filter(|of| is_wanted(of.name)).filter_map(Family::generated) {
         names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use holdfast_family::alone::ALONE;
 use holdfast_family::generated::SEPARATOR;
 
 use crate::process::{Heard, Worker, in_parallel};
@@ -71,7 +72,7 @@ fn function(fault: &Fault) -> Function<'_> {
 
 /// Tries `faults` in the `wanted` scenarios. `all` are the faults of the program.
 ///
-/// Each is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
+/// Each meets the replicas alone first, as in `check`. Then it is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
 /// function. The second time, a fault that `needs_all` scenarios has no limit on steps. What the table does not notice
 /// meets the generated worlds.
 ///
@@ -97,11 +98,16 @@ pub(crate) fn try_all(
         }
         let known = telling().get(&function(fault)).cloned().unwrap_or_default();
         reaching.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
+        let (alone, whole): (Vec<_>, Vec<_>) =
+            reaching.iter().partition(|(name, _)| name.contains(ALONE));
         let (worlds, mut scenarios): (Vec<_>, Vec<_>) =
-            reaching.iter().partition(|(name, _)| name.contains(SEPARATOR));
+            whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let without_limit = Effort { steps: usize::MAX, ..effort };
         let second = if needs_all(fault) { without_limit } else { effort };
-        let mut fate = try_one(worker, *number, &scenarios, effort)?;
+        let mut fate = try_one(worker, *number, &alone, second)?;
+        if !matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by <= By::Panic) {
+            fate = try_one(worker, *number, &scenarios, effort)?;
+        }
         if let Fate::Survived { tried, unfinished, left: 1.. } = fate
             && unfinished < MOST_UNFINISHED
         {
@@ -147,7 +153,8 @@ pub(crate) fn try_alone(
     effort: Effort,
 ) -> Result<Fate, String> {
     let mut scenarios: Vec<_> = wanted.iter().map(|name| (&**name, reached.cost(name))).collect();
-    scenarios.sort_by_key(|(name, cost)| (name.contains(SEPARATOR), cost.steps));
+    scenarios
+        .sort_by_key(|(name, cost)| (!name.contains(ALONE), name.contains(SEPARATOR), cost.steps));
     let effort = Effort { steps: usize::MAX, ..effort };
     try_one(&mut Worker::new(program), NO_SWITCH, &scenarios, effort)
 }

@@ -2,11 +2,12 @@
 
 mod audited;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use holdfast_cluster::{Act, Choice, Cost, Film, Frame, Symmetry, acts, costs, preparation};
+use holdfast_cluster::{Act, Body, Choice, Cost, Film, Frame, Symmetry, acts, costs, preparation};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
@@ -225,6 +226,16 @@ impl Explorable for AnyCluster {
 
     fn costs(&self) -> Vec<Cost> {
         unless_it_panics(|| Some(costs(&self.0))).unwrap_or_default()
+    }
+
+    fn messages(&self, ticket: &Arc<Ticket>) -> BTreeSet<String> {
+        let parts = Parts::new(&Cluster { properties: Vec::new(), ..self.memoised().0 });
+        search(&parts, &Sought::Everything, 1, ticket);
+        let text = |action: &Action| match &action.arriving()?.body {
+            Body::Message(message) => Some(format!("{message:?}")),
+            Body::Request(_) | Body::Reply(_) => None,
+        };
+        parts.actions.values().filter_map(text).collect()
     }
 
     fn serve(&self, port: u16) -> String {

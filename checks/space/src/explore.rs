@@ -1,5 +1,6 @@
 //! The exploration of one cluster, independent of protocol and search algorithm.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -111,6 +112,14 @@ pub trait Explorable: Send + Sync {
     /// What an update and a read cost while nothing fails: see [`costs`](holdfast_cluster::costs). Empty if it is not known.
     fn costs(&self) -> Vec<Cost> {
         Vec::new()
+    }
+
+    /// The `Debug` text of every message between replicas that can arrive in some state. For tests of the peers of a replica
+    /// alone.
+    #[doc(hidden)]
+    fn messages(&self, ticket: &Arc<Ticket>) -> BTreeSet<String> {
+        let _ = ticket;
+        BTreeSet::new()
     }
 
     /// Serves Stateright's Explorer at `port` on this machine. Returns only an error.

@@ -5,12 +5,12 @@ use std::fs;
 
 use super::reach::reaching;
 use super::{Counts, Sources};
-use crate::catalog::{Entry, Family, program};
+use crate::catalog::{Entry, Family};
 use crate::changed::Changed;
 use crate::explore::{Cause, Storage, Ticket};
 use crate::limits::{Limits, explore_storing};
+use crate::report::Outcome;
 use crate::report::differences::{Difference, Gravity};
-use crate::report::{Outcome, happened};
 use crate::schedule::Observer;
 use crate::units::thousands;
 use crate::verdict::{Judgement, Status};
@@ -197,15 +197,7 @@ impl Observer for News<'_, '_> {
         differences.sort_by_key(|it| it.gravity);
         for it in differences.iter().filter(|it| it.gravity <= Gravity::Rule) {
             if self.told.insert((entry.family, it.name.to_owned())) {
-                let what = it
-                    .judged
-                    .map_or(it.name.to_owned(), |judged| happened(&judged.statement, it.trace));
-                lines.push(format!(
-                    "✗ {}. {what}\n    {} explore {}",
-                    it.gravity.heading(),
-                    program(),
-                    it.address()
-                ));
+                lines.push(it.news());
             }
         }
         if let Some(explosion) = self.order.counts.explosion(entry, judgement)

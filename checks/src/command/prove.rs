@@ -203,7 +203,9 @@ fn explain(
     for statement in &statements {
         writeln!(out, "  {}", wrap_whole(statement, width() - 4).join("\n    "))?;
     }
-    writeln!(out, "\nIt needs, and would fail without:")?;
+    if !theorem.safeguards().is_empty() {
+        writeln!(out, "\nIt needs, and would fail without:")?;
+    }
     for safeguard in theorem.safeguards() {
         writeln!(out, "  {} prove {} --without {safeguard}", program(), theorem.name)?;
     }

@@ -7,6 +7,7 @@ use std::{env, fs, slice};
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
+use holdfast_family::alone::ALONE;
 use holdfast_family::generated::GENERATED;
 use holdfast_search::may_resume;
 use serde_json::Value;
@@ -15,6 +16,7 @@ use super::prove::tell_proved;
 use super::saved;
 use super::together::{Joined, Together};
 use super::{Limits, Tiers};
+use crate::alone;
 use crate::catalog::{Entry, Family, entries, families, family, find, is_own};
 use crate::change::{Counts, Order, Sources, accept, compared, results_of};
 use crate::error::Failure;
@@ -23,6 +25,8 @@ use crate::generated::survey;
 pub use crate::limits::explore;
 use crate::meaning::search;
 use crate::partition::Partition;
+use crate::report::alone::{self as alone_report, Isolated};
+use crate::report::differences::{Difference, Gravity};
 use crate::report::generated::{self, status_of};
 use crate::report::{
     Format, Outcome, Remarks, Surveyed, coverage, headline, json, site, status, summary_with,
@@ -38,7 +42,8 @@ const FEW: usize = 20;
 #[derive(Args, Debug, Default)]
 pub struct Run {
     /// A subject, such as "stale read", a database, or a part of the name of a family, section, scenario or property. The
-    /// name of a family includes its generated worlds; `generated` means those of all families.
+    /// name of a family includes its replicas alone and its generated worlds. `generated` means the worlds of all families,
+    /// `FAMILY:alone` the replicas alone of one, and `:alone` those of all.
     filter: Option<String>,
     /// The scenarios, by how long they take.
     #[arg(long, value_enum, default_value_t)]
@@ -96,6 +101,7 @@ pub struct Run {
 /// What a run has found, and what it is told with.
 struct Results<'a> {
     scenarios: &'a [Outcome<'a>],
+    isolated: &'a [Isolated],
     surveys: &'a [Surveyed],
     begun: Instant,
     sources: Option<&'a Sources>,
@@ -123,6 +129,7 @@ impl Run {
         let begun = Instant::now();
         let mut results = Results {
             scenarios: &[],
+            isolated: &[],
             surveys: &[],
             begun,
             sources,
@@ -142,13 +149,18 @@ impl Run {
             return Ok(joined.outcome.judgement.status());
         }
         let mut counts = sources.map(Counts::read).unwrap_or_default();
+        let isolating = self.isolating(&families);
         let is_wanted = |family: &&Family| {
             wanted.iter().any(|it| it.family == family.name)
-                || generating.iter().any(|it| it.name == family.name)
+                || generating.iter().chain(&isolating).any(|it| it.name == family.name)
         };
         let involved: Vec<_> = families.iter().filter(is_wanted).collect();
         let order = Order::new(sources, &mut counts, &involved, wanted.len());
-        let (mut outcomes, mut surveys) = self.explore(order, &wanted, generating.clone())?;
+        let isolated = self.explore_alone(&order, isolating);
+        let (mut outcomes, mut surveys) = match alone_report::status_of(&isolated) {
+            Status::Differs | Status::Panicked if self.fail_fast => Default::default(),
+            _ => self.explore(order, &wanted, generating.clone())?,
+        };
         results.explosions = counts.explosions(&outcomes);
         // After Ctrl-C a plan is incomplete.
         let planned = if interrupt::is_raised() { &mut [][..] } else { &mut surveys };
@@ -160,10 +172,21 @@ impl Run {
             _ => Vec::new(),
         };
         self.report(
-            Results { scenarios: &outcomes, surveys: &surveys, ..results },
+            Results { scenarios: &outcomes, isolated: &isolated, surveys: &surveys, ..results },
             &families,
             out,
         )?;
+        self.tell_written(&written, out)?;
+        let is_cut_short = interrupt::is_raised() && !generating.is_empty();
+        let least = if is_cut_short { Status::Truncated } else { Status::Fine };
+        Ok(status(&outcomes)
+            .max(alone_report::status_of(&isolated))
+            .max(status_of(&surveys))
+            .max(least))
+    }
+
+    /// Says what `--accept` has written, where that does not spoil the format.
+    fn tell_written(&self, written: &[String], out: &mut dyn Write) -> Result<(), Failure> {
         match self.format {
             _ if written.is_empty() => {}
             None | Some(Format::Summary | Format::Table) => {
@@ -173,9 +196,7 @@ impl Run {
                 anstream::eprintln!("{}", written.join("\n"))
             }
         }
-        let is_cut_short = interrupt::is_raised() && !generating.is_empty();
-        let least = if is_cut_short { Status::Truncated } else { Status::Fine };
-        Ok(status(&outcomes).max(status_of(&surveys)).max(least))
+        Ok(())
     }
 
     /// The scenarios to explore, and the families whose generated worlds are.
@@ -192,6 +213,7 @@ impl Run {
         }
         let selected = match self.filter.as_deref() {
             Some(GENERATED) => Vec::new(),
+            Some(filter) if filter.ends_with(ALONE) => return self.only_alone(families, filter),
             filter => search(families, filter)?,
         };
         let generating = self.generating(families);
@@ -204,6 +226,53 @@ impl Run {
         }
         wanted.retain(|entry| self.partition.is_none_or(|partition| partition.has(entry.name)));
         Ok((wanted, generating))
+    }
+
+    /// Nothing else is wanted where `filter` names replicas alone.
+    fn only_alone<T: Default>(&self, families: &[Family], filter: &str) -> Result<T, Failure> {
+        if let Some(name) = filter.strip_suffix(ALONE).filter(|name| !name.is_empty()) {
+            family(families, name)?;
+        }
+        let worlds = self.isolating(families).into_iter().flat_map(Family::alone);
+        if worlds.map(|world| world.tier).any(|tier| self.tier.include(tier)) {
+            return Ok(T::default());
+        }
+        Err(Failure::Usage(format!("no replica is explored alone in this tier of \"{filter}\"")))
+    }
+
+    /// The families whose replicas are explored alone: all, or the one that the filter names.
+    fn isolating<'a>(&self, families: &'a [Family]) -> Vec<&'a Family> {
+        match self.filter.as_deref().map(|it| it.strip_suffix(ALONE).unwrap_or(it)) {
+            _ if matches!(self.accept.as_deref(), Some([_, ..])) => Vec::new(),
+            None | Some("") => families.iter().collect(),
+            Some(name) => Vec::from_iter(family(families, name).ok()),
+        }
+    }
+
+    /// Explores the replicas of `families` alone, edited ones first. A finding goes to standard error at once.
+    fn explore_alone(&self, order: &Order<'_>, families: Vec<&Family>) -> Vec<Isolated> {
+        let mut ordered: Vec<_> = families.into_iter().enumerate().collect();
+        ordered.sort_by_key(|(_, family)| !order.is_edited(family.name));
+        let mut all: Vec<(usize, Isolated)> = Vec::new();
+        for (at, family) in ordered {
+            let explored = alone::explore(family, self.tier, self.partition, &self.limits);
+            let Some(mut isolated) = explored else { continue };
+            if let Some(failed) = &isolated.failed {
+                let differences = Difference::all(failed.entry, &failed.judgement);
+                let first = differences.iter().find(|it| it.gravity <= Gravity::Rule);
+                if let (Some(first), None | Some(Format::Summary)) = (first, self.format) {
+                    anstream::eprintln!("{}", first.news());
+                }
+                isolated.whole = alone::in_a_whole_cluster(family, failed, &self.limits);
+            }
+            let is_over = self.fail_fast && isolated.status() >= Status::Differs;
+            all.push((at, isolated));
+            if is_over || interrupt::is_raised() {
+                break;
+            }
+        }
+        all.sort_by_key(|(at, _)| *at);
+        all.into_iter().map(|(_, isolated)| isolated).collect()
     }
 
     /// The results of the same scenarios at the commit of `--since`.
@@ -277,14 +346,15 @@ impl Run {
         families: &[Family],
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let Results { scenarios, surveys, begun, sources, explosions, earlier } = results;
-        let usual = if scenarios.len() == 1 && surveys.is_empty() {
+        let Results { scenarios, isolated, surveys, begun, sources, explosions, earlier } = results;
+        let usual = if scenarios.len() == 1 && surveys.is_empty() && isolated.is_empty() {
             Format::Table
         } else {
             Format::Summary
         };
         let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
-        let failed = surveys.iter().flat_map(|survey| &survey.failed);
+        let failed = isolated.iter().flat_map(|it| &it.failed);
+        let failed = failed.chain(surveys.iter().flat_map(|survey| &survey.failed));
         let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
         let comparison = self.since.as_ref().zip(earlier).map(|(commit, earlier)| {
             compared(commit, &earlier, &json::report(scenarios, &[]), format == Format::Markdown)
@@ -310,6 +380,7 @@ impl Run {
                     row: &row,
                     explosions,
                     partition: self.partition,
+                    isolated,
                 };
                 summary_with(scenarios, surveys, &remarks, begun.elapsed(), width(), out)?;
                 let is_fine = status(outcomes).max(status_of(surveys)) == Status::Fine;
@@ -323,9 +394,11 @@ impl Run {
                     tell_proved(families, out)?;
                 }
             }
-            Format::Json => json::write(outcomes, surveys, out)?,
+            Format::Json => json::write(outcomes, (isolated, surveys), out)?,
             Format::Table => {
                 write(outcomes, format, out)?;
+                alone_report::write_whole_runs(isolated, width(), out)?;
+                alone_report::write(isolated, width(), out)?;
                 generated::write_losses(surveys, width(), out)?;
                 generated::write(surveys, self.partition, width(), out)?;
             }

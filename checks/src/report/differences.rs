@@ -2,8 +2,8 @@
 
 use holdfast_cluster::{Subject, Verdict};
 
-use super::Outcome;
-use crate::catalog::Entry;
+use super::{Outcome, happened};
+use crate::catalog::{Entry, program};
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Judgement, Kind, words};
 
@@ -76,6 +76,19 @@ impl<'a> Difference<'a> {
         let Some(judged) = self.judged else { return format!("panicked: {}", self.name) };
         let claimed = judged.claimed.map_or_else(|| "nothing".to_owned(), words);
         format!("{}: {} (claimed: {claimed})", self.name, judged.finding)
+    }
+
+    /// What has happened and how to see it, for standard error while the run goes on.
+    pub(crate) fn news(&self) -> String {
+        let what = self
+            .judged
+            .map_or(self.name.to_owned(), |judged| happened(&judged.statement, self.trace));
+        format!(
+            "✗ {}. {what}\n    {} explore {}",
+            self.gravity.heading(),
+            program(),
+            self.address()
+        )
     }
 
     /// The arguments with which `explain` and `explore` show it.

@@ -106,7 +106,8 @@ pub(crate) fn write(
 ) -> io::Result<()> {
     for tier in surveys.chunk_by(|one, other| one.tier == other.tier) {
         writeln!(out)?;
-        table(tier, width, out)?;
+        let heads = ["protocol", "worlds", "as promised", tier[0].combinations(), "states", "time"];
+        table(&heads, tier.iter().map(row), width, out)?;
         let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
         let mut said = format!(
             "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. {} {} {} of \
@@ -135,15 +136,20 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// Left out where it is too wide: the verdict has the sums.
-fn table(tier: &[Surveyed], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let heads = ["protocol", "worlds", "as promised", tier[0].combinations(), "states", "time"];
-    let row = |of: &Surveyed| {
-        let counts = [of.worlds, of.kept, of.coverage.covered, of.states].map(thousands);
-        [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
-    };
-    let cells: Vec<_> =
-        [heads.map(str::to_owned).to_vec()].into_iter().chain(tier.iter().map(row)).collect();
+fn row(of: &Surveyed) -> Vec<String> {
+    let counts = [of.worlds, of.kept, of.coverage.covered, of.states].map(thousands);
+    [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
+}
+
+/// A name and numbers in each row. Left out where it is too wide: the verdict has the sums.
+pub(super) fn table(
+    heads: &[&str],
+    rows: impl Iterator<Item = Vec<String>>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let heads = heads.iter().map(|head| (*head).to_owned()).collect();
+    let cells: Vec<_> = [heads].into_iter().chain(rows).collect();
     let table = columns(&cells, |_, column| column > 0);
     if table.lines().any(|line| line.chars().count() >= width) {
         return Ok(());

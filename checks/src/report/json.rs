@@ -5,16 +5,21 @@ use std::io::{self, Write};
 use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
+use super::alone::Isolated;
 use super::{Outcome, Surveyed, generated, status};
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Status};
 
 pub(crate) fn write(
     outcomes: &[Outcome<'_>],
-    surveys: &[Surveyed],
+    (isolated, surveys): (&[Isolated], &[Surveyed]),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    serde_json::to_writer_pretty(&mut *out, &report(outcomes, surveys))?;
+    let mut report = report(outcomes, surveys);
+    if !isolated.is_empty() {
+        report["alone"] = isolated.iter().map(alone).collect();
+    }
+    serde_json::to_writer_pretty(&mut *out, &report)?;
     writeln!(out)
 }
 
@@ -135,5 +140,19 @@ fn survey(survey: &Surveyed) -> Value {
         "too_large": coverage.too_large,
         "never_acting": coverage.never_acting,
         "losses": survey.losses,
+    })
+}
+
+fn alone(isolated: &Isolated) -> Value {
+    let Isolated { family, worlds, right, states, time, whole, .. } = isolated;
+    let run = whole.as_ref().and_then(|it| it.found.as_ref());
+    json!({
+        "family": family,
+        "status": word(isolated.status()),
+        "worlds": worlds,
+        "right": right,
+        "states": states,
+        "seconds": time.as_secs_f64(),
+        "in_a_whole_cluster": run.map(|(name, run)| json!({ "world": name, "trace": told(Some(run)) })),
     })
 }

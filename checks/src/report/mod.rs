@@ -1,5 +1,6 @@
 //! Reports of results in several formats.
 
+pub(crate) mod alone;
 mod columns;
 mod coverage;
 mod diagram;
@@ -93,7 +94,7 @@ pub fn write(outcomes: &[Outcome<'_>], format: Format, out: &mut dyn Write) -> i
             summary(outcomes, times.sum(), width(), out)
         }
         Format::Table => table::write(outcomes, out),
-        Format::Json => json::write(outcomes, &[], out),
+        Format::Json => json::write(outcomes, (&[], &[]), out),
         Format::Junit => junit::write(outcomes, out),
         Format::Markdown => markdown::write(outcomes, out),
     }

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
+use super::alone::{self, Isolated};
 use super::differences::{Difference, Gravity, differences};
 use super::known_for::known_for;
 use super::{
@@ -31,8 +32,13 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let remarks =
-        Remarks { place: &|_| None, row: &|_| None, explosions: Vec::new(), partition: None };
+    let remarks = Remarks {
+        place: &|_| None,
+        row: &|_| None,
+        explosions: Vec::new(),
+        partition: None,
+        isolated: &[],
+    };
     summary_with(outcomes, &[], &remarks, took, width, out)
 }
 
@@ -46,6 +52,8 @@ pub(crate) struct Remarks<'a> {
     pub(crate) explosions: Vec<String>,
     /// The part of the scenarios and worlds that was explored, unless all were.
     pub(crate) partition: Option<Partition>,
+    /// The replicas that were explored alone.
+    pub(crate) isolated: &'a [Isolated],
 }
 
 /// The same with generated worlds, and remarks.
@@ -57,7 +65,8 @@ pub(crate) fn summary_with(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let failed = surveys.iter().flat_map(|survey| &survey.failed);
+    let failed = remarks.isolated.iter().flat_map(|it| &it.failed);
+    let failed = failed.chain(surveys.iter().flat_map(|survey| &survey.failed));
     let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
     let differences = differences(outcomes);
     // The gravest news comes first.
@@ -82,6 +91,7 @@ pub(crate) fn summary_with(
         }
         listed(&groups.collect::<Vec<_>>(), remarks, width, out)?;
     }
+    alone::write_whole_runs(remarks.isolated, width, out)?;
     generated::write_losses(if is_graver { surveys } else { &[] }, width, out)?;
     let endless = outcomes.iter().filter_map(|Outcome { entry, judgement }| {
         Some(format!(
@@ -94,7 +104,11 @@ pub(crate) fn summary_with(
         paragraph(Tone::Open, &said, width, out)?;
         writeln!(out)?;
     }
+    alone::write(remarks.isolated, width, out)?;
     if !scenarios.is_empty() {
+        if !remarks.isolated.is_empty() {
+            writeln!(out)?;
+        }
         families(scenarios, width, out)?;
         verdict(scenarios, took, width, out)?;
     }

@@ -1,6 +1,6 @@
 //! Traces as numbered sentences, with the effects of each step.
 
-use holdfast_cluster::{Field, Film};
+use holdfast_cluster::{Field, Film, Row};
 
 use super::{columns, wrap_whole};
 use crate::explore::Trace;
@@ -97,7 +97,11 @@ pub fn list(trace: &Trace) -> String {
 pub(crate) fn replicas(film: &Film, width: usize) -> String {
     let Some(frame) = film.frames.last() else { return String::new() };
     let (names, before) = (frame.columns(), film.frames.iter().nth_back(1));
-    let rows = frame.replicas.iter().enumerate().map(|(id, row)| {
+    // The peers of a replica alone have no state.
+    let has_state = |(_, row): &(_, &Row)| {
+        row.is_down || names.iter().any(|it| row.description.get(it).is_some())
+    };
+    let rows = frame.replicas.iter().enumerate().filter(has_state).map(|(id, row)| {
         let cells = names.iter().map(|name| {
             let field = row.description.get(name);
             let was = before.map(|before| before.replicas[id].description.get(name));

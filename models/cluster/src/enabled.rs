@@ -20,7 +20,7 @@ pub fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Acti
 impl<P: Protocol> Cluster<P> {
     /// Every action that may be possible in `state`, in a fixed order. Some change nothing.
     pub fn actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        if state.panicked.is_some() {
+        if state.panicked.is_some() || !self.actions_alone(state, actions) {
             return;
         }
         self.client_actions(state, actions);
@@ -30,7 +30,8 @@ impl<P: Protocol> Cluster<P> {
         }
         self.timeouts(state, actions);
         self.crashes(state, actions);
-        for replica in self.replicas() {
+        actions.extend(self.forgetting_alone(state));
+        for replica in self.replicas().filter(|id| !self.is_peer(*id)) {
             if self.can_restart(state, replica) {
                 actions.push(Action::Restart { replica });
             }
@@ -197,6 +198,7 @@ impl<P: Protocol> Cluster<P> {
         state.budget.forgets > 0
             && disk.synced.is_some()
             && disk.copied.is_none()
+            && self.isolation().is_none()
             && !self.environment.spared.contains(replica)
     }
 

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use crate::View;
 use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Timed, Until, Value};
+use holdfast_contract::vocabulary::{
+    Key, Operation, Outcome, ReplicaId, StateMachine, Timed, Until, Value,
+};
 
 /// A protocol whose replicas each hold all of their durable state, and may be in doubt about it.
 pub trait Remembering: Protocol {
@@ -178,4 +180,16 @@ pub fn extended_keys_stay(history: &History) -> bool {
     records().filter(is_extended).all(|extended| {
         records().all(|read| !extended.precedes(read) || found(read) != Some(false))
     })
+}
+
+/// What a single store makes of `operation` on a register with `value`: the next value, and the outcome.
+#[doc(hidden)]
+#[must_use]
+pub fn executed(operation: &Operation, value: Option<Value>) -> (Option<Value>, Outcome) {
+    let (mut store, key) = (StateMachine::default(), operation.key());
+    if let Some((key, value)) = key.cloned().zip(value) {
+        store = store.after(&Operation::Write { key, value }).0;
+    }
+    let (store, outcome) = store.after(operation);
+    (key.and_then(|key| store.read(key)).cloned(), outcome)
 }

@@ -5,10 +5,12 @@
 //! what was explored and never a silent cut.
 //!
 //! Read [`Environment`] for possible faults, [`Client`] for requests, [`Action`] for steps,
-//! [`Cluster::next_state`] for their effects, and [`Scenario`] for how these are combined into a question.
+//! [`Cluster::next_state`] for their effects, and [`Scenario`] for how these are combined into a question. [`Alone`]
+//! is the same model with one replica, whose peers are no machines.
 
 mod act;
 mod action;
+mod alone;
 pub mod calm;
 mod client;
 mod client_step;
@@ -65,6 +67,7 @@ use std::sync::atomic::AtomicBool;
 
 pub use act::{Act, acts};
 pub use action::{Action, Crash, Stimulus};
+pub use alone::{Alone, Peers, Scripts};
 pub use client::{Ask, At, Client, ClientState, Custom, CustomRequest, Session, Step, Waiting};
 pub use cost::{Cost, costs};
 pub use describe::{Description, Field, Item};
@@ -74,7 +77,7 @@ pub use environment::{CrashPoints, Environment, Links, Symmetry};
 pub use faults::FaultBudget;
 pub use frame::{Choice, Film, Frame};
 pub use growth::growth;
-pub use handled::Handled;
+pub use handled::{Handled, demand};
 pub use heard::{Heard, Next};
 #[doc(hidden)]
 pub use holdfast_contract::protocol::Kinds;

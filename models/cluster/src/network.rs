@@ -6,7 +6,7 @@ use std::hash::Hash;
 use serde::Serialize;
 
 use super::Shared;
-use holdfast_contract::protocol::Choices;
+use holdfast_contract::protocol::{Choices, Input, Protocol};
 use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId};
 
@@ -159,6 +159,22 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
 impl<M> Envelope<M> {
     const fn link(&self) -> (Address, Address) {
         (self.from, self.to)
+    }
+
+    /// Its receiver and the input that it is, if it goes to a replica.
+    pub(super) fn input<P: Protocol<Message = M>>(&self) -> Option<(ReplicaId, Input<P>)>
+    where
+        M: Clone,
+    {
+        match (self.from, self.to, &self.body) {
+            (Address::Client(from), Address::Replica(to), Body::Request(request)) => {
+                Some((to, Input::Request { from, request: request.clone() }))
+            }
+            (Address::Replica(from), Address::Replica(to), Body::Message(message)) => {
+                Some((to, Input::Message { from, message: message.clone() }))
+            }
+            (_, _, Body::Request(_) | Body::Reply(_) | Body::Message(_)) => None,
+        }
     }
 }
 

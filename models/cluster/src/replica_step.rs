@@ -49,21 +49,13 @@ impl<P: Protocol> Cluster<P> {
     ) -> bool {
         let kind = self.environment.network;
         state.network.deliver(kind, envelope);
-        let (to, input) = match (envelope.from, envelope.to, &envelope.body) {
-            (_, Address::Client(client), Body::Reply(reply)) => {
-                self.hear(state, client, reply);
-                return true;
-            }
-            (Address::Client(from), Address::Replica(to), Body::Request(request)) => {
-                (to, Input::Request { from, request: request.clone() })
-            }
-            (Address::Replica(from), Address::Replica(to), Body::Message(message)) => {
-                (to, Input::Message { from, message: message.clone() })
-            }
-            (_, _, Body::Request(_) | Body::Reply(_) | Body::Message(_)) => {
-                unreachable!("requests go to replicas, replies to clients, messages to replicas")
-            }
-        };
+        if let (Address::Client(client), Body::Reply(reply)) = (envelope.to, &envelope.body) {
+            self.hear(state, client, reply);
+            return true;
+        }
+        let (to, input) = envelope
+            .input()
+            .expect("requests go to replicas, replies to clients, messages to replicas");
         self.step(state, to, input, extent)
     }
 
@@ -139,6 +131,7 @@ impl<P: Protocol> Cluster<P> {
         );
         let changed = replica != *process.replica;
         if !changed && effects.is_empty() {
+            self.end(state, me, begun.filter(|it| is_whole && it.is_obliged));
             return is_whole;
         }
         if changed && let Some(process) = &mut state.place_mut(me).process {
@@ -239,12 +232,15 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Puts messages in flight, except those that would always be ignored and those to a replica that has gone down
-    /// for good.
+    /// for good. Nothing that a replica alone sends has a receiver.
     pub fn send(
         &self,
         state: &mut State<P>,
         envelopes: impl IntoIterator<Item = Shared<Envelope<P::Message>>>,
     ) {
+        if self.isolation().is_some() {
+            return;
+        }
         let State { clients, places, .. } = &*state;
         let is_gone = |to| matches!(to, Address::Replica(to) if places[usize::from(to.0)].is_gone);
         let sent = envelopes
@@ -280,7 +276,8 @@ impl<P: Protocol> Place<P> {
                 self.is_gone = true;
             }
             Crash::Forgetful => {
-                self.disk.synced = self.disk.copied.take();
+                // A replica alone has no copy.
+                self.disk.synced = self.disk.copied.take().or(self.disk.synced.take());
                 self.disk.written = self.disk.synced.clone();
             }
         }

@@ -60,11 +60,12 @@ fn row<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, replica: ReplicaId) -
         description = description.with("synced", behind.as_deref().unwrap_or("not all"));
     }
     let faults = cluster.environment.faults;
-    if faults.ticks > 0 || faults.clock_jumps > 0 {
+    if (faults.ticks > 0 || faults.clock_jumps > 0) && !cluster.is_peer(replica) {
         description = description.with("clock", place.reading().0);
     }
     let description = description.mapped(|text| with_titles(cluster, text));
-    Row { title: protocol.title(replica), is_down: place.process.is_none(), description }
+    let is_down = place.process.is_none() && !cluster.is_peer(replica);
+    Row { title: protocol.title(replica), is_down, description }
 }
 
 pub(super) fn or_nothing(field: Option<&Field>) -> String {

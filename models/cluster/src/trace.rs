@@ -1,10 +1,13 @@
 //! Stories: paths through a cluster in words.
 
+use std::collections::BTreeSet;
+
 use super::titles::with_titles;
 use super::{
-    Action, Address, Body, Cluster, Envelope, Narrate, Shared, State, Step, Stimulus, preparation,
+    Action, Address, Body, Cluster, Crash, Envelope, Narrate, Shared, State, Step, Stimulus,
+    preparation,
 };
-use holdfast_contract::protocol::Protocol;
+use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId};
 
 /// A path in words: its participants and steps.
@@ -66,13 +69,18 @@ pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Actio
         let action = pair[0].1.as_ref()?;
         let mut moment = moment(cluster, &pair[0].0, action, &pair[1].0);
         if let (Some(arrow), Some(envelope)) = (&mut moment.arrow, action.arriving()) {
-            arrow.sent_after = before + sent_after(&path[..=at], envelope);
+            // What peers say was never in flight.
+            arrow.sent_after = before + sent_after(&path[..=at], envelope).min(at);
         }
         Some(moment)
     });
     let clients = (0..cluster.clients.len() as u64).map(ClientId).map(Address::Client);
-    let everyone = clients.chain(cluster.replicas().map(Address::Replica));
-    let participants = everyone.map(|address| (address, title(cluster, address))).collect();
+    // The clients of a replica alone have no scripts.
+    let senders = path.iter().filter_map(|(_, action)| Some(action.as_ref()?.arriving()?.from));
+    let everyone: BTreeSet<_> =
+        clients.chain(senders).chain(cluster.replicas().map(Address::Replica)).collect();
+    let participants =
+        everyone.into_iter().map(|address| (address, title(cluster, address))).collect();
     Story { participants, moments: prepared.into_iter().chain(moments).collect(), cycle: 0 }
 }
 
@@ -119,7 +127,10 @@ pub(super) fn moment<P: Narrate>(
     if let Some(Address::Replica(replica)) = place {
         changes = differences(cluster, before, after, replica);
         changes.extend(refusal(cluster, before, action, after));
-        sends = messages(cluster, before, after, replica);
+        sends = match cluster.isolation() {
+            Some(_) if after.panicked.is_none() => said_alone(cluster, before, action, replica),
+            Some(_) | None => messages(cluster, before, after, replica),
+        };
     }
     if let Some(message) = &after.panicked {
         changes.push(format!("the handler panics: {message}"));
@@ -211,6 +222,9 @@ pub(super) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> 
             };
             format!("{step}, and {} {when}", crash.phrase())
         }
+        Action::Crash { replica, crash: Crash::Forgetful } if cluster.isolation().is_some() => {
+            format!("{} goes down, and its disk turns out to be an older copy", title(*replica))
+        }
         Action::Crash { replica, crash } => format!("{} {}", title(*replica), crash.phrase()),
         Action::Restart { replica } => format!("{} starts again", title(*replica)),
         Action::Flush { replica } => {
@@ -286,9 +300,45 @@ fn messages<P: Narrate>(
     replica: ReplicaId,
 ) -> Vec<String> {
     let own = after.network.iter().filter(|envelope| envelope.from == Address::Replica(replica));
-    let told = own.filter(|envelope| !before.network.holds(envelope)).map(|envelope| {
-        let verb = if matches!(envelope.body, Body::Reply(_)) { "answers" } else { "sends" };
-        format!("{verb} {}: {}", title(cluster, envelope.to).to_lowercase(), label::<P>(envelope))
-    });
-    told.collect()
+    let new = own.filter(|envelope| !before.network.holds(envelope));
+    new.map(|envelope| sending(cluster, envelope)).collect()
+}
+
+/// The same for a replica alone. Its messages are in no state, so it takes the step again.
+fn said_alone<P: Narrate>(
+    cluster: &Cluster<P>,
+    before: &State<P>,
+    action: &Action<P>,
+    me: ReplicaId,
+) -> Vec<String> {
+    let (protocol, place, mut effects) = (&cluster.protocol, before.place(me), Effects::none());
+    let written = place.disk.written.as_deref();
+    let input = match action {
+        Action::Deliver(envelope) => envelope.input().map(|(_, input)| input),
+        Action::Fire { timer, .. } => Some(Input::Timeout(*timer)),
+        Action::Flush { .. } => {
+            let told = written.and_then(|durable| protocol.synced(durable));
+            told.map(|message| Input::Message { from: me, message })
+        }
+        _ => None,
+    };
+    if let (Some(process), Some(input)) = (&place.process, input) {
+        let mut replica = P::Replica::clone(&process.replica);
+        protocol.step(me, &mut replica, place.reading(), input, &mut effects);
+    } else if matches!(action, Action::Restart { .. }) {
+        protocol.start(me, written, place.reading(), &mut effects);
+    }
+    let messages =
+        effects.send.into_iter().map(|(to, it)| (Address::Replica(to), Body::Message(it)));
+    let replies = effects.reply.into_iter().map(|(to, it)| (Address::Client(to), Body::Reply(it)));
+    let from = Address::Replica(me);
+    messages
+        .chain(replies)
+        .map(|(to, body)| sending(cluster, &Envelope { from, to, body }))
+        .collect()
+}
+
+fn sending<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) -> String {
+    let verb = if matches!(envelope.body, Body::Reply(_)) { "answers" } else { "sends" };
+    format!("{verb} {}: {}", title(cluster, envelope.to).to_lowercase(), label::<P>(envelope))
 }

@@ -40,7 +40,7 @@ impl<P: Protocol> Cluster<P> {
             broken: 0,
             panicked: None,
         };
-        for replica in self.replicas() {
+        for replica in self.replicas().filter(|id| !self.is_peer(*id)) {
             self.start(&mut state, replica);
         }
         let is_complete = self.prepare(&mut state, passed);

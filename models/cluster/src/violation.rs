@@ -37,7 +37,9 @@ pub fn violation<P: Narrate>(
             what,
             why: answering(path).map(|replica| P::staleness(past.now(), replica)),
         }),
-        Judge::Invariant(_) if property.is_refinement() => Some(left_the_proof(cluster, path)),
+        Judge::Invariant(_) if property.is_refinement() => {
+            Some(left_the_proof(cluster, property, path))
+        }
         Judge::Invariant(_) | Judge::Transition(_) => {
             let is_built_in = property.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name;
             let obsolete = is_built_in.then(|| wrongly_obsolete(cluster, path)).flatten();
@@ -58,12 +60,17 @@ pub fn violation<P: Narrate>(
 }
 
 /// The guard that the last step of `path` violates, or what its replica then says without reason.
-fn left_the_proof<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Violation {
+fn left_the_proof<P: Narrate>(
+    cluster: &Cluster<P>,
+    property: &Property<P>,
+    path: &Steps<P>,
+) -> Violation {
     let failure = failure_in(|| match path {
         [.., (before, Some(action)), _] => _ = cluster.next_state(before, action),
         _ => _ = cluster.initial_state(),
     });
-    Violation { what: format!("Not a step of the theorem: {failure}"), why: None }
+    let heading = if property.is_obliging() { "Wrong step" } else { "Not a step of the theorem" };
+    Violation { what: format!("{heading}: {failure}"), why: None }
 }
 
 /// The delivery of the message that the last step of `path` has dropped as obsolete, although its receiver acts on it.
@@ -159,8 +166,10 @@ fn uncapitalised(sentence: &str) -> String {
 /// fields in which the replicas differ.
 fn last_change<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> String {
     let state = &path[path.len() - 1].0;
-    let (before, after) =
-        (rows(cluster, &path[path.len().saturating_sub(2)].0), rows(cluster, state));
+    let [before, after] = [&path[path.len().saturating_sub(2)].0, state].map(|state| {
+        let rows = cluster.replicas().zip(rows(cluster, state));
+        rows.filter(|(id, _)| !cluster.is_peer(*id)).map(|(_, row)| row).collect::<Vec<_>>()
+    });
     let mut changed = columns(&after);
     changed.retain(|name| {
         let mut both = before.iter().zip(&after);

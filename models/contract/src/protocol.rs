@@ -70,6 +70,13 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         Self::RENAMER
     }
 
+    /// The peers of the one replica that runs, if it is explored alone. Only that protocol has any.
+    #[cfg(feature = "model-checking")]
+    #[doc(hidden)]
+    fn isolation(&self) -> Option<&dyn std::any::Any> {
+        None
+    }
+
     /// The number of replicas. Their ids are 0 to `replicas - 1`.
     fn replicas(&self) -> u8;
 

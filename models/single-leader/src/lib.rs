@@ -59,11 +59,15 @@
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
 //! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
+//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
 //! | `scenarios/` | the table of scenarios with their verdicts |
 
 mod config;
 mod machine;
 
+#[cfg(feature = "model-checking")]
+#[doc(hidden)]
+pub mod alone;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]

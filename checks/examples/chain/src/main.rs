@@ -1,5 +1,6 @@
 //! Chain replication: `cargo run`, then `cargo run -- explain reads-anywhere`.
 
+mod alone;
 mod proof;
 mod protocol;
 mod refinement;
@@ -17,6 +18,10 @@ impl Own for Chain {
 
     fn sections() -> &'static [Section<Self>] {
         &[scenarios::READS, scenarios::REPETITION, scenarios::CRASHES, refinement::REFINEMENT]
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        alone::worlds()
     }
 }
 

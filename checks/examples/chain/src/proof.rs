@@ -42,7 +42,7 @@ pub const CHAIN: Theorem = Theorem {
             action("pass: {0} passes {2} on to {1}", |(n, m, e)| Step {
                 when: s.stored(n, e) & is_next(n, m),
                 then: Links { passed: s.passed.with((m, e)), ..s.clone() },
-            }),
+            }).obliged(),
             action("store: {0} stores {1}", |(n, e)| Step {
                 when: s.passed(n, e),
                 then: Links { stored: s.stored.with((n, e)), ..s.clone() },
@@ -50,7 +50,7 @@ pub const CHAIN: Theorem = Theorem {
             action("acknowledge: {0} acknowledges {1}", |(n, e)| Step {
                 when: safeguards.demand("tail-acknowledges", is_tail(n)) & s.stored(n, e),
                 then: Links { acknowledged: s.acknowledged.with(e), ..s.clone() },
-            }),
+            }).obliged(),
         ];
         let order = forall(|(n, m, k)| implies(before(n, m) & before(m, k), before(n, k)))
             & forall(|n| !before(n, n))

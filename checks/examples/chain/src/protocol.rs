@@ -35,9 +35,9 @@ pub enum Disk {
 /// A numbered write on its way down the chain.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Entry {
-    number: u64,
-    key: Key,
-    value: Value,
+    pub number: u64,
+    pub key: Key,
+    pub value: Value,
     pub client: ClientId,
     pub request: RequestId,
 }

@@ -30,7 +30,7 @@ pub const REFINEMENT: Section<Chain> = scenarios! { "Refinement";
         violated REFINES_THE_PROOF 2;
 };
 
-fn allows(step: &Handled<'_, Chain>) -> Result<(), String> {
+pub fn allows(step: &Handled<'_, Chain>) -> Result<(), String> {
     let mut account = ACTIONS.as_ref()?.account(step.is_told);
     let links = Vec::from_iter(
         (0..step.protocol.replicas).map(|id| account.thing::<Replica>(ReplicaId(id))),
@@ -59,6 +59,10 @@ fn allows(step: &Handled<'_, Chain>) -> Result<(), String> {
     }
     if step.replies.iter().any(|(_, reply)| reply.outcome == Outcome::Done) {
         account.take("acknowledge", &[me, entry]);
+    }
+    if step.is_obliged && step.sent.is_empty() && step.replies.is_empty() {
+        links.iter().for_each(|next| account.omit("pass", &[me, *next, entry]));
+        account.omit("acknowledge", &[me, entry]);
     }
     account.judge(me)
 }

@@ -198,6 +198,13 @@ impl Features {
         set.filter_map(setting).collect()
     }
 
+    /// Each setting, with the settings that it needs.
+    pub(super) fn each_setting(&self) -> Vec<Set> {
+        let is_setting = |at: &usize| matches!(self.all[*at].what, What::Setting(..));
+        let with_needs = |at: usize| self.all[at].needs.filter(is_setting).chain([at]).collect();
+        (0..self.all.len()).filter(is_setting).map(with_needs).collect()
+    }
+
     /// Whether no feature in `set` excludes another one.
     pub(super) fn fit(&self, mut set: Set) -> bool {
         let all = set;

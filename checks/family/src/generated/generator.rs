@@ -24,6 +24,15 @@ use crate::family::Protocols;
 /// The promises of a protocol that a world makes, a bit for each.
 pub(super) type Made = u64;
 
+/// The properties that a world judges.
+#[derive(Clone, Copy)]
+pub(super) enum Judging<'a> {
+    /// Those that it promises, unless they are left to the table.
+    Promised,
+    /// This one, if it is promised.
+    Only(&'a str),
+}
+
 /// What the plan needs of a protocol. Each method fails with the reason why nodes do not run the features together.
 pub(super) trait Generator: Send + Sync {
     fn features(&self) -> &Features;
@@ -36,7 +45,13 @@ pub(super) trait Generator: Send + Sync {
     /// Those of the `settings` that would act in the world of `set`, each by itself.
     fn acting(&self, set: Set, settings: Set, runs: u64, memos: &mut Memos) -> Set;
 
-    fn entry(&self, set: Set, trial: &Trial, tier: Tier) -> Result<Entry, String>;
+    fn entry(
+        &self,
+        set: Set,
+        trial: &Trial,
+        tier: Tier,
+        judging: Judging<'_>,
+    ) -> Result<Entry, String>;
 }
 
 pub(super) struct Typed<P: Protocols> {
@@ -67,7 +82,11 @@ impl<P: Protocols> Typed<P> {
     }
 
     /// What nodes run with the settings in `set`, with so many initial members and replicas.
-    fn protocol(&self, set: Set, (first_members, replicas): (u8, u8)) -> Result<P, String> {
+    pub(super) fn protocol(
+        &self,
+        set: Set,
+        (first_members, replicas): (u8, u8),
+    ) -> Result<P, String> {
         let mut chosen: Vec<(&str, &str)> = self.features.settings(set);
         let members: Vec<_> = (0..first_members).map(|id| id.to_string()).collect();
         let members = members.join(",");
@@ -161,9 +180,22 @@ impl<P: Protocols> Generator for Typed<P> {
         runs.into_iter().fold(Set::EMPTY, Set::union).intersection(settings)
     }
 
-    fn entry(&self, set: Set, trial: &Trial, tier: Tier) -> Result<Entry, String> {
+    fn entry(
+        &self,
+        set: Set,
+        trial: &Trial,
+        tier: Tier,
+        judging: Judging<'_>,
+    ) -> Result<Entry, String> {
         let (protocol, Setup { environment, clients, .. }) = self.world(set)?;
-        let mut judged = promised(&protocol, &Conditions::of(environment, clients));
+        let conditions = Conditions::of(environment, clients);
+        let mut judged = match judging {
+            Judging::Promised => promised(&protocol, &conditions),
+            Judging::Only(name) => {
+                let made = P::promises().iter().filter(|it| it.is_made(&protocol, &conditions));
+                made.flat_map(|it| it.properties).filter(|it| it.name == name).copied().collect()
+            }
+        };
         // The search for an order of transactions takes hours in the history of a long walk.
         if self.features.has(set, Event::Everything) {
             let slow = self.repertoire.of_transactions;

@@ -29,8 +29,8 @@ use crate::entry::Entry;
 use crate::error::Failure;
 use crate::family::Protocols;
 use events::Event;
-use features::{Set, What};
-use generator::{Generator, Typed};
+use features::Set;
+use generator::{Generator, Judging, Typed};
 use trial::{Memos, Trial};
 
 /// The title of the section that generated worlds stand in.
@@ -65,7 +65,9 @@ pub struct Plan {
 impl Plan {
     /// The worlds, made one at a time: the thorough tier has too many to keep.
     pub fn worlds(&self) -> impl Iterator<Item = Entry> {
-        self.worlds.iter().filter_map(|(set, trial)| self.of.0.entry(*set, trial, self.tier).ok())
+        self.worlds.iter().filter_map(|(set, trial)| {
+            self.of.0.entry(*set, trial, self.tier, Judging::Promised).ok()
+        })
     }
 }
 
@@ -92,12 +94,18 @@ impl Generated {
     /// too large to exhaust.
     #[must_use]
     pub fn walked(&self) -> Vec<Entry> {
+        self.walked_by(Judging::Promised)
+    }
+
+    /// The same worlds, in which only `property` is judged, wherever it is promised.
+    #[must_use]
+    pub fn walked_judging(&self, property: &str) -> Vec<Entry> {
+        self.walked_by(Judging::Only(property))
+    }
+
+    fn walked_by(&self, judging: Judging<'_>) -> Vec<Entry> {
         let features = self.0.features();
-        let is_setting = |at: &usize| matches!(features.all()[*at].what, What::Setting(..));
-        let settings = (0..features.all().len()).filter(is_setting).map(|at| {
-            features.all()[at].needs.filter(is_setting).collect::<Set>().union(Set::of(at))
-        });
-        let settings: Vec<_> = settings.collect();
+        let settings = features.each_setting();
         let each = settings.iter().cycle().take(settings.len().max(FEWEST_WALKED));
         let sets = each.flat_map(|settings| [Set::EMPTY, *settings]).enumerate().map(
             |(number, settings)| {
@@ -108,7 +116,7 @@ impl Generated {
         );
         let sets: BTreeSet<_> = sets.collect();
         sets.into_iter()
-            .filter_map(|set| self.0.entry(set, &Trial::default(), Tier::Thorough).ok())
+            .filter_map(|set| self.0.entry(set, &Trial::default(), Tier::Thorough, judging).ok())
             .collect()
     }
 
@@ -124,8 +132,19 @@ impl Generated {
         } else {
             self.0.trial(set, trial::PATIENT, &mut Memos::default()).map_err(Failure::Usage)?
         };
-        self.0.entry(set, &trial, Tier::Quick).map_err(Failure::Usage)
+        self.0.entry(set, &trial, Tier::Quick, Judging::Promised).map_err(Failure::Usage)
     }
+}
+
+/// For each value of each setting that nodes accept, its name and what so many replicas run with it. Settings without which it
+/// has no effect are chosen, too.
+#[must_use]
+pub fn with_each_setting<P: Protocols>(replicas: u8) -> Vec<(String, P)> {
+    let Some(typed) = Typed::<P>::new() else { return Vec::new() };
+    let sets: BTreeSet<_> = typed.features().each_setting().into_iter().collect();
+    let configured =
+        |set| Some((typed.features().spelt(set), typed.protocol(set, (replicas, replicas)).ok()?));
+    sets.into_iter().filter_map(configured).collect()
 }
 
 impl fmt::Debug for Generated {

@@ -5,7 +5,7 @@ pub mod policies;
 
 use std::convert::Infallible;
 
-use holdfast_cluster::{Ask, Judge, Narrate, Property, Scenario, Section};
+use holdfast_cluster::{Alone, Ask, Judge, Narrate, Property, Scenario, Section};
 use holdfast_contract::settings::Table;
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_prove::theorem::Theorem;
@@ -35,6 +35,12 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
 
     /// The scenarios by section.
     fn sections() -> &'static [Section<Self>];
+
+    /// The worlds in which one replica is explored alone, among peers that are no machines.
+    #[must_use]
+    fn alone() -> Vec<Alone<Self>> {
+        Vec::new()
+    }
 
     /// The properties that `ask` judges besides guarantees of clients: by default all invariants and liveness
     /// properties of the scenarios.
@@ -71,6 +77,10 @@ impl<P: Own> Protocols for P {
 
     fn properties() -> Vec<Property<Self>> {
         <P as Own>::properties()
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        <P as Own>::alone()
     }
 
     fn is_on(&self, safeguard: Infallible) -> bool {

@@ -39,20 +39,21 @@ pub(super) fn judge(
         } else if *record == Record::Constant as u16 {
             local.values[id] = elements[0];
         } else {
-            taken.push((&refinement.actions[id], elements));
+            taken.push((&refinement.actions[id], elements, *record == Record::Action as u16));
         }
         records = rest;
     }
     let is_total = local.structure.functions.iter().flatten().all(|value| *value != usize::MAX);
     assert!(is_total, "a function has no value for one of the things");
-    for (action, arguments) in &taken {
+    for (action, arguments, is_taken) in &taken {
         let is_own = arguments.first().is_none_or(|actor| *actor == usize::from(me.element));
         assert!(is_own, "the first argument of an action is the replica that takes it");
-        local.take(action, arguments)?;
+        if *is_taken { local.take(action, arguments) } else { local.omit(action, arguments) }?;
     }
+    taken.retain(|(.., is_taken)| *is_taken);
     let mut relations = refinement.relations.iter();
     relations.find_map(|it| local.difference(it, &shown[it.id], me)).map_or(Ok(()), |difference| {
-        let names: Vec<_> = taken.iter().map(|(it, _)| format!("\"{}\"", it.name)).collect();
+        let names: Vec<_> = taken.iter().map(|(it, ..)| format!("\"{}\"", it.name)).collect();
         let by = if names.is_empty() { "no action".to_owned() } else { names.join(", ") };
         Err(format!("it takes {by}, and {difference}"))
     })
@@ -75,12 +76,31 @@ impl<'a> Local<'a> {
         Evaluation { vocabulary, structure, work: &self.work, limit: u64::MAX }
     }
 
-    fn take(&mut self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+    /// The values of all variables, with `arguments` for those of `action`.
+    fn bound(&self, action: &Action, arguments: &[usize]) -> Vec<usize> {
         let mut values = self.values.clone();
         action.arguments.iter().zip(arguments).for_each(|(slot, it)| values[*slot] = *it);
+        values
+    }
+
+    fn sentence(&self, action: &Action, values: &[usize]) -> String {
+        let names: Vec<_> = action.arguments.iter().map(|it| self.name(*it, values)).collect();
+        filled(action.sentence, &numbers(names.len()), &names)
+    }
+
+    fn omit(&self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+        let mut values = self.bound(action, arguments);
         if !self.evaluation().is_true(action.guard, &mut values) {
-            let names: Vec<_> = action.arguments.iter().map(|it| self.name(*it, &values)).collect();
-            let step = filled(action.sentence, &numbers(names.len()), &names);
+            return Ok(());
+        }
+        let step = self.sentence(action, &values);
+        Err(format!("it omits the obliged action \"{}\", whose guard holds: {step}", action.name))
+    }
+
+    fn take(&mut self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+        let mut values = self.bound(action, arguments);
+        if !self.evaluation().is_true(action.guard, &mut values) {
+            let step = self.sentence(action, &values);
             let needs = self.needs(action.guard, &mut values).join(", or that ");
             return Err(format!("{step}, but the guard of \"{}\" needs that {needs}", action.name));
         }

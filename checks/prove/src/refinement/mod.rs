@@ -53,6 +53,7 @@ struct Action {
     sentence: &'static str,
     arguments: Vec<Slot>,
     guard: NodeId,
+    is_obliged: bool,
     /// The relations that it changes, with their variables and formulas. Those that depend on all replicas are left out.
     updates: Vec<(RelationId, Vec<Slot>, NodeId)>,
 }
@@ -92,6 +93,7 @@ enum Record {
     Function,
     Constant,
     Action,
+    Omission,
 }
 
 impl Refinement {
@@ -147,13 +149,17 @@ fn actions(
         let updates = updates.collect();
         let arguments = effect.arguments.iter().map(|it| vocabulary.slot(*it)).collect();
         let guard = vocabulary.read(&effect.guard, true);
-        actions.push(Action { name, sentence, arguments, guard, updates });
+        let is_obliged = effect.is_obliged;
+        actions.push(Action { name, sentence, arguments, guard, is_obliged, updates });
     }
     Ok(actions)
 }
 
 fn position<T>(list: &[T], name: &str, name_of: impl Fn(&T) -> &str) -> usize {
-    let found = list.iter().position(|it| name_of(it) == name);
+    // A step asks hundreds of times, and the first letter spares most calls to compare.
+    let initial = name.as_bytes().first();
+    let found =
+        list.iter().map(name_of).position(|it| it.as_bytes().first() == initial && it == name);
     found.unwrap_or_else(|| panic!("no action of the theorem speaks of `{name}`"))
 }
 
@@ -176,34 +182,54 @@ impl Account<'_> {
         let relations = &self.refinement.vocabulary.relations;
         let id = position(relations, relation, |it| it.0);
         let record = if side == Side::Before { Record::Before } else { Record::After };
-        self.record(record, id, things, &relations[id].1);
+        self.record(record, id, things, relations[id].1.iter().copied());
     }
 
     /// `function` has this `value` for `thing`. Every thing needs one.
     pub fn map(&mut self, function: &str, thing: Thing, value: Thing) {
         let functions = &self.refinement.vocabulary.functions;
         let id = position(functions, function, |it| it.0);
-        self.record(Record::Function, id, &[thing, value], &[functions[id].1, functions[id].2]);
+        self.record(Record::Function, id, &[thing, value], [functions[id].1, functions[id].2]);
     }
 
     /// The constant `name` stands for `thing`.
     pub fn constant(&mut self, name: &str, thing: Thing) {
         let Refinement { constants, vocabulary, .. } = self.refinement;
         let (_, slot) = constants[position(constants, name, |it| it.0)];
-        self.record(Record::Constant, slot, &[thing], &[vocabulary.variables[slot].1]);
+        self.record(Record::Constant, slot, &[thing], [vocabulary.variables[slot].1]);
     }
 
     /// The replica takes `action` with these arguments, after those that it has taken so far.
     pub fn take(&mut self, action: &str, arguments: &[Thing]) {
-        let Refinement { actions, vocabulary, .. } = self.refinement;
-        let id = position(actions, action, |it| it.name);
-        let sorts = actions[id].arguments.iter().map(|slot| vocabulary.variables[*slot].1);
-        self.record(Record::Action, id, arguments, &sorts.collect::<Vec<_>>());
+        self.record_action(Record::Action, action, arguments);
     }
 
-    fn record(&mut self, record: Record, id: usize, things: &[Thing], sorts: &[SortId]) {
+    /// The input for the obliged `action` has arrived, and the replica does not take it with these arguments. So its guard has
+    /// to be false after the actions that it has taken so far.
+    pub fn omit(&mut self, action: &str, arguments: &[Thing]) {
+        self.record_action(Record::Omission, action, arguments);
+    }
+
+    fn record_action(&mut self, record: Record, name: &str, arguments: &[Thing]) {
+        let Refinement { actions, vocabulary, .. } = self.refinement;
+        let id = position(actions, name, |it| it.name);
+        assert!(
+            matches!(record, Record::Action) || actions[id].is_obliged,
+            "`{name}` is not obliged"
+        );
+        let sorts = actions[id].arguments.iter().map(|slot| vocabulary.variables[*slot].1);
+        self.record(record, id, arguments, sorts);
+    }
+
+    fn record(
+        &mut self,
+        record: Record,
+        id: usize,
+        things: &[Thing],
+        sorts: impl IntoIterator<Item = SortId>,
+    ) {
         let given = things.iter().map(|thing| usize::from(thing.sort));
-        assert!(given.eq(sorts.iter().copied()), "the arguments are of other sorts");
+        assert!(given.eq(sorts), "the arguments are of other sorts");
         self.records.extend([record as u16, id as u16, things.len() as u16]);
         self.records.extend(things.iter().map(|thing| thing.element));
     }
@@ -211,7 +237,7 @@ impl Account<'_> {
     /// Whether this is a step of the theorem, by the replica `me`.
     ///
     /// # Errors
-    /// A clause that says which guard is false, or how the replica differs from the result of its actions.
+    /// A clause that says which guard is false, which obliged action is missing, or how the replica differs from the result of its actions.
     pub fn judge(mut self, me: Thing) -> Result<(), String> {
         let length = self.records.len();
         self.records.extend(self.things.iter().map(|things| things.len() as u16));

@@ -42,7 +42,8 @@ impl<T: Hash + Eq> Interner<T> {
         &self.values[id as usize]
     }
 
-    pub(crate) fn values(&self) -> impl Iterator<Item = &T> {
+    /// All values, in the order of their numbers.
+    pub fn values(&self) -> impl Iterator<Item = &T> {
         self.values.iter().map(|(_, value)| value)
     }
 

@@ -7,6 +7,7 @@
 mod faces;
 mod machine;
 mod memo;
+mod peers;
 mod value;
 
 use std::any::Any;
@@ -14,6 +15,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use super::alone::Isolation;
 use super::{
     Cluster, Description, Environment, Judge, Kind, Narrate, Past, Property, View, Violation,
 };
@@ -32,6 +34,7 @@ pub struct Erased {
     machine: Arc<dyn Machine>,
     replicas: u8,
     memo: Option<Arc<Memo>>,
+    isolation: Option<Arc<Isolation<Self>>>,
 }
 
 impl<P: Narrate> Cluster<P> {
@@ -85,14 +88,16 @@ fn judges(index: usize) -> Judges {
 impl Erased {
     fn of<P: Narrate>(protocol: P, properties: Vec<Property<P>>) -> Self {
         let replicas = protocol.replicas();
-        Self { machine: Arc::new(Typed { protocol, properties }), replicas, memo: None }
+        let machine = Arc::new(Typed { protocol, properties });
+        Self { machine, replicas, memo: None, isolation: None }
     }
 
     /// The same protocol with a new memo: it and its clones compute each step of a replica once. A black box has none, since
-    /// its audit has to see every step.
+    /// its audit has to see every step. Nor has a replica alone, which takes hardly any step twice.
     #[must_use]
     pub fn memoised(&self) -> Self {
-        Self { memo: (!self.is_black_box()).then(Arc::default), ..self.clone() }
+        let is_of_use = !self.is_black_box() && self.isolation.is_none();
+        Self { memo: is_of_use.then(Arc::default), ..self.clone() }
     }
 
     /// See [`Narrate::IS_BLACK_BOX`].
@@ -127,6 +132,10 @@ impl Protocol for Erased {
             message: AnyMessage::renamed,
             timer: |timer, by| timer.renamed(by),
         })
+    }
+
+    fn isolation(&self) -> Option<&dyn Any> {
+        self.isolation.as_deref().map(|it| it as &dyn Any)
     }
 
     fn replicas(&self) -> u8 {

@@ -2,13 +2,14 @@
 
 use super::predicates::{Moment, have_converged};
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{
-    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, PartialWrite, Safeguards,
-    TieBreak, Timer, Versions, WriteBack,
+    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
+    Safeguards, TieBreak, Timer, Versions, WriteBack,
 };
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::Remembering;
-use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_cluster::{Conditions, Promise, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
 
@@ -81,6 +82,17 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         "with the settings of the theorems, where no disk forgets and no client names its own quorum",
         |policy, under| policy.steps_as_proved(under.clients) && under.disks_remember(),
     ),
+    Promise::new(
+        &[STEPS_ARE_RIGHT],
+        "with all safeguards, where homes stay and no client names its own quorum",
+        |policy, under| {
+            policy.safeguards == Safeguards::ALL
+                && policy.membership == Membership::Configured
+                && under.clients.iter().all(|it| !matches!(it.session, Session::ReadQuorum(_)))
+                && under.notices_forgetting()
+        },
+    )
+    .in_the_table(),
     Promise::new(
         &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
         "where messages are repeated until they arrive, and nothing else goes wrong",

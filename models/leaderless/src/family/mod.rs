@@ -2,9 +2,11 @@
 
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_IS_ANSWERED, ALL_HOMES_ARE_QUIET};
+use crate::proof::progress::QUORUM_PROGRESS;
+use crate::proof::recovery::QUORUM_RECOVERY;
 use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
 use crate::{Agreement, Leaderless, Membership, Safeguard, Safeguards, Versions, scenarios};
-use holdfast_cluster::{Client, Environment, Property, Session};
+use holdfast_cluster::{Alone, Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use holdfast_cluster::Promise;
@@ -12,7 +14,7 @@ use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, Protocols, Triggers};
-use holdfast_family::generated::{Events, Repertoire};
+use holdfast_family::generated::{Events, Repertoire, with_each_setting};
 use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
@@ -79,7 +81,7 @@ impl Protocols for Leaderless {
     ];
 
     const THEOREMS: &'static [&'static Theorem] =
-        &[&QUORUM_REGISTER, &QUORUM_READS, &crate::proof::recovery::QUORUM_RECOVERY];
+        &[&QUORUM_REGISTER, &QUORUM_READS, &QUORUM_RECOVERY, &QUORUM_PROGRESS];
 
     fn theorem(
         &self,
@@ -120,6 +122,10 @@ impl Protocols for Leaderless {
         ];
         repertoire.weight = 5;
         Some(repertoire)
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        crate::alone::worlds(with_each_setting(3))
     }
 
     fn promises() -> &'static [Promise<Self>] {

@@ -152,7 +152,7 @@ impl Turn<'_> {
 }
 
 /// The part that consists of these keys.
-fn part_of(versions: &[(Key, Vec<Version>)]) -> Part {
+pub(crate) fn part_of(versions: &[(Key, Vec<Version>)]) -> Part {
     let mut fingerprint = Fingerprint::default();
     versions.hash(&mut fingerprint);
     let last = versions.last().map(|(key, _)| key.clone());

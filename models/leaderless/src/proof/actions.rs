@@ -7,8 +7,8 @@ use super::{Replica, answers, before, coordinates, names, nothing, puts, repeats
 
 type Action = holdfast_prove::protocol::Action<Quorums>;
 
-pub(super) fn all(safeguards: &Safeguards) -> Vec<Action> {
-    [vec![start()], queries(), writes(), replies(safeguards)].concat()
+pub(super) fn all(s: &Quorums, safeguards: &Safeguards) -> Vec<Action> {
+    [vec![start()], queries(s), writes(s), replies(s, safeguards)].concat()
 }
 
 fn start() -> Action {
@@ -25,8 +25,7 @@ fn start() -> Action {
     })
 }
 
-fn queries() -> Vec<Action> {
-    let s = &Quorums::before();
+fn queries(s: &Quorums) -> Vec<Action> {
     vec![
         action("ask: {0} begins {1}", |(n, q)| Step {
             when: coordinates(n, q) & !s.spent(n, q),
@@ -37,15 +36,17 @@ fn queries() -> Vec<Action> {
                 expects: s.expects.or(|(p, v)| p.is(q) & s.complete(v)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         action("answer: {0} answers {1} with {2}", |(n, q, v)| Step {
-            when: s.asks(q) & s.holds(n, v) & forall(|w| implies(s.holds(n, w), until(w, v))),
+            when: s.asks(q) & s.is_newest(n, v),
             then: Quorums {
                 answered: s.answered.with((q, n, v)),
                 stored: s.stored.with((n, v)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         action("find: {0} finds for {1} that {2} is the newest at {3}", |(n, q, v, r)| {
             let is_no_newer = |m| exists(|w| s.answered(q, m, w) & until(w, v));
             Step {
@@ -54,7 +55,8 @@ fn queries() -> Vec<Action> {
                     & exists(|m| s.answered(q, m, v)),
                 then: Quorums { found: s.found.with((q, v)), ..s.clone() },
             }
-        }),
+        })
+        .obliged(),
         // It has enough answers, gives up, or crashes.
         action("close: {0} takes no more answers to {1}", |(n, q)| Step {
             when: TRUE,
@@ -67,8 +69,7 @@ fn queries() -> Vec<Action> {
     ]
 }
 
-fn writes() -> Vec<Action> {
-    let s = &Quorums::before();
+fn writes(s: &Quorums) -> Vec<Action> {
     vec![
         action("issue: {0} gives {1} {3} with {4}, after it found {2}", |(n, q, v, new, x)| Step {
             when: s.asking(n, q) & s.found(q, v) & before(v, new) & names(new, q) & puts(q, x),
@@ -79,7 +80,8 @@ fn writes() -> Vec<Action> {
                 writes: s.writes.with((q, new)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         // A write, a read repair, a hint, or the result of anti-entropy.
         action("store: {0} stores {1}", |(n, v)| Step {
             when: s.issued(v),
@@ -88,23 +90,25 @@ fn writes() -> Vec<Action> {
                 stored: s.stored.with((n, v)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         action("complete: {0} counts {1} as stored at {2}", |(_, v, q): (Replica, _, _)| Step {
             when: forall(|m| implies(stores(m, q), s.stored(m, v))),
             then: Quorums { complete: s.complete.or(|w| until(w, v)), ..s.clone() },
-        }),
+        })
+        .obliged(),
     ]
 }
 
-fn replies(safeguards: &Safeguards) -> Vec<Action> {
-    let s = &Quorums::before();
+fn replies(s: &Quorums, safeguards: &Safeguards) -> Vec<Action> {
     vec![
         action("acknowledge: {0} acknowledges {1} with {2}", |(n, q, v)| Step {
             when: coordinates(n, q)
                 & (s.writes(q, v) | s.found(q, v) & repeats(q, v))
                 & s.complete(v),
             then: Quorums { acknowledged: s.acknowledged.with((q, v)), ..s.clone() },
-        }),
+        })
+        .obliged(),
         action("refuse: {0} says that {1} has no effect", |(n, q)| Step {
             when: s.asking(n, q),
             then: Quorums {
@@ -119,6 +123,7 @@ fn replies(safeguards: &Safeguards) -> Vec<Action> {
                 & s.carries(v, x)
                 & safeguards.demand("reads-write-back", s.complete(v)),
             then: Quorums { returned: s.returned.with((q, v, x)), ..s.clone() },
-        }),
+        })
+        .obliged(),
     ]
 }

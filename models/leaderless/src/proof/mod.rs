@@ -5,12 +5,13 @@
 //! with the order of versions, then that order explains what clients see.
 //!
 //! The theorems are about one key. `actions` has their steps, `statements` what those keep, and `refinement` judges the
-//! machine by the actions.
+//! machine by the actions. `progress` proves that the obliged ones answer a request.
 
 mod actions;
 mod coverage;
+pub(crate) mod progress;
 pub(crate) mod recovery;
-mod refinement;
+pub(crate) mod refinement;
 mod released;
 mod statements;
 mod state;
@@ -19,8 +20,8 @@ use holdfast_prove::prelude::*;
 
 #[allow(deprecated)]
 pub use released::Registers;
-use state::Value;
-use statements::{promises, reasons, repeated};
+use state::{Quorums, Value};
+use statements::{promises, reasons, repeated, sources};
 
 sorts! {
     /// A replica.
@@ -63,8 +64,8 @@ pub const QUORUM_REGISTER: Theorem = Theorem {
     system: |safeguards| {
         System::from(Protocol {
             axioms: axioms(safeguards),
-            actions: actions::all(safeguards),
-            statements: |s| [promises(s), repeated(s), reasons(s)].concat(),
+            actions: actions::all(&Quorums::before(), safeguards),
+            statements: |s| [promises(s), repeated(s), reasons(s), sources(s)].concat(),
         })
         .leaving_out(LEFT_OUT)
     },
@@ -77,7 +78,7 @@ pub const QUORUM_READS: Theorem = Theorem {
     system: |safeguards| {
         System::from(Protocol {
             axioms: axioms(safeguards),
-            actions: actions::all(&Safeguards::without("reads-write-back")),
+            actions: actions::all(&Quorums::before(), &Safeguards::without("reads-write-back")),
             statements: |s| [promises(s), reasons(s)].concat(),
         })
         .leaving_out(LEFT_OUT)

@@ -2,7 +2,7 @@
 
 use holdfast_prove::prelude::*;
 
-use super::{Replica, Request, Version};
+use super::{Replica, Request, Version, until};
 
 sorts! {
     /// A value, or none.
@@ -45,5 +45,13 @@ state! {
         refused(request: Request),
         /// {request} returned {value} of {version}
         returned(request: Request, version: Version, value: Value),
+    }
+}
+
+impl Quorums {
+    /// `version` is the one on the disk of `replica`.
+    pub(super) fn is_newest(&self, replica: Replica, version: Version) -> Formula {
+        self.holds(replica, version)
+            & forall(|other| implies(self.holds(replica, other), until(other, version)))
     }
 }

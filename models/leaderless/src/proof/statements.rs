@@ -59,6 +59,20 @@ pub(super) fn repeated(s: &Quorums) -> Statements {
     )]
 }
 
+/// What lets a read be written back, and answered.
+pub(super) fn sources(s: &Quorums) -> Statements {
+    vec![
+        (
+            "the newest version of a replica was issued",
+            forall(|(n, v)| implies(s.is_newest(n, v), s.issued(v))),
+        ),
+        (
+            "an issued version has a value",
+            forall(|v| implies(s.issued(v), exists(|x| s.carries(v, x)))),
+        ),
+    ]
+}
+
 pub(super) fn reasons(s: &Quorums) -> Statements {
     vec![
         (

@@ -33,11 +33,15 @@
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
 //! | `proof/` | the theorem, and its link to the machine |
+//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
 //! | `scenarios/` | the table of scenarios with their verdicts |
 
 mod config;
 mod machine;
 
+#[cfg(feature = "model-checking")]
+#[doc(hidden)]
+pub mod alone;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]

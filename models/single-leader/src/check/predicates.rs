@@ -2,13 +2,13 @@
 
 use crate::machine::recovery::replay::apply_to;
 use crate::{
-    AckRule, Contact, Durable, Election, Leader, Participant, Registry, Remembered, Replica, Role,
-    SingleLeader,
+    AckRule, Contact, Durable, Election, Leader, Participant, ReadRule, Registry, Remembered,
+    Replica, Role, SingleLeader,
 };
 use holdfast_cluster::View;
 use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{
-    Command, Epoch, LogMark, LogPosition, Operation, ReplicaId, StateMachine, majority,
+    Command, Epoch, LogMark, LogPosition, Operation, ReplicaId, StateMachine, Timestamp, majority,
 };
 
 pub(crate) type Moment<'a> = View<'a, SingleLeader>;
@@ -264,6 +264,11 @@ pub(crate) fn replay(durable: &Durable, position: LogPosition) -> StateMachine {
     let mut machine = durable.snapshot.clone();
     apply_to(&mut machine, &durable.log, position);
     machine
+}
+
+/// Whether `replica` has promised to elect no other leader at the time `now`.
+pub(crate) fn is_promised(policy: &SingleLeader, replica: &Replica, now: Timestamp) -> bool {
+    matches!(policy.read, ReadRule::Lease { promise, .. } if now < replica.promised_at.plus(promise))
 }
 
 /// Whether all running members hold and show the same, and follow the same leader if there is one.

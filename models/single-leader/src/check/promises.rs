@@ -1,6 +1,7 @@
 //! Under which settings and faults each property is promised.
 
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     Safeguards, SingleLeader, Truncation, Visibility,
@@ -125,7 +126,8 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     )
     .in_the_table(),
     Promise::new(&[REFINES_THE_PROOF], WITH_A_THEOREM, SingleLeader::has_a_theorem),
-    Promise::new(&[STEPS_ARE_PROVED], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_the_table(),
+    Promise::new(&[STEPS_ARE_PROVED, STEPS_ARE_RIGHT], WITH_A_THEOREM, SingleLeader::has_a_theorem)
+        .in_the_table(),
     Promise::new(
         &[HEARD_LEADERS_ARE_KEPT, LEADERS_CAN_BE_REPLACED, DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING],
         "only in the scenarios that claim it",

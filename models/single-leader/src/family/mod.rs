@@ -8,13 +8,14 @@ use crate::proof::REPLICATED_LOG;
 use crate::proof::abstraction;
 use crate::proof::in_sync::IN_SYNC_SET;
 use crate::proof::joint::JOINT_CONSENSUS;
+use crate::proof::progress::RAFT_PROGRESS;
 use crate::proof::raft::RAFT;
 use crate::proof::recovery::RAFT_RECOVERY;
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule,
     Safeguard, Safeguards, SingleLeader, scenarios,
 };
-use holdfast_cluster::{Client, Environment, Property, Session};
+use holdfast_cluster::{Alone, Client, Environment, Property, Session};
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use holdfast_cluster::Promise;
@@ -22,7 +23,7 @@ use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Places, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{ONLY_FAULTS, Protocols, Triggers, applying};
-use holdfast_family::generated::{Events, Repertoire};
+use holdfast_family::generated::{Events, Repertoire, with_each_setting};
 use holdfast_family::trial::Shown;
 use holdfast_prove::theorem::Theorem;
 
@@ -127,7 +128,7 @@ impl Protocols for SingleLeader {
     ];
 
     const THEOREMS: &'static [&'static Theorem] =
-        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS, &RAFT, &RAFT_RECOVERY];
+        &[&REPLICATED_LOG, &IN_SYNC_SET, &JOINT_CONSENSUS, &RAFT, &RAFT_RECOVERY, &RAFT_PROGRESS];
     const SHOWN: &'static [Shown<Self>] = &[Shown {
         theorem: &REPLICATED_LOG,
         scenarios: abstraction::SCENARIOS,
@@ -151,6 +152,10 @@ impl Protocols for SingleLeader {
         let mut repertoire = repertoire::of_log(repertoire::failover);
         repertoire.events.push(Events::Members);
         Some(repertoire)
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        crate::alone::worlds(with_each_setting(3))
     }
 
     fn promises() -> &'static [Promise<Self>] {

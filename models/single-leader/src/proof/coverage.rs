@@ -190,7 +190,7 @@ impl SingleLeader {
     }
 
     /// Whether reads are confirmed by a majority, and return what is committed.
-    fn reads_as_proved(&self) -> bool {
+    pub(crate) fn reads_as_proved(&self) -> bool {
         self.read == ReadRule::ReadIndex
             && self.replicates_as_proved()
             && self.visibility == Visibility::Acknowledged

@@ -11,13 +11,15 @@
 //! | [`in_sync`] | a registry | all replicas in sync |
 //!
 //! Entries form a tree. One leader writes an epoch, so an entry's epoch and position name its whole prefix. A log is a
-//! path in that tree. `refinement/` says which actions a step of the machine takes.
+//! path in that tree. `refinement/` says which actions a step of the machine takes. `progress` proves that the obliged actions of
+//! `raft` elect a leader and commit.
 
 pub mod abstraction;
 mod coverage;
 pub mod in_sync;
 pub mod joint;
 mod log;
+pub(crate) mod progress;
 pub(crate) mod raft;
 pub(crate) mod recovery;
 mod refinement;

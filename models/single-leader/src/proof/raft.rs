@@ -13,9 +13,9 @@ use super::vocabulary::*;
 
 fixed! {
     /// The set is a majority of the members as of this entry.
-    majority(quorum: Quorum, entry: Entry),
+    pub(super) majority(quorum: Quorum, entry: Entry),
     /// The entry adds or removes one member.
-    changes(entry: Entry),
+    pub(super) changes(entry: Entry),
     /// True of every entry. Statements of the form "for each entry there is another one" are limited to it, and an action
     /// assumes it only where its proof needs them. So the solver does not unfold them without end.
     examined(entry: Entry),
@@ -30,27 +30,31 @@ pub(crate) const RAFT: Theorem = Theorem {
     name: "raft",
     sentence: "While disks keep what they synced, an acknowledged write is in the log of the latest leader, and later reads return it.",
     system: |safeguards| {
-        let s = &Logs::before();
-        let start =
-            action("start: the first leader leads", |()| Step { when: TRUE, then: first_state() });
-        // The first commit of a later epoch was by members near those of this leader.
-        let arrive = arrival(s)
-            .assuming(|(_, t, _, _): Arrival| has_first(|e| s.committed(e) & before(t, epoch(e))));
-        let actions = [
-            vec![start],
-            epochs(s),
-            votes(s, safeguards),
-            victories(s),
-            leading(s, safeguards),
-            replication(s, safeguards),
-            vec![arrive],
-            reads(s, safeguards, majority),
-        ];
         let axioms = [epochs_and_entries(), members()].concat();
-        System::from(Protocol { axioms, actions: actions.concat(), statements: all })
+        let actions = actions(&Logs::before(), safeguards);
+        System::from(Protocol { axioms, actions, statements: all })
             .leaving_out(&[RECOVERY_AND_CHANGES, CLOCKS])
     },
 };
+
+pub(super) fn actions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+    let start =
+        action("start: the first leader leads", |()| Step { when: TRUE, then: first_state() });
+    // The first commit of a later epoch was by members near those of this leader.
+    let arrive = arrival(s)
+        .assuming(|(_, t, _, _): Arrival| has_first(|e| s.committed(e) & before(t, epoch(e))));
+    let actions = [
+        vec![start],
+        epochs(s),
+        votes(s, safeguards),
+        victories(s),
+        leading(s, safeguards),
+        replication(s, safeguards),
+        vec![arrive],
+        reads(s, safeguards, majority),
+    ];
+    actions.concat()
+}
 
 fn members() -> Vec<Formula> {
     let tells_apart = |x, (a, b)| {
@@ -76,7 +80,8 @@ fn victories(s: &Logs) -> Vec<Action> {
     let count = action("count: {0} counts the votes of {2} in {1}", |(n, t, q, last)| Step {
         when: is_elected((n, t, q, last)),
         then: s.beginning(t, last),
-    });
+    })
+    .obliged();
     // The first committed entry that a candidate lacks was committed by members near its own.
     let count = count.assuming(|(_, t, _, last): Election| {
         has_first(|e| s.committed(e) & before(epoch(e), t) & !precedes(e, last))
@@ -84,7 +89,8 @@ fn victories(s: &Logs) -> Vec<Action> {
     let win = action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| Step {
         when: is_elected((n, t, q, last)) & s.began(t, last),
         then: s.having_won(n, t),
-    });
+    })
+    .obliged();
     let win = win.assuming(|(_, t, _, _): Election| contested(t));
     vec![count, win]
 }
@@ -99,12 +105,14 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     let commit = action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
         when: s.may_commit((n, t, e, q, last), safeguards) & majority(q, last),
         then: s.having_committed(n, e),
-    });
+    })
+    .obliged();
     vec![
         action("append: {0} appends {3} in {1}", |append: Append| Step {
             when: s.may_append(append, safeguards) & !changes(append.3),
             then: s.having_appended(append),
-        }),
+        })
+        .obliged(),
         action("change: {0} changes a member by {3} in {1}", |(n, t, last, new, index)| Step {
             when: s.may_append((n, t, last, new), safeguards)
                 & changes(new)

@@ -59,15 +59,18 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
         action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| Step {
             when: s.is_voted_for((n, t, q, last)) & electing(q),
             then: s.beginning(t, last).having_won(n, t),
-        }),
+        })
+        .obliged(),
         action("append: {0} appends {3} in {1}", |append| Step {
             when: s.may_append(append, safeguards),
             then: s.having_appended(append),
-        }),
+        })
+        .obliged(),
         action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards) & acknowledging(q),
             then: s.having_committed(n, e),
-        }),
+        })
+        .obliged(),
     ]
 }
 

@@ -206,6 +206,16 @@ fn entries_that_reach_the_base_are_compared_there() {
     assert!(bench.epochs().is_empty());
 }
 
+/// A leader written from Raft's paper sends no entries with its snapshot, so that may end in an earlier epoch.
+#[test]
+fn a_late_snapshot_of_an_earlier_epochs_entries_drops_nothing() {
+    for (epochs, answer) in [([1, 1, 3], appended(3, 1)), ([1, 1, 2], not_appended(3, Some(3)))] {
+        let mut bench = compacted_follower(3, &epochs, 3);
+        assert_eq!(bench.receive(0, snapshot(3, &[1], 1, 1)).send, [to(0, answer)]);
+        assert_eq!(bench.positions(), (3, 3));
+    }
+}
+
 #[test]
 fn a_snapshot_replaces_a_longer_diverged_log_that_is_compacted() {
     let mut bench = compacted_follower(3, &[1, 1, 1], 3);

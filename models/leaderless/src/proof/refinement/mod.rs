@@ -1,9 +1,12 @@
 //! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
 //!
 //! The theorems are about one register, so a step has an account for each key that it concerns. `machine` reads a step,
-//! `things` names versions, requests and quorums, and `shown` says what states and messages mean.
+//! `things` names versions, requests and quorums, and `shown` says what states and messages mean. `obliged` has the
+//! actions that a step must not omit, and `results` the values of updates.
 
 mod machine;
+mod obliged;
+pub(crate) mod results;
 mod shown;
 mod things;
 
@@ -50,7 +53,8 @@ fn allows(refinement: &Prepared, handled: &Handled<'_, Leaderless>) -> Result<()
         Actions { step: &step, key, things: &mut things }.take();
         things.show_step();
         things.judge()
-    })
+    })?;
+    results::are_right(handled)
 }
 
 /// The actions of a step at one key.
@@ -77,6 +81,9 @@ impl Actions<'_, '_> {
         }
         if is.held(self.key) != was.held(self.key) {
             self.store(is.held(self.key));
+        }
+        if self.step.handled.is_obliged {
+            self.omissions();
         }
         for attempt in self.step.attempts(self.key) {
             let was_open = !was.has_spent(attempt)
@@ -174,7 +181,7 @@ impl Actions<'_, '_> {
         let written = new.latest().and_then(|cell| cell.value.clone());
         let (request, found) = (things.request(attempt), things.version(found));
         let (new, value) = (things.version(newest(new)), things.value(&Outcome::Found(written)));
-        // The value of an update that reads first is not compared.
+        // `results` compares the value of an update that reads first.
         let wanted = if let Operation::Write { value, .. } = asked {
             things.value(&Outcome::Found(Some(value.clone())))
         } else if let Operation::Delete { .. } = asked {

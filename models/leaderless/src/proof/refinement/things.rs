@@ -108,6 +108,11 @@ impl<'a> Things<'a> {
         self.account.take(action, &[&[self.me], arguments].concat());
     }
 
+    /// The replica does not take the obliged `action`.
+    pub(super) fn omit(&mut self, action: &str, arguments: &[Thing]) {
+        self.account.omit(action, &[&[self.me], arguments].concat());
+    }
+
     /// Adds the fixed relations of all things, and judges the step.
     pub(super) fn judge(self) -> Result<(), String> {
         let Self { mut account, step, me, versions, requests, .. } = self;

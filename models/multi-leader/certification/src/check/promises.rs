@@ -2,6 +2,7 @@
 
 use super::predicates::Moment;
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::{Conditions, Promise, Property};
@@ -62,6 +63,12 @@ pub const PROMISES: &[Promise<Certification>] = &[
         "where replicas apply committed entries only, and no key expires",
         |policy, under| policy.certifies(under) && !under.expires_keys(),
     ),
+    Promise::new(
+        &[STEPS_ARE_RIGHT],
+        "where replicas apply committed entries only, and no key expires",
+        |policy, under| policy.certifies(under) && !under.expires_keys(),
+    )
+    .in_the_table(),
 ];
 
 impl Certification {

@@ -3,7 +3,7 @@
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Certification, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Client, Conditions, Environment, Property, Session};
+use holdfast_cluster::{Alone, Client, Conditions, Environment, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -12,7 +12,7 @@ use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, Triggers};
-use holdfast_family::generated::Repertoire;
+use holdfast_family::generated::{Repertoire, with_each_setting};
 use holdfast_prove::theorem::Theorem;
 use holdfast_single_leader::family::repertoire::{failover, of_log};
 use holdfast_single_leader::properties::ACKNOWLEDGED_LOGS_AGREE;
@@ -96,6 +96,10 @@ impl Protocols for Certification {
         ];
         repertoire.weights.splice(0..0, heavier);
         Some(repertoire)
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        crate::alone::worlds(with_each_setting(3))
     }
 
     fn promises() -> &'static [Promise<Self>] {

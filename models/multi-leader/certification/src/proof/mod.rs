@@ -68,11 +68,13 @@ pub const FIRST_COMMITTER_WINS: Theorem = Theorem {
             action("answer: {0} tells a client that {1} committed", |(n, t)| Step {
                 when: s.committed(n, t),
                 then: s.clone(),
-            }),
+            })
+            .obliged(),
             action("refuse: {0} tells a client that {1} was beaten", |(n, t)| Step {
                 when: s.certified(n, t) & !s.committed(n, t),
                 then: s.clone(),
-            }),
+            })
+            .obliged(),
         ];
         let axioms = vec![total_order(until)];
         System::from(Protocol { axioms, actions, statements })

@@ -63,6 +63,14 @@ impl Certification {
                 turn.reply(&store, *client, reply);
             }
         }
+        if step.is_obliged {
+            let waiting = [step.before, step.after].into_iter().flat_map(|it| &it.process);
+            let waiting =
+                waiting.flat_map(|it| it.replica.pending.keys().chain(it.replica.asked.keys()));
+            for author in waiting.filter(|it| step.reply_to(it.client, it.request).is_none()) {
+                turn.omit_reply(is, *author);
+            }
+        }
         turn.account.judge(me)
     }
 }
@@ -135,6 +143,17 @@ impl Turn<'_> {
         let position = decision.map_or(self.end.next(), |it| it.token.0);
         let thing = self.transaction(position, decision.is_some_and(|it| it.outcome != BEATEN));
         self.account.take(action, &[self.me, thing]);
+    }
+
+    /// A client that waits is told a decision once that is committed.
+    fn omit_reply(&mut self, is: &single_leader::Replica, author: Author) {
+        let decision = is.exposed.answered(author.client).filter(|it| it.request == author.request);
+        if let Some(decision) = decision.filter(|it| it.token.0 <= is.commit_position) {
+            let thing = self.transaction(decision.token.0, decision.outcome != BEATEN);
+            ["answer", "refuse"]
+                .iter()
+                .for_each(|action| self.account.omit(action, &[self.me, thing]));
+        }
     }
 
     /// Names a transaction, and shows what the stores before and after the step say of it.

@@ -2,6 +2,7 @@
 
 use super::predicates::Moment;
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, Safeguards,
     SetRule, TextRule, Ties, Timer, Topology,
@@ -92,6 +93,12 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     .in_the_table(),
     Promise::new(&[NO_INTERLEAVING_BACKWARDS], "only in the scenarios that claim it", |_, _| false)
         .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_RIGHT],
+        "among two replicas or more, where disks remember or are doubted",
+        |policy, under| policy.remembers(under) && policy.replicas > 1,
+    )
+    .in_the_table(),
 ];
 
 impl Convergent {

@@ -3,14 +3,14 @@
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_AGREE_AT_REST};
 use crate::{Convergent, Propagation, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Client, Environment, Property};
+use holdfast_cluster::{Alone, Client, Environment, Property};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Data, Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols, applying};
-use holdfast_family::generated::{Events, Repertoire};
+use holdfast_family::generated::{Events, Repertoire, with_each_setting};
 use holdfast_prove::theorem::Theorem;
 
 /// Invariants of replicas, independent of what clients are told.
@@ -137,6 +137,10 @@ impl Protocols for Convergent {
         repertoire.endless = vec![&["counter=sum-of-totals", "duplicates"]];
         repertoire.weight = 2;
         Some(repertoire)
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        crate::alone::worlds(with_each_setting(3))
     }
 
     fn promises() -> &'static [Promise<Self>] {

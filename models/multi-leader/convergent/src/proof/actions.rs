@@ -31,7 +31,8 @@ pub(super) fn all(safeguards: &Safeguards) -> Vec<Action> {
                 ..s.clone()
             },
         }),
-        action("receive: {0} receives {1} as {2}", |arguments| receive(s, safeguards, arguments)),
+        action("receive: {0} receives {1} as {2}", |arguments| receive(s, safeguards, arguments))
+            .obliged(),
         action("acknowledge: {0} acknowledges {2} with {1}", |(n, q, x)| Step {
             when: s.done(q, x) & s.applied(n, x),
             then: Stores { acknowledged: s.acknowledged.with((n, q, x)), ..s.clone() },

@@ -13,7 +13,7 @@
 mod actions;
 mod coverage;
 pub(crate) mod recovery;
-mod refinement;
+pub(crate) mod refinement;
 mod released;
 mod state;
 mod statements;

@@ -2,6 +2,7 @@
 
 use super::predicates::Moment;
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::Converging;
@@ -58,6 +59,12 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         &[QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED],
         "where messages are repeated until they arrive, and nothing else goes wrong",
         |policy, under| policy.remembers(under) && under.only_delays(),
+    )
+    .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_RIGHT],
+        "among two regions or more, where disks remember or are doubted",
+        |policy, under| policy.remembers(under) && policy.replicas > 1,
     )
     .in_the_table(),
 ];

@@ -1,13 +1,13 @@
 //! The refinement mapping: which actions a step of the machine takes, for each key. The theorem says whether they are allowed.
 //!
-//! It is trusted for the order of stamps and epochs. Values and replies are not judged.
+//! It is trusted for the order of stamps and epochs. Values and replies are left to `alone/duties`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, Key, Operation, ReplicaId};
 use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 
 use super::theorem::{self as sort, ONE_HOME, OWN};
@@ -41,6 +41,44 @@ impl Claim {
     }
 }
 
+/// The next entry of its sender that a step does not apply, or a new write for which it makes none.
+#[derive(Clone, Copy)]
+struct Omitted<'a> {
+    key: &'a Key,
+    claim: Claim,
+    is_heard: bool,
+}
+
+impl<'a> Omitted<'a> {
+    fn of(step: &Handled<'a, HomeRegion>, (was, is): (&Durable, &Durable)) -> Option<Self> {
+        let (client, request) = match step.input.filter(|_| step.is_obliged)? {
+            Input::Message { from, message: Message::Entries(entries) } => {
+                let next = entries.iter().find(|it| it.number == is.applied(*from) + 1)?;
+                return Some(Self {
+                    key: &next.key,
+                    claim: Claim::of_entry(*from, next)?,
+                    is_heard: true,
+                });
+            }
+            Input::Request { from: client, request }
+            | Input::Message { message: Message::Forward { client, request, .. }, .. } => {
+                (client, request)
+            }
+            Input::Message { .. } | Input::Timeout(_) => return None,
+        };
+        let Operation::Write { key, .. } = &request.operation else { return None };
+        let is_new = was.answered.get(client).is_none_or(|last| last.request < request.id);
+        let (epoch, home) = (was.record(step.protocol, key).epoch, step.me);
+        let claim = Claim { epoch, home, version: Some(Stamp { epoch, time: was.time + 1, home }) };
+        // The theorem leaves recovery out.
+        (is_new && was.doubt.is_none() && was.applied(home) == is.applied(home)).then_some(Self {
+            key,
+            claim,
+            is_heard: false,
+        })
+    }
+}
+
 impl HomeRegion {
     /// Whether the theorem allows `step`.
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
@@ -50,7 +88,8 @@ impl HomeRegion {
         let Some(was) = durable(step.before).filter(|_| !step.after.is_gone) else { return Ok(()) };
         let is = durable(step.after).ok_or("its disk has lost what was synced")?;
         let records = was.records.iter().chain(is.records.iter());
-        let keys: BTreeSet<_> = records.map(|(key, _)| key).collect();
+        let mut keys: BTreeSet<_> = records.map(|(key, _)| key).collect();
+        keys.extend(Omitted::of(step, (was, is)).map(|it| it.key));
         keys.into_iter().try_for_each(|key| {
             let account = refinement.account(step.is_told);
             judge(step, key, (was, is), account).map_err(|reason| format!("at {key}, {reason}"))
@@ -76,7 +115,9 @@ fn judge(
     let made = is.entries.after(Some(&was.applied(me))).map(|(_, entry)| entry);
     let made: Vec<_> =
         made.filter(|it| it.key == *key).filter_map(|it| Claim::of_entry(me, it)).collect();
-    let mut things = Things::of(account, [&[before, after], &heard[..], &made].concat());
+    let omitted = Omitted::of(step, (was, is)).filter(|it| it.key == key);
+    let unmade = Vec::from_iter(omitted.map(|it| it.claim));
+    let mut things = Things::of(account, [&[before, after], &heard[..], &made, &unmade].concat());
     let region = things.region(me);
     things.show_region(Side::Before, me, before);
     for claim in heard {
@@ -92,6 +133,17 @@ fn judge(
             things.account.take("hand over", &[region, own, epoch, home, version]);
         }
     }
+    match omitted {
+        Some(Omitted { claim, is_heard: true, .. }) => {
+            let [epoch, home, version] = things.show_claim(Side::Before, claim);
+            things.account.omit("learn", &[region, epoch, home, version]);
+        }
+        Some(Omitted { claim, is_heard: false, .. }) => {
+            let [epoch, _, version] = things.named(claim);
+            things.account.omit("write", &[region, epoch, version]);
+        }
+        None => {}
+    }
     things.show_region(Side::After, me, after);
     things.account.judge(region)
 }
@@ -106,13 +158,11 @@ fn heard(step: &Handled<'_, HomeRegion>, key: &Key, (was, is): (&Durable, &Durab
                 entries.iter().filter(|it| it.key == *key && applied.contains(&it.number));
             entries.filter_map(|entry| Claim::of_entry(*from, entry)).collect()
         }
-        Message::Recover { told, .. } => Vec::from_iter(
+        Message::Recovered { nonce, .. } if was.doubt != Some(*nonce) => Vec::new(),
+        Message::Recover { told, .. } | Message::Recovered { told, .. } => Vec::from_iter(
             told.as_ref().and_then(|told| told.records.get(key)).map(Claim::of_record),
         ),
-        Message::Have { .. }
-        | Message::Forward { .. }
-        | Message::Answer { .. }
-        | Message::Recovered { .. } => Vec::new(),
+        Message::Have { .. } | Message::Forward { .. } | Message::Answer { .. } => Vec::new(),
     }
 }
 

@@ -88,7 +88,8 @@ fn actions(s: &Homes, safeguards: &Safeguards) -> Vec<Action> {
         action("write: {0} writes {2} in {1}, and acknowledges it", |(n, t, v)| Step {
             when: s.is_home(n, t) & !s.holds(n, v),
             then: Homes { written: s.written.with(v), ..s.holding(n, v) },
-        }),
+        })
+        .obliged(),
         action("hand over: {0} makes {3} the home of {2}, with {4}", |(n, t, u, m, v)| {
             let is_fenced = safeguards.has("old-home-fenced");
             let stepped_down = s.is_home.and(|(other, _)| !other.is(n));
@@ -114,7 +115,8 @@ fn actions(s: &Homes, safeguards: &Safeguards) -> Vec<Action> {
                     .or(|(other, u)| other.is(n) & u.is(t) & m.is(n) & !s.knows(n, t)),
                 ..s.holding(n, v).knowing(n, t)
             },
-        }),
+        })
+        .obliged(),
     ]
 }
 

@@ -42,7 +42,16 @@ impl Narrate for Locking {
             }
             Message::Disregarded(_) => "I do not count on it".to_owned(),
             Message::Recover(_) => "what do you have?".to_owned(),
-            Message::Recovered(..) => "I have this".to_owned(),
+            Message::Recovered(_, told) => {
+                let held = told
+                    .cells
+                    .iter()
+                    .filter_map(|(key, cell)| Some(format!("{key} = {}", cell.value.as_ref()?)));
+                let prepared =
+                    told.prepared.iter().map(|(_, it)| format!("prepared {}", it.transaction));
+                let doubt = if told.is_in_doubt { ", and am in doubt" } else { "" };
+                format!("I have [{}]{doubt}", held.chain(prepared).collect::<Vec<_>>().join(", "))
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::predicates::{Moment, is_free};
 use super::properties::*;
+use crate::alone::STEPS_ARE_RIGHT;
 use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering};
@@ -75,11 +76,15 @@ pub const PROMISES: &[Promise<Locking>] = &[
         "with all safeguards, where no disk forgets",
         |policy, under| policy.safeguards == Safeguards::ALL && under.disks_remember(),
     ),
+    Promise::new(&[STEPS_ARE_RIGHT], "where disks remember or are doubted", Locking::remembers)
+        .in_the_table(),
 ];
 
 impl Locking {
     fn remembers(&self, under: &Conditions) -> bool {
-        self.safeguards == Safeguards::ALL && under.notices_forgetting()
+        // Of two replicas, the one that a recovery copies from has applied what the coordinator has committed.
+        let is_fenced = under.fences_forgotten_messages() || self.replicas < 3;
+        self.safeguards == Safeguards::ALL && under.notices_forgetting() && is_fenced
     }
 }
 

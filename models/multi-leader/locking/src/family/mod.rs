@@ -5,14 +5,14 @@ use crate::check::witnesses::{A_READ_FINDS_A_VALUE, ALL_IS_FREE_AT_REST};
 use crate::proof::TWO_PHASE_LOCKING;
 use crate::proof::abstraction;
 use crate::{Locking, Safeguard, Safeguards, scenarios};
-use holdfast_cluster::{Client, Conditions, Environment, Property};
+use holdfast_cluster::{Alone, Client, Conditions, Environment, Property};
 
 use holdfast_cluster::Promise;
 use holdfast_contract::settings::Deployment;
 use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, ONLY_FAULTS, Protocols};
-use holdfast_family::generated::{Events, Repertoire};
+use holdfast_family::generated::{Events, Repertoire, with_each_setting};
 use holdfast_family::trial::Shown;
 use holdfast_prove::theorem::Theorem;
 
@@ -104,6 +104,10 @@ impl Protocols for Locking {
         repertoire.weight = 4;
         repertoire.weights = vec![("two-writers", 3), ("timeout", 1)];
         Some(repertoire)
+    }
+
+    fn alone() -> Vec<Alone<Self>> {
+        crate::alone::worlds(with_each_setting(3))
     }
 
     fn promises() -> &'static [Promise<Self>] {

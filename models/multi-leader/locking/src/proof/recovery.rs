@@ -51,7 +51,7 @@ pub(crate) const LOCKING_RECOVERY: Theorem = Theorem {
             "all replicas in doubt at once",
             "a disk that forgets and is not doubted",
             "transactions that were not acknowledged",
-            "dropping the record of a commit",
+            "dropping the record of a commit, which needs that no forgotten message arrives after a recovery has begun",
         ])
     },
 };

@@ -28,6 +28,9 @@ impl Locking {
         let mut turn = Turn::new(account, step, was.unwrap_or(is), is);
         if was.is_some() {
             turn.take_actions();
+            if step.is_obliged {
+                turn.omissions();
+            }
             turn.show_machine(Side::Before, turn.was);
         } else {
             turn.account.take("start", &[]);
@@ -171,6 +174,46 @@ impl<'a> Turn<'a> {
         for (client, reply) in self.step.replies {
             if self.has_new_result(*client, reply) {
                 self.answer(Author { client: *client, request: reply.request });
+            }
+        }
+    }
+
+    /// The obliged actions that the input calls for, or that could follow those of the step.
+    fn omissions(&mut self) {
+        let (Some(replica), me) = (self.is.replica, self.me) else { return };
+        for (of, (thing, _)) in self.transactions.clone() {
+            let is_sent = |answer| self.step.tells([of.coordinator], &answer);
+            let mut omitted = Vec::new();
+            match self
+                .step
+                .message()
+                .map(|(_, it)| it)
+                .filter(|it| subject(it).is_some_and(|it| it.0 == of))
+            {
+                Some(Message::Lock(..)) => omitted.push("lock"),
+                Some(Message::Prepare { .. }) => omitted.push("prepare"),
+                Some(Message::Decided { commit: true, .. }) => {
+                    omitted.push("apply");
+                    omitted.extend((!is_sent(Message::Applied(of))).then_some("finish"));
+                }
+                Some(Message::Decided { commit: false, .. }) => omitted.push("drop"),
+                Some(Message::Applied(_)) if self.is.synced.decided.get(&of).is_some() => {
+                    omitted.push("forget")
+                }
+                Some(_) | None => {}
+            }
+            omitted.extend(replica.waiting.values().any(|all| all.contains(&of)).then_some("lock"));
+            match (self.was.pending(of), self.is.pending(of)) {
+                (_, Some(_)) => omitted.extend(["ask to prepare", "commit"]),
+                (Some(was), None) if self.step.reply_to(was.client, was.request.id).is_none() => {
+                    omitted.push("answer")
+                }
+                (Some(_) | None, None) => {}
+            }
+            let value = self.value_of(of);
+            for action in omitted {
+                let has_value = ["apply", "ask to prepare"].contains(&action);
+                self.account.omit(action, &[me, thing, value][..2 + usize::from(has_value)]);
             }
         }
     }

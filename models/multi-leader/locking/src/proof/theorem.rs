@@ -117,7 +117,8 @@ fn locks(s: &TwoPhase) -> Vec<Action> {
                 locked: s.locked.with((n, t)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         // It has granted the key to a younger transaction of the same coordinator.
         action("pass over: {0} will not lock for {1}", |(n, t)| Step {
             when: TRUE,
@@ -143,7 +144,8 @@ fn participating(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
                 voted: s.voted.with((n, t)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         action("apply: {0} applies {1}, which writes {2}", |(n, t, value)| {
             let is_it = |m: Replica, k: Key| m.is(n) & k.is(key(t));
             let waits = |m, u| is_it(m, key(u)) & s.spent(n, u) & !s.voted(n, u);
@@ -160,11 +162,13 @@ fn participating(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
                     ..s.clone()
                 },
             }
-        }),
+        })
+        .obliged(),
         action("finish: {0} reports that it has applied {1}", |(n, t)| Step {
             when: s.committed(t) & !s.prepared(n, t),
             then: TwoPhase { finished: s.finished.with((n, t)), ..s.clone() },
-        }),
+        })
+        .obliged(),
         action("drop: {0} drops {1}", |(n, t)| Step {
             when: s.prepared(n, t) & safeguards.demand("prepared-wait", s.released(t)),
             then: TwoPhase {
@@ -172,7 +176,8 @@ fn participating(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
                 dropped: s.dropped.with((n, t)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
     ]
 }
 
@@ -189,7 +194,8 @@ fn asking(s: &TwoPhase) -> Vec<Action> {
                 writes: s.writes.with((t, v)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
     ]
 }
 
@@ -207,7 +213,8 @@ fn deciding(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
                 committed: s.committed.with(t),
                 ..closed(n, t)
             },
-        }),
+        })
+        .obliged(),
         action("abort: {0} gives up {1}, or crashes", |(n, t)| Step {
             when: TRUE,
             then: closed(n, t),
@@ -222,13 +229,15 @@ fn deciding(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
         action("forget: {0} forgets {1}", |(n, t)| Step {
             when: forall(|m| s.finished(m, t)),
             then: TwoPhase { kept: without(&s.kept, n, t), ..s.clone() },
-        }),
+        })
+        .obliged(),
         action("answer: {0} tells a client the result of {1}", |(_, t): (Replica, Transaction)| {
             Step {
                 when: s.committed(t),
                 then: TwoPhase { acknowledged: s.acknowledged.with(t), ..s.clone() },
             }
-        }),
+        })
+        .obliged(),
     ]
 }
 

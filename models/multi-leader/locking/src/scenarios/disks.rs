@@ -63,6 +63,14 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
+    // The coordinator counts the late message, forgets its decision, and presumes an abort. Nodes drop that message.
+    "applied-overtaken-by-a-doubt"
+        "Does a write reach such a replica if what it said before its disk forgot may arrive during its recovery?"
+        Locking::wait_die(3), QUIET.with_older_copies(1).with_repeats(1).sparing(&[0, 2]),
+        &[client(&[add("n", 1, 2), read("n", 1)])];
+        reached A_DOUBT_ENDS;
+        violated LINEARIZABLE 32;
+
     "coordinator-of-three-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator forgets a decision that only one of two others has heard?"
         Locking::wait_die(3), COORDINATOR_FORGETS.with_losses(2).with_repeats(1),

@@ -39,10 +39,11 @@ impl Turn<'_> {
     /// # Rule 5.2: On message `Snapshot`
     /// 1. A leader sends it with `snapshot`, its whole log and `commit_position`, and moves `next` behind the log. The
     ///    receiver follows the sender (1.4).
-    /// 2. The message's log begins after `m.snapshot`'s `applied`; let p be its last position. Unless the own log has
-    ///    its last mark, or that matches before the base (5.6): replace `snapshot`, `exposed` and the log, bring
+    /// 2. The message's log begins after `m.snapshot`'s `applied`; let p be its last position. If the own log lacks its
+    ///    last mark, or that conflicts before the base (5.6): replace `snapshot`, `exposed` and the log, bring
     ///    `commit_position` between the new base and p, and persist.
-    /// 3. Go on as 3.4 does with p.
+    /// 3. If the mark neither matches nor conflicts, and the base is not of `m.epoch`, answer `NotAppended` with the base.
+    ///    Otherwise go on as 3.4 does with p.
     pub(crate) fn on_snapshot(
         &mut self,
         from: ReplicaId,
@@ -59,8 +60,12 @@ impl Turn<'_> {
             return self.bear_witness(from, epoch, log.last_mark());
         }
         let position = log.last_position();
-        if self.replica.durable.log.agrees_with(log.last_mark()) != Some(true) {
-            self.replace_log(snapshot, log);
+        let base = self.replica.durable.log.base();
+        match self.replica.durable.log.agrees_with(log.last_mark()) {
+            Some(false) => self.replace_log(snapshot, log),
+            // It ends among compacted entries. Our leaders send their whole log, and so never this.
+            None if base.epoch != epoch => return self.reject_entries(from, Some(base.position)),
+            Some(true) | None => {}
         }
         let commit = commit.min(position);
         self.replica.commit_position = self.replica.commit_position.max(commit);

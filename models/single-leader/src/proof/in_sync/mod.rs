@@ -103,6 +103,14 @@ fn registering(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             when: replaces(g, old, t, new) & all_of(q, |m| is_admitted(old, m)),
             then: published(s, g, new, t, q),
         }),
+        // The leader has restarted, and may have lost entries. The next epoch is given away, to no replica.
+        action("depose: {0} begins {4} without a leader, and lists {3}", |(g, old, new, q, u)| {
+            Step {
+                when: exists(|t| replaces(g, old, t, new) & before(t, u))
+                    & all_of(q, |m| s.listed(old, m)),
+                then: Logs { elected: s.elected.with(u), ..published(s, g, new, u, q) },
+            }
+        }),
         action("appoint: {0} appoints {4} in {5}, and lists {3}", |(g, old, new, q, n, u)| Step {
             when: exists(|t| replaces(g, old, t, new) & before(t, u))
                 & within(n, q)
@@ -143,12 +151,14 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
         action("append: {0} appends {3} in {1}", |append| Step {
             when: s.may_append(append, safeguards),
             then: s.having_appended(append),
-        }),
+        })
+        .obliged(),
         action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards)
                 & forall(|m| implies(s.awaits(n, m), within(m, q))),
             then: s.having_committed(n, e),
-        }),
+        })
+        .obliged(),
     ]
 }
 

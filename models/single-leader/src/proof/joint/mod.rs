@@ -112,14 +112,16 @@ fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                     ..s.beginning(t, last).having_won(n, t)
                 },
             }
-        }),
+        })
+        .obliged(),
         action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards) & s.tip(n, last) & decides(q, last),
             then: Logs {
                 committed_by: s.committed_by.or(|(f, m)| f.is(e) & count(m, last)),
                 ..s.having_committed(n, e)
             },
-        }),
+        })
+        .obliged(),
     ]
 }
 
@@ -133,7 +135,8 @@ fn changes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                 & keeps_members(last, new)
                 & (is_over(last) | !is_over(new)),
             then: s.having_appended((n, t, last, new)),
-        }),
+        })
+        .obliged(),
         action("change: {0} chooses the members of {3} in {1}", |(n, t, last, new)| Step {
             when: appends((n, t, last, new))
                 & !is_over(new)

@@ -63,14 +63,16 @@ pub(in crate::proof) fn epochs(s: &Logs) -> Vec<Action> {
 /// An election, but for counting its votes.
 pub(in crate::proof) fn votes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     vec![
-        action("stand: {0} stands for election in {1}", |candidacy| s.stand(candidacy)),
+        action("stand: {0} stands for election in {1}", |candidacy| s.stand(candidacy)).obliged(),
         action("vote: {0} votes for {1} in {2}", |vote: Vote| {
             s.vote(vote, !s.spent(vote.0, vote.2), safeguards)
-        }),
+        })
+        .obliged(),
         action("lead: {0} becomes the leader of {1}", |(n, t, last)| Step {
             when: s.stands(n, t) & s.won(n, t) & s.asked(n, t, last),
             then: Logs { stands: s.stepped_down(n).stands, ..s.leading(n, t, last) },
-        }),
+        })
+        .obliged(),
     ]
 }
 
@@ -204,11 +206,13 @@ pub(in crate::proof) fn replication(s: &Logs, safeguards: &Safeguards) -> Vec<Ac
                 synced: s.synced.and(|(m, _)| !m.is(n)).or(|(m, f)| m.is(n) & precedes(f, e)),
                 ..s.joined(n, t)
             },
-        }),
+        })
+        .obliged(),
         action("sync: {0} syncs its log up to {1}", |(n, e)| Step {
             when: s.has(n, e),
             then: Logs { synced: s.synced.or(|(m, f)| m.is(n) & precedes(f, e)), ..s.clone() },
-        }),
+        })
+        .obliged(),
         action("lose: {0} crashes, and loses what it has not synced", |n: Replica| Step {
             when: TRUE,
             then: Logs { has: s.has.and(|(m, e)| !m.is(n) | s.synced(m, e)), ..s.stepped_down(n) },
@@ -225,11 +229,13 @@ pub(in crate::proof) fn replication(s: &Logs, safeguards: &Safeguards) -> Vec<Ac
                 acked: s.acked.or(|(m, f)| m.is(n) & precedes(f, e) & epoch(f).is(t)),
                 ..s.clone()
             },
-        }),
+        })
+        .obliged(),
         action("answer: {0} tells a client the result of {1}", |(_, e): (Replica, Entry)| Step {
             when: s.decided(e),
             then: Logs { acknowledged: s.acknowledged.with(e), ..s.clone() },
-        }),
+        })
+        .obliged(),
     ]
 }
 
@@ -291,7 +297,8 @@ pub(in crate::proof) fn reads(
                 confirmed: s.confirmed.or(|(m, u, j)| m.is(n) & u.is(t) & no_later(j, k)),
                 ..s.clone()
             },
-        }),
-        action("return: {0} answers {2} with the store after {3}", step),
+        })
+        .obliged(),
+        action("return: {0} answers {2} with the store after {3}", step).obliged(),
     ]
 }

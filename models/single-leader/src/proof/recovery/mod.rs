@@ -102,15 +102,18 @@ fn election(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                 ..s.beginning(t, last).having_won(n, t).leading(n, t, last)
             },
         }
-    });
+    })
+    .obliged();
     vec![
         action("stand: {0} stands for election in {1}", |(n, t, last)| {
             granting(s.stand((n, t, last)), (n, t, n, last))
-        }),
+        })
+        .obliged(),
         action("vote: {0} votes for {1} in {2}", |vote @ (n, c, t, last, _): Vote| {
             let is_free = !s.spent(n, t) | s.chose(n, t, c);
             granting(s.vote(vote, is_free, &Safeguards::all()), (n, t, c, last))
-        }),
+        })
+        .obliged(),
         lead.assuming(|(_, t, _, last): Election| contested(t) & examined(last)),
     ]
 }
@@ -125,12 +128,14 @@ fn leading(s: &Logs) -> Vec<Action> {
                 doomed: s.doomed.or(|(u, last)| before(t, u) & !precedes(e, last)),
                 ..s.having_committed(n, e)
             },
-        });
+        })
+        .obliged();
     vec![
         action("append: {0} appends {3} in {1}", |append| Step {
             when: s.may_append(append, usual),
             then: s.having_appended(append),
-        }),
+        })
+        .obliged(),
         commit,
     ]
 }
@@ -167,7 +172,8 @@ fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                 & s.committed(e)
                 & safeguards.demand("fresh-entry-awaited", records(e, k)),
             then: Logs { doubts: s.doubts.and(|(m, _)| !m.is(n)), ..s.clone() },
-        }),
+        })
+        .obliged(),
     ]
 }
 

@@ -54,13 +54,14 @@ impl Things<'_> {
         }
     }
 
-    pub(super) fn rejoin(&mut self, is: Machine<'_>, nonce: u64) {
+    /// The arguments with which the doubt of `nonce` ends at the commit index.
+    pub(super) fn rejoining(&mut self, is: Machine<'_>, nonce: u64) -> [Thing; 2] {
         let committed = is.committed().unwrap_or(is.durable.log.base());
         let (entry, named) = (self.entry(committed), self.nonce(nonce));
         if records(is.durable, committed.position, (self.id, nonce)) {
             self.account.show(Side::Before, "records", &[entry, named]);
         }
-        self.take("rejoin", &[entry, named]);
+        [entry, named]
     }
 
     /// The relations of a machine that only this theorem has.

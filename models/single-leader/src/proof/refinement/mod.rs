@@ -1,11 +1,14 @@
 //! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
 //!
 //! `things` names entries and replicas, `shown` says what states and messages mean, and `registry` does both for in-sync sets.
-//! `doubt` has the steps in which a doubt begins and ends.
+//! `doubt` has the steps in which a doubt begins and ends, `obliged` the actions that a step must not omit, and `results` the
+//! values in replies.
 
 mod change;
 mod doubt;
+mod obliged;
 mod registry;
+mod results;
 mod shown;
 mod things;
 
@@ -16,7 +19,7 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
     ClientId, LogMark, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
 };
-use holdfast_prove::refinement::{Refinement, Side};
+use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use super::in_sync::IN_SYNC_SET;
 use super::joint::JOINT_CONSENSUS;
@@ -109,7 +112,7 @@ impl SingleLeader {
             match (was, forgets) {
                 (Some(_), Some(nonce)) => things.forget(is, nonce),
                 (Some(was), None) => {
-                    Step { step, was, is, message, heard, things: &mut things }.take()
+                    Step { step, was, is, message, heard, things: &mut things }.take()?
                 }
                 (None, _) => things.account.take("start", &[]),
             }
@@ -198,7 +201,7 @@ struct Step<'a, 'b> {
 }
 
 impl Step<'_, '_> {
-    fn take(&mut self) {
+    fn take(&mut self) -> Result<(), String> {
         let leads = if self.things.theorem == Theorem::InSyncSet {
             self.appointment()
         } else {
@@ -216,13 +219,17 @@ impl Step<'_, '_> {
                 self.read();
             }
         }
-        self.reply();
+        self.reply()?;
+        if self.step.is_obliged {
+            self.omissions();
+        }
         if self.is.replica.is_none() && self.is.durable == self.is.synced {
             self.things.take("lose", &[]);
         }
         if self.is.leader().is_none() && self.is.votes().is_none() {
             self.things.take("step down", &[]);
         }
+        results::holds_the_request(self.step, self.is)
     }
 
     /// Returns whether the replica leads during this step.
@@ -342,7 +349,8 @@ impl Step<'_, '_> {
             (things.epoch(is.epoch), things.entry(self.is.synced.log.last_mark()));
         things.take("sync", &[synced]);
         if let (Some(nonce), None) = (self.was.nonce, self.is.nonce) {
-            things.rejoin(self.is, nonce);
+            let arguments = things.rejoining(self.is, nonce);
+            things.take("rejoin", &arguments);
         }
         let counted = self.is.leader().map_or(LogPosition::ZERO, |it| it.synced);
         let own = things::mark_at(is, counted.max(self.is.synced.log.last_position()));
@@ -443,7 +451,7 @@ impl Step<'_, '_> {
     }
 
     /// Every reply with a result is that of an entry, or of a read. So is every answer that a leader keeps for duplicates.
-    fn reply(&mut self) {
+    fn reply(&mut self) -> Result<(), String> {
         let was = self.was.leader();
         let is_kept = |client, reply| was.is_some_and(|it| it.served.get(client) == Some(reply));
         let has_result = |reply: &Reply| match reply.outcome {
@@ -458,22 +466,44 @@ impl Step<'_, '_> {
                 continue;
             }
             let is_it = |it: &PendingRead| (it.client, it.request) == (*client, reply.request);
-            let is_asked = matches!(self.step.input, Some(Input::Request { from, request })
-                if (from, request.id) == (client, reply.request) && !request.operation.is_update());
-            if is_asked || was.is_some_and(|it| it.reads.iter().any(is_it)) {
-                if self.things.theorem.has_reads() {
-                    self.return_read(*client, reply);
+            let asked = match self.step.input {
+                Some(Input::Request { from, request })
+                    if (from, request.id) == (client, reply.request) =>
+                {
+                    Some(&request.operation).filter(|it| !it.is_update())
                 }
-            } else {
-                let entry = self.things.entry_of(self.is.durable, *client, reply.request);
-                self.things.take("answer", &[entry]);
+                Some(Input::Request { .. } | Input::Message { .. } | Input::Timeout(_)) | None => {
+                    None
+                }
+            };
+            let waiting =
+                was.and_then(|it| it.reads.iter().find(|it| is_it(it))).map(|it| &it.operation);
+            match asked.or(waiting) {
+                Some(read) if self.things.theorem.has_reads() => {
+                    let arguments = self.returning(*client, reply.request, reply.token.0);
+                    self.things.take("return", &arguments);
+                    results::of_read(self.is, read, reply)?;
+                }
+                Some(_) => {}
+                None => {
+                    let entry = self.things.entry_of(self.is.durable, *client, reply.request);
+                    self.things.take("answer", &[entry]);
+                    results::of_update(self.is, *client, reply)?;
+                }
             }
         }
+        Ok(())
     }
 
-    fn return_read(&mut self, client: ClientId, reply: &Reply) {
+    /// The arguments with which a read returns the store after `position`.
+    fn returning(
+        &mut self,
+        client: ClientId,
+        request: RequestId,
+        position: LogPosition,
+    ) -> [Thing; 5] {
         let (is, was) = (self.is.durable, self.was.leader());
-        let round = self.round_of(client, reply.request).unwrap_or(1);
+        let round = self.round_of(client, request).unwrap_or(1);
         let confirms = |id: &ReplicaId| {
             let has = was.and_then(|it| it.followers.get(id)).is_some_and(|it| it.round >= round);
             let does = matches!(self.message, Some((from, Message::Confirmed { round: given, .. }))
@@ -482,10 +512,9 @@ impl Step<'_, '_> {
         };
         let confirming = is.members().iter().filter(confirms).collect();
         let things = &mut *self.things;
-        let (epoch, read) = (things.epoch(is.epoch), things.read(client, reply.request));
+        let (epoch, read) = (things.epoch(is.epoch), things.read(client, request));
         let (quorum, last) =
             (things.quorum(confirming, is, is.log.last_mark()), things.entry(is.log.last_mark()));
-        let store = things.entry_at(is, reply.token.0);
-        things.take("return", &[epoch, read, store, quorum, last]);
+        [epoch, read, things.entry_at(is, position), quorum, last]
     }
 }

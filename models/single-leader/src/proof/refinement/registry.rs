@@ -33,6 +33,7 @@ pub(super) fn take(
     let (epoch, listed) = (things.epoch(is.epoch), things.set(listed(is)));
     match is.leader.filter(|_| is.epoch != was.epoch).map(|leader| things.replica(leader)) {
         Some(leader) => things.take("appoint", &[old, new, listed, leader, epoch]),
+        None if was.epoch != is.epoch => things.take("depose", &[old, new, listed, epoch]),
         None if was != is => things.take("register", &[old, epoch, new, listed]),
         None => {}
     }
@@ -52,10 +53,11 @@ fn listed(registry: &Registry) -> ReplicaSet {
 
 /// The replicas without which `leader` commits nothing. While too few are in sync it commits nothing at all.
 pub(super) fn awaited(policy: &SingleLeader, leader: &Leader) -> ReplicaSet {
-    let in_sync = leader.surely_in_sync().len();
-    let is_stopped =
-        matches!(policy.ack, AckRule::InSync { at_least } if in_sync < at_least.into());
-    if is_stopped { policy.replica_ids().collect() } else { leader.in_sync }
+    if is_stopped(policy, leader) { policy.replica_ids().collect() } else { leader.in_sync }
+}
+
+pub(super) fn is_stopped(policy: &SingleLeader, leader: &Leader) -> bool {
+    matches!(policy.ack, AckRule::InSync { at_least } if leader.surely_in_sync().len() < at_least.into())
 }
 
 impl Step<'_, '_> {

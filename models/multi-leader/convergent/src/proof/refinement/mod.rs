@@ -1,9 +1,11 @@
 //! The refinement mapping: which actions a step of the machine takes, and what its states and messages mean. The theorem
 //! says whether the actions are allowed.
 //!
-//! `item` says what a cell keeps of updates, and `things` names updates, items and replies.
+//! `item` says what a cell keeps of updates, and `things` names updates, items and replies. `merge` judges whole states, of which
+//! the theorem has no action.
 
 mod item;
+pub(crate) mod merge;
 mod things;
 
 use std::collections::BTreeSet;
@@ -12,11 +14,13 @@ use std::sync::LazyLock;
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Author, Dot, Edit, Key, Operation, Outcome, Request};
-use holdfast_prove::refinement::{Refinement, Side};
+use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use super::CONVERGENCE;
 use super::state::OWN;
-use crate::{Answered, Cell, Change, Convergent, Durable, Event, Kind, Message, RegisterRule};
+use crate::{
+    Answered, Cell, Change, Convergent, Delivery, Durable, Event, Kind, Message, RegisterRule,
+};
 use item::{Item, Slot};
 use things::Things;
 
@@ -88,6 +92,8 @@ impl<'a> Step<'a> {
                 &applied,
             )?;
         }
+        let left = self.left(!applied.is_empty());
+        left.iter().for_each(|event| self.omit(event));
         // A claim that it knew before needs no judgement.
         for event in self.claimed.difference(&self.known).copied().collect::<Vec<_>>() {
             self.show_update(Side::After, event);
@@ -96,7 +102,7 @@ impl<'a> Step<'a> {
         if let Some((_, request)) = self.request() {
             applied.iter().for_each(|event| self.things.fix_meant(request, event));
         }
-        self.things.judge(&applied)
+        self.things.judge(&[applied, left].concat())
     }
 
     fn request(&self) -> Option<(Author, &'a Request)> {
@@ -129,9 +135,30 @@ impl<'a> Step<'a> {
             }
             self.things.take("make", &[update, name, reply]);
         }
-        let slot = Item::of(event).and_then(|item| item.slot(self.step.protocol.register));
-        let slot = self.things.slot(slot.unwrap_or(Slot::register(&event.key)));
+        let slot = self.slot(event);
         self.things.take("receive", &[update, name, slot]);
+    }
+
+    fn slot(&mut self, event: &'a Event) -> Thing {
+        let slot = Item::of(event).and_then(|item| item.slot(self.step.protocol.register));
+        self.things.slot(slot.unwrap_or(Slot::register(&event.key)))
+    }
+
+    /// The updates that it hears of and does not apply, and those that wait if it `applies` any. The theorem knows no FIFO order.
+    fn left(&self, applies: bool) -> Vec<&'a Event> {
+        let is_judged = self.step.is_obliged && self.step.protocol.delivery != Delivery::Fifo;
+        let heard =
+            self.step.message().filter(|_| is_judged).map_or(&[][..], |(_, it)| events_in(it));
+        let waiting = kept(self.step.before).filter(|_| applies && !heard.is_empty());
+        heard.iter().chain(waiting).filter(|it| !self.is.delivered.contains(it.dot)).collect()
+    }
+
+    fn omit(&mut self, event: &'a Event) {
+        let (update, name) = (self.things.update(event), self.things.name(event.dot));
+        self.things.name_parts(event);
+        self.show_update(Side::Before, event);
+        let slot = self.slot(event);
+        self.things.account.omit("receive", &[self.things.me, update, name, slot]);
     }
 
     /// Whether `event` has the author, key and value of the request. A gift of rights has none.

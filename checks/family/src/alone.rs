@@ -1,0 +1,52 @@
+//! The worlds in which one replica is explored alone, as scenarios: `single-leader:alone/votes-among-5`.
+
+use holdfast_cluster::{Alone, Conditions, Property, Scenario, Verdict, interned};
+
+use crate::entry::Entry;
+use crate::family::Protocols;
+
+/// The title of the section that they stand in.
+pub const SECTION: &str = "Replicas alone";
+
+/// What follows the name of a family in a filter for its replicas alone. In the name of a world, `/` and its own name follow.
+pub const ALONE: &str = ":alone";
+
+/// The worlds of a family: all, or the one with the full name `only`.
+pub(crate) fn worlds<P: Protocols>(only: Option<&str>) -> Vec<Entry> {
+    let table = P::table();
+    let entry = |world: Alone<P>| {
+        let name = format!("{}{ALONE}/{}", P::NAME, world.name);
+        only.is_none_or(|only| only == name).then(|| {
+            let scenario = scenario(interned(&name), &world);
+            Entry::isolated(SECTION, &scenario, table.as_ref(), &|it| world.isolating(it))
+        })
+    };
+    P::alone().into_iter().filter_map(entry).collect()
+}
+
+/// The world as a scenario in which all holds. Properties are left out that are promised with other settings or faults only.
+fn scenario<P: Protocols>(name: &'static str, world: &Alone<P>) -> Scenario<P> {
+    let conditions = Conditions::of(world.environment, &[]);
+    let is_promised = |property: &&Property<P>| {
+        let promises = P::promises().iter();
+        let mut about =
+            promises.filter(|it| it.properties.iter().any(|it| it.name == property.name));
+        property.is_refinement()
+            || about.clone().next().is_none()
+            || about.any(|promise| promise.is_made(&world.protocol, &conditions))
+    };
+    let claim =
+        |it: &Property<P>| (*it, if it.is_witness() { Verdict::Reached } else { Verdict::Holds });
+    let verdicts: Vec<_> = world.properties.iter().filter(is_promised).map(claim).collect();
+    let me = world.protocol.title(world.me).to_lowercase();
+    Scenario {
+        name,
+        rows: &[],
+        question: interned(&format!("Is {me} right, whatever its peers may say? {}", world.past)),
+        tier: world.tier,
+        protocol: world.protocol.clone(),
+        environment: world.environment,
+        clients: &[],
+        verdicts: verdicts.leak(),
+    }
+}

@@ -1,0 +1,110 @@
+//! The results of replicas that were explored alone.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use super::{Outcome, Tone, generated, styled, trace, wrap_whole};
+use crate::explore::Trace;
+use crate::units::{seconds, thousands};
+use crate::verdict::Status;
+
+/// The worlds of one family in which a replica is alone, explored up to the first that fails.
+#[derive(Debug)]
+pub(crate) struct Isolated {
+    pub(crate) family: &'static str,
+    pub(crate) worlds: usize,
+    /// The number of worlds that were exhausted, and in which all holds.
+    pub(crate) right: usize,
+    pub(crate) states: usize,
+    pub(crate) time: Duration,
+    pub(crate) failed: Option<Outcome<'static>>,
+    /// What became of that failure in whole clusters, if it is a violation or a panic.
+    pub(crate) whole: Option<WholeRun>,
+}
+
+/// The search for a run of a whole cluster with the same violation.
+#[derive(Debug)]
+pub(crate) struct WholeRun {
+    pub(crate) walks: u64,
+    /// The name of a scenario or world, and the run.
+    pub(crate) found: Option<(&'static str, Trace)>,
+}
+
+impl Isolated {
+    pub(crate) const fn of(family: &'static str, worlds: usize) -> Self {
+        Self {
+            family,
+            worlds,
+            right: 0,
+            states: 0,
+            time: Duration::ZERO,
+            failed: None,
+            whole: None,
+        }
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        super::status(self.failed.as_slice())
+    }
+}
+
+/// The worst status of all.
+pub(crate) fn status_of(isolated: &[Isolated]) -> Status {
+    isolated.iter().map(Isolated::status).max().unwrap_or(Status::Fine)
+}
+
+/// For each violation, whether a whole cluster has it, too.
+pub(crate) fn write_whole_runs(
+    isolated: &[Isolated],
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for Isolated { failed, whole, .. } in isolated {
+        let (Some(Outcome { entry, .. }), Some(WholeRun { walks, found })) = (failed, whole) else {
+            continue;
+        };
+        let said = match found {
+            Some((name, _)) => {
+                format!("What fails in {} also fails in a whole cluster, {name}:", entry.name)
+            }
+            None => format!(
+                "No run of a whole cluster was found in which the same fails as in {}, in {} random walks. Either it needs a \
+                 rare run, or the replica relies on something that its theorem and its peers do not state.",
+                entry.name,
+                thousands(*walks as usize)
+            ),
+        };
+        writeln!(out, "{}\n", wrap_whole(&said, width).join("\n"))?;
+        if let Some((_, run)) = found {
+            writeln!(out, "{}", trace::brief(run, width))?;
+        }
+    }
+    Ok(())
+}
+
+/// A line for each family, and a verdict.
+pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    if isolated.is_empty() {
+        return Ok(());
+    }
+    let row = |of: &Isolated| {
+        let counts = [of.worlds, of.right, of.states].map(thousands);
+        [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
+    };
+    let heads = ["replica alone", "worlds", "right", "states", "time"];
+    generated::table(&heads, isolated.iter().map(row), width, out)?;
+    let sum = |of: fn(&Isolated) -> usize| thousands(isolated.iter().map(of).sum());
+    let mut said = format!(
+        "In {} of {} worlds, one replica alone does what it must and nothing else, whatever its peers may say within the \
+         bounds.",
+        sum(|of| of.right),
+        sum(|of| of.worlds)
+    );
+    if isolated.iter().any(|it| it.right + 1 < it.worlds) {
+        said += " A protocol's worlds after the first that fails were not explored.";
+    }
+    for line in wrap_whole(&said, width) {
+        writeln!(out, "{}", styled(Tone::of(status_of(isolated)), &line))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,199 @@
+//! One replica alone, among peers that are no machines.
+//!
+//! Refinement judges a step at its replica, by facts that stay true. So the other replicas can be left out: one real replica gets
+//! every input that honest [`Peers`] could give, in every order, any number of times. A state is then that replica with its disk,
+//! and there is no network (Guerraoui and Yabandeh, *Model Checking a Networked System Without the Network*, 2011).
+
+use std::fmt;
+use std::sync::Arc;
+
+use super::erased::Erased;
+use super::{
+    Action, Address, Body, Cluster, Crash, Envelope, Environment, FaultBudget, Narrate, Property,
+    Shared, State, Tier,
+};
+use holdfast_contract::protocol::{Input, Protocol};
+use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId, Request, RequestId};
+
+/// The other replicas and the clients, as what they may say.
+///
+/// They share a *past*: a small state of the protocol's theorem, such as the logs of some leaders. They send any message whose
+/// claims are true in it, and answer whatever the replica may have sent. They remember nothing else.
+pub trait Peers<P: Protocol>: Send + Sync {
+    /// The messages and requests that may reach the replica in this state. Timers fire by themselves.
+    fn inputs(&self, replica: &P::Replica) -> Vec<Input<P>>;
+
+    /// Whether the search goes on from this state. The step to it is judged in any case.
+    fn is_within_bounds(&self, replica: &P::Replica) -> bool {
+        let _ = replica;
+        true
+    }
+}
+
+/// The clients of a replica alone. Each sends its requests in order, each once the one before is taken up, and any number of times.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Scripts(Vec<Vec<Request>>);
+
+impl Scripts {
+    /// The same with one more client.
+    #[must_use]
+    pub fn and(self, operations: &[Operation]) -> Self {
+        self.and_with(operations, |_| {})
+    }
+
+    /// The same with one more client, whose requests have the token or the terms that `change` gives them.
+    #[must_use]
+    pub fn and_with(mut self, operations: &[Operation], change: impl Fn(&mut Request)) -> Self {
+        let numbered = (1..).map(RequestId).zip(operations.iter().cloned());
+        let mut script: Vec<_> = numbered.map(|(id, it)| Request::new(id, it)).collect();
+        script.iter_mut().for_each(change);
+        self.0.push(script);
+        self
+    }
+
+    /// The requests that may arrive, if the `last` of each client is taken up.
+    pub fn requests(
+        &self,
+        last: impl Fn(ClientId) -> Option<RequestId>,
+    ) -> impl Iterator<Item = (ClientId, Request)> {
+        (0..).map(ClientId).zip(&self.0).flat_map(move |(client, script)| {
+            let next = last(client).map_or(1, |last| last.0 + 1);
+            script.iter().filter(move |it| it.id.0 <= next).map(move |it| (client, it.clone()))
+        })
+    }
+
+    /// These requests, and each message in `sent` once.
+    pub fn inputs<P: Protocol>(
+        &self,
+        mut sent: Vec<(ReplicaId, P::Message)>,
+        last: impl Fn(ClientId) -> Option<RequestId>,
+    ) -> Vec<Input<P>> {
+        sent.sort();
+        sent.dedup();
+        let messages = sent.into_iter().map(|(from, message)| Input::Message { from, message });
+        let requests = self.requests(last).map(|(from, request)| Input::Request { from, request });
+        messages.chain(requests).collect()
+    }
+}
+
+/// A world in which one replica is explored alone.
+#[non_exhaustive]
+pub struct Alone<P: Protocol> {
+    /// Its name among those of its protocol, without spaces.
+    pub name: String,
+    /// What the peers have done and may say, in sentences.
+    pub past: String,
+    /// The configuration.
+    pub protocol: P,
+    /// The replica that runs.
+    pub me: ReplicaId,
+    /// Its faults. Each of [`FaultBudget::forgets`] lets it doubt its disk as it is: every older copy is the disk of another state.
+    pub environment: Environment,
+    /// What has to hold, and the witnesses that have to be reached. They see no other replica, and no history of clients.
+    pub properties: Vec<Property<P>>,
+    /// How long it takes.
+    pub tier: Tier,
+    peers: Arc<dyn Peers<P>>,
+}
+
+impl<P: Protocol> Alone<P> {
+    /// A quick world in which timers fire and the power fails, each any number of times.
+    pub fn new(
+        name: impl Into<String>,
+        past: impl Into<String>,
+        (protocol, me): (P, ReplicaId),
+        peers: impl Peers<P> + 'static,
+        properties: &[Property<P>],
+    ) -> Self {
+        let often = FaultBudget::UNLIMITED;
+        let environment = Environment::CALM.with_suspicions(often).with_repeats(often);
+        Self {
+            name: name.into(),
+            past: past.into(),
+            protocol,
+            me,
+            environment: environment.with_unclean_crashes(often),
+            properties: properties.to_vec(),
+            tier: Tier::Quick,
+            peers: Arc::new(peers),
+        }
+    }
+
+    /// The same world with other faults.
+    #[must_use]
+    pub fn with_faults(self, change: impl FnOnce(Environment) -> Environment) -> Self {
+        Self { environment: change(self.environment), ..self }
+    }
+
+    /// The same world in which the power stays on, and the replica suspects no other.
+    #[must_use]
+    pub fn undisturbed(self) -> Self {
+        self.with_faults(|it| it.with_suspicions(0).with_unclean_crashes(0))
+    }
+}
+
+impl<P: Narrate> Alone<P> {
+    /// `cluster`, which has this world's configuration, with the replica alone.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn isolating(&self, cluster: Cluster<Erased>) -> Cluster<Erased> {
+        let protocol = cluster.protocol.among(self.me, Arc::clone(&self.peers));
+        Cluster { protocol, ..cluster }
+    }
+}
+
+impl<P: Protocol> fmt::Debug for Alone<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Alone").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+/// The replica that runs, and its peers: what `Protocol::isolation` returns.
+pub(super) struct Isolation<P: Protocol> {
+    pub(super) me: ReplicaId,
+    pub(super) peers: Box<dyn Peers<P>>,
+}
+
+impl<P: Protocol> Cluster<P> {
+    pub(super) fn isolation(&self) -> Option<&Isolation<P>> {
+        self.protocol.isolation()?.downcast_ref()
+    }
+
+    /// Whether `replica` is no machine, since another one is explored alone.
+    pub(super) fn is_peer(&self, replica: ReplicaId) -> bool {
+        self.isolation().is_some_and(|it| it.me != replica)
+    }
+
+    /// Adds the actions that only a replica alone has. Returns whether it may take any: not beyond the bounds.
+    pub(super) fn actions_alone(&self, state: &State<P>, actions: &mut Vec<Action<P>>) -> bool {
+        let Some(Isolation { me, peers }) = self.isolation() else { return true };
+        let Some(process) = &state.place(*me).process else { return true };
+        if !peers.is_within_bounds(&process.replica) {
+            return false;
+        }
+        let mut arriving: Vec<_> =
+            peers.inputs(&process.replica).into_iter().filter_map(|it| envelope(*me, it)).collect();
+        // The order of a network, which the search knows.
+        arriving.sort_by_key(|it| it.from);
+        actions.extend(arriving.into_iter().map(Shared::new).map(Action::Deliver));
+        true
+    }
+
+    /// The crash by which a replica alone comes to doubt its disk, while that is left.
+    pub(super) fn forgetting_alone(&self, state: &State<P>) -> Option<Action<P>> {
+        let replica = self.isolation()?.me;
+        let place = state.place(replica);
+        (place.process.is_some() && place.doubts < self.environment.faults.forgets.into())
+            .then_some(Action::Crash { replica, crash: Crash::Forgetful })
+    }
+}
+
+fn envelope<P: Protocol>(to: ReplicaId, input: Input<P>) -> Option<Envelope<P::Message>> {
+    let (from, body) = match input {
+        Input::Request { from, request } => (Address::Client(from), Body::Request(request)),
+        Input::Message { from, message } => (Address::Replica(from), Body::Message(message)),
+        Input::Timeout(_) => return None,
+    };
+    Some(Envelope { from, to: Address::Replica(to), body })
+}

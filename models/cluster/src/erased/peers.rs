@@ -1,0 +1,36 @@
+//! The peers of a replica alone, over erased values.
+
+use std::sync::Arc;
+
+use super::{AnyMessage, AnyTimer, AnyValue, Erased};
+use crate::alone::Isolation;
+use crate::{Narrate, Peers};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::ReplicaId;
+
+struct Typed<P: Narrate>(Arc<dyn Peers<P>>);
+
+impl<P: Narrate> Peers<Erased> for Typed<P> {
+    fn inputs(&self, replica: &AnyValue) -> Vec<Input<Erased>> {
+        let erased = |input| match input {
+            Input::Request { from, request } => Input::Request { from, request },
+            Input::Message { from, message } => {
+                Input::Message { from, message: AnyMessage::of::<P>(message) }
+            }
+            Input::Timeout(timer) => Input::Timeout(AnyTimer::of::<P>(timer)),
+        };
+        self.0.inputs(replica.typed()).into_iter().map(erased).collect()
+    }
+
+    fn is_within_bounds(&self, replica: &AnyValue) -> bool {
+        self.0.is_within_bounds(replica.typed())
+    }
+}
+
+impl Erased {
+    /// The same protocol, whose type is `P`, of which only `me` runs.
+    pub(crate) fn among<P: Narrate>(&self, me: ReplicaId, peers: Arc<dyn Peers<P>>) -> Self {
+        let isolation = Isolation { me, peers: Box::new(Typed(peers)) };
+        Self { isolation: Some(Arc::new(isolation)), ..self.clone() }
+    }
+}

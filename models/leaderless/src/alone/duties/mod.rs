@@ -1,0 +1,36 @@
+//! What the rules demand of a step beyond the theorem's actions: whom it tells, what it counts, and all of recovery, hints,
+//! anti-entropy and agreement.
+
+mod coordinating;
+mod recovering;
+mod serving;
+
+use holdfast_cluster::Handled;
+use holdfast_contract::vocabulary::Key;
+
+pub(super) use coordinating::counted;
+
+use crate::{Leaderless, Register, Replica};
+
+type Verdict = Result<(), String>;
+
+/// A step of a replica that runs before and after it.
+struct Duties<'a> {
+    step: &'a Handled<'a, Leaderless>,
+    policy: &'a Leaderless,
+    was: &'a Replica,
+    is: &'a Replica,
+}
+
+/// Whether `step` does what the rules demand, with any settings of nodes.
+pub(super) fn are_done(step: &Handled<'_, Leaderless>) -> Verdict {
+    let Some((was, is)) = step.replicas() else { return recovering::starts(step) };
+    let duties = Duties { step, policy: step.protocol, was, is };
+    duties.serves()?;
+    duties.coordinates()?;
+    duties.recovers()
+}
+
+fn held(replica: &Replica, key: &Key) -> Register {
+    replica.durable.registers.get(key).cloned().unwrap_or_default()
+}

@@ -1,0 +1,34 @@
+//! One leaderless replica alone, against all that its peers may say.
+//!
+//! `peers` has the versions that other coordinators have issued, and what follows from them for a replica to hear. `worlds` has
+//! the combinations that are explored. A step is right if the theorem allows it, and if it omits no obliged action and none of
+//! its `duties`.
+
+mod duties;
+mod peers;
+mod worlds;
+
+use holdfast_cluster::{Handled, Property};
+
+pub use worlds::worlds;
+
+use crate::proof::refinement::results;
+use crate::{Leaderless, Message};
+
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+pub const STEPS_ARE_RIGHT: Property<Leaderless> =
+    Property::right_steps(|view| view.every_step(is_right));
+
+/// With settings that have no theorem, a step has only its duties. So has one that recovers registers.
+fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
+    let recovers = matches!(step.message(), Some((_, Message::Recovered { .. })));
+    let is_in_doubt = step.after.disk.synced.as_ref().is_some_and(|disk| disk.doubt.is_some());
+    let stores =
+        matches!(step.message(), Some((_, Message::Store { .. } | Message::Repair { .. })));
+    if step.protocol.steps_as_proved(&[]) && !recovers && (stores || !is_in_doubt) {
+        Leaderless::theorem_allows(step)?;
+    } else {
+        results::are_right(step)?;
+    }
+    duties::are_done(step)
+}

@@ -1,0 +1,225 @@
+//! What the rules demand of a step beyond the theorem's actions: snapshots, write sets, results of reads, and whom it tells.
+
+use holdfast_cluster::{Handled, demand};
+use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::vocabulary::{
+    Author, Executed, LogPosition, Operation, Outcome, Refusal, ReplicaId, StateMachine,
+};
+use holdfast_single_leader::{self as single_leader, Role, SingleLeader};
+
+use crate::{Asked, Certificate, Certification, Message, Replica, SnapshotRule, Timer};
+
+type Verdict = Result<(), String>;
+
+/// A step of a replica that has a copy of the log before and after it.
+struct Duties<'a> {
+    step: &'a Handled<'a, Certification>,
+    was: &'a Replica,
+    is: &'a Replica,
+    copies: [&'a single_leader::Replica; 2],
+}
+
+/// Whether `step` does what the rules demand.
+pub(super) fn are_done(step: &Handled<'_, Certification>) -> Verdict {
+    let is_armed = step.after.process.as_ref().is_none_or(|it| it.timers.contains(&Timer::Repeat));
+    demand(is_armed, "keep its timer armed (rules 1.1 and 2.6)")?;
+    let Some((was, is)) = step.replicas() else { return Ok(()) };
+    let Some(copies) = was.copy().zip(is.copy()).map(Into::into) else { return Ok(()) };
+    let (duties, mut asked) = (Duties { step, was, is, copies }, was.asked.clone());
+    match step.input {
+        Some(Input::Request { from, request }) => {
+            let author = Author { client: *from, request: request.id };
+            if !was
+                .asked
+                .keys()
+                .chain(was.pending.keys())
+                .any(|it| it.client == *from && *it >= author)
+            {
+                asked.retain(|it, _| it.client != *from);
+                asked.insert(
+                    author,
+                    Asked {
+                        operation: request.operation.clone(),
+                        seen: request.token.0,
+                        end: None,
+                    },
+                );
+            }
+        }
+        Some(Input::Message { from, message }) => match message {
+            Message::Log(message) => {
+                duties.runs_log(Input::Message { from: *from, message: message.clone() })?
+            }
+            Message::Submit(author, _) => demand(
+                !was.leads() || duties.is_ordered(*author),
+                "append a transaction (rule 2.4)",
+            )?,
+            Message::End(author) => duties.tells_end(*from, *author)?,
+            Message::EndsAt(author, end) => {
+                asked.get_mut(author).into_iter().for_each(|it| it.end = it.end.or(Some(*end)))
+            }
+        },
+        Some(Input::Timeout(Timer::Log(timer))) => duties.runs_log(Input::Timeout(*timer))?,
+        Some(Input::Timeout(Timer::Repeat)) => duties.repeats()?,
+        None => {}
+    }
+    for (author, asking) in &was.ends {
+        asking.without(step.me).iter().try_for_each(|from| duties.tells_end(from, *author))?;
+    }
+    asked.iter().try_for_each(|(author, it)| duties.begins(*author, it))
+}
+
+impl Duties<'_> {
+    /// The effects of the log are among its own.
+    fn runs_log(&self, input: Input<SingleLeader>) -> Verdict {
+        let (step, mut effects) = (self.step, Effects::none());
+        step.protocol.log.step(
+            step.me,
+            &mut self.was.log.clone(),
+            step.before.reading(),
+            input,
+            &mut effects,
+        );
+        let is_sent = effects.send.into_iter().all(|(to, it)| step.tells([to], &Message::Log(it)));
+        let is_armed = effects.arm.into_iter().all(|it| step.armed.contains(&Timer::Log(it)));
+        let is_written = effects.persist.is_none_or(|it| {
+            self.is.leads() || step.after.disk.written.as_deref() == Some(&it.durable)
+        });
+        demand(is_sent && is_armed && is_written, "do what its log does (rule 1.2)")
+    }
+
+    /// Whether the leader's log has the request, or may refuse it.
+    fn is_ordered(&self, author: Author) -> bool {
+        let Role::Leader(leader) = &self.copies[1].role else { return true };
+        let policy = &self.step.protocol.log;
+        let may_refuse = policy.lag_limit.is_some() || policy.controller().is_some();
+        may_refuse
+            || leader.tip.answered(author.client).is_some_and(|last| last.request >= author.request)
+    }
+
+    /// Whether the leader that it knows is sent `message`.
+    fn tells_leader(&self, message: &Message) -> bool {
+        self.step.tells(self.copies[1].leader, message)
+    }
+
+    fn tells_end(&self, to: ReplicaId, author: Author) -> Verdict {
+        let end = self.step.sent_to(to).find_map(|it| {
+            if let Message::EndsAt(of, end) = it { (*of == author).then_some(*end) } else { None }
+        });
+        let is_superseded =
+            self.is.ends.keys().any(|it| it.client == author.client && *it > author);
+        let waits = self.is.ends.get(&author).is_some_and(|asking| asking.contains(to));
+        let may_refuse = !self.is.leads()
+            || is_superseded
+            || self.step.protocol.log.read != single_leader::ReadRule::ReadIndex;
+        demand(
+            end.is_some() || waits || may_refuse,
+            "tell where its log ends (rules 2.5 and 3.1)",
+        )?;
+        demand(
+            end.is_none_or(|end| end <= self.copies[1].durable.log.last_position()),
+            "tell an end within its log (rule 2.5)",
+        )
+    }
+
+    fn repeats(&self) -> Verdict {
+        let batch = usize::from(self.step.protocol.log.batch);
+        let mut pending = self.was.pending.iter().take(batch);
+        let is_submitted = pending.all(|(author, it)| {
+            self.tells_leader(&Message::Submit(*author, it.clone())) && self.is_ordered(*author)
+        });
+        let open = self.was.asked.iter().filter(|(_, it)| {
+            it.end.is_none() && self.step.protocol.snapshot == SnapshotRule::Barrier
+        });
+        demand(
+            is_submitted
+                && open.take(batch).all(|(author, _)| self.tells_leader(&Message::End(*author))),
+            "repeat its requests to the leader (rule 2.6)",
+        )
+    }
+
+    /// A request waits exactly until its snapshot is complete. Then it is executed on that.
+    fn begins(&self, author: Author, asked: &Asked) -> Verdict {
+        let (store, reply) =
+            (&self.copies[1].exposed, self.step.reply_to(author.client, author.request));
+        let is_refused = reply.is_some_and(|it| {
+            matches!(it.outcome, Outcome::Refused(Refusal::Unsupported | Refusal::ChangeImpossible))
+        });
+        if asked.operation.key().is_none() && !matches!(asked.operation, Operation::Transact { .. })
+        {
+            return demand(is_refused, "refuse what is no transaction (rule 2.1)");
+        } else if store.answered(author.client).is_some_and(|last| last.request >= author.request) {
+            return demand(
+                !self.is.pending.contains_key(&author) || reply.is_none(),
+                "execute a request once (rule 2.2)",
+            );
+        }
+        // A leader tells itself where the log ends.
+        let end = self
+            .is
+            .asked
+            .get(&author)
+            .map_or(asked.end.or(self.is.leads().then_some(LogPosition::ZERO)), |it| it.end);
+        let has_barrier = self.step.protocol.snapshot == SnapshotRule::Barrier;
+        let needed =
+            if has_barrier { end.map(|end| end.max(asked.seen)) } else { Some(asked.seen) };
+        let is_ready = needed.is_some_and(|it| it <= store.applied.position);
+        let waits = self.is.asked.get(&author).is_some_and(|it| {
+            (&it.operation, it.seen) == (&asked.operation, asked.seen) && it.end >= asked.end
+        });
+        let is_asking = self.was.asked.contains_key(&author)
+            || !has_barrier
+            || self.tells_leader(&Message::End(author));
+        demand(
+            waits != is_ready && is_asking,
+            "begin a transaction exactly once its snapshot is complete (rules 2.1, 2.2 and 3.2)",
+        )?;
+        match (self.is.pending.get(&author), reply) {
+            (None, None) if waits => Ok(()),
+            (Some(executed), None) => self.submits(author, &asked.operation, executed),
+            (None, Some(reply)) => {
+                let outcome = store.after(&asked.operation).1;
+                let is_final =
+                    !asked.operation.is_update() || outcome == Outcome::Refused(Refusal::Conflict);
+                demand(
+                    is_final
+                        && (&reply.outcome, reply.token.0) == (&outcome, store.applied.position),
+                    "answer from its snapshot (rule 2.3)",
+                )
+            }
+            (Some(_), Some(_)) | (None, None) => {
+                demand(false, "submit a transaction, or answer it (rule 2.3)")
+            }
+        }
+    }
+
+    fn submits(&self, author: Author, operation: &Operation, executed: &Executed) -> Verdict {
+        let store = &self.copies[1].exposed;
+        let values = |store: StateMachine| {
+            store.registers().map(|(key, value)| (key.clone(), value.clone())).collect::<Vec<_>>()
+        };
+        let ((right, outcome), (certified, _)) =
+            (store.after(operation), store.after(&Operation::Certify(Box::new(executed.clone()))));
+        let is_executed = executed.snapshot == store.applied.position
+            && executed.outcome == outcome
+            && values(right) == values(certified);
+        demand(is_executed, "submit what the transaction does on its snapshot (rule 2.3)")?;
+        let mut compared: Vec<_> = match self.step.protocol.certificate {
+            Certificate::Writes => executed.writes.iter().map(|(key, _)| key).collect(),
+            Certificate::ReadsAndWrites => operation.keys().collect(),
+        };
+        compared.sort();
+        compared.dedup();
+        let conditions =
+            if let Operation::Transact { unchanged, .. } = operation { unchanged.len() } else { 0 };
+        demand(
+            executed.compared.iter().eq(compared) && executed.unchanged.len() == conditions,
+            "have exactly its keys compared (rule 2.3)",
+        )?;
+        demand(
+            self.tells_leader(&Message::Submit(author, executed.clone()))
+                && self.is_ordered(author),
+            "submit a transaction to the leader (rule 2.3)",
+        )
+    }
+}

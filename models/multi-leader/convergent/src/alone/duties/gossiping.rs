@@ -1,0 +1,105 @@
+//! Duties in the exchange of single updates.
+
+use holdfast_cluster::demand;
+use holdfast_contract::vocabulary::{Context, ReplicaId};
+
+use super::{Duties, Verdict};
+use crate::{Delivery, Event, Message, Propagation};
+
+impl Duties<'_> {
+    /// It applies exactly the updates that are due, keeps the others, and passes the new ones on.
+    pub(super) fn delivers(&self, from: ReplicaId, events: &[Event]) -> Verdict {
+        let Self { step, policy, was, is } = *self;
+        let (earlier, delivered) = (&was.durable.delivered, &is.durable.delivered);
+        let is_due = |event: &Event| match policy.delivery {
+            Delivery::Any => true,
+            Delivery::Fifo => event.dot.counter <= delivered.counter(event.dot.replica) + 1,
+            Delivery::Causal => event.past.is_subset(delivered),
+        };
+        // A merged state lets no update go on.
+        let waiting = was.waiting.values().filter(|_| earlier != delivered);
+        for event in events.iter().chain(waiting).filter(|it| !earlier.contains(it.dot)) {
+            let is_applied = delivered.contains(event.dot);
+            demand(
+                is_applied == is_due(event)
+                    && is_applied != (is.waiting.get(&event.dot) == Some(event)),
+                "apply exactly the updates that are due (rule 2.1)",
+            )?;
+            if is_applied {
+                let last = is.durable.answered.get(&event.author.client).map(|it| it.request);
+                let is_noted =
+                    last >= Some(event.author.request) && event.past.is_subset(&is.durable.seen);
+                demand(
+                    is_noted && is.durable.events.get(&event.dot) == Some(event),
+                    "note an update, and keep it for others (rule 2.2)",
+                )?;
+                let receivers = policy.passes_on(step.me, from, event.dot.replica);
+                demand(
+                    step.tells(receivers.iter(), &Message::Events(vec![event.clone()])),
+                    "pass an update on (rule 2.1)",
+                )?;
+            }
+        }
+        demand(
+            earlier != delivered || was.durable == is.durable,
+            "apply an update once (rule 2.1)",
+        )?;
+        let is_full = earlier != delivered && events.len() >= usize::from(policy.batch);
+        demand(
+            !is_full || step.tells([from], &Message::Have(delivered.clone())),
+            "ask for the next updates (rule 2.1)",
+        )
+    }
+
+    pub(super) fn gossips(&self) -> Verdict {
+        let Self { step, policy, is, .. } = *self;
+        let is_told = match policy.propagation {
+            Propagation::Events => {
+                let sources = policy.ids().filter(|id| policy.neighbours(*id).contains(step.me));
+                step.tells(sources, &Message::Have(is.durable.delivered.clone()))
+            }
+            Propagation::States => {
+                step.tells(policy.neighbours(step.me).iter(), &Message::State(is.durable.told()))
+            }
+        };
+        demand(is_told, "say what it has (rule 2.3)")
+    }
+
+    /// It sends a receiver updates that bring it forward, and keeps exactly those that one may lack.
+    pub(super) fn repeats(&self, from: ReplicaId, theirs: &Context) -> Verdict {
+        let Self { step, policy, was, is } = *self;
+        let receivers = policy.neighbours(step.me);
+        if !receivers.contains(from) {
+            return Ok(());
+        }
+        let mut known = was.known.get(&from).cloned().unwrap_or_default();
+        known.merge(theirs);
+        let has = |id, dot| {
+            if id == from {
+                known.contains(dot)
+            } else {
+                was.known.get(&id).is_some_and(|it| it.contains(dot))
+            }
+        };
+        let kept =
+            was.durable.events.iter().filter(|(dot, _)| !receivers.iter().all(|id| has(id, **dot)));
+        demand(
+            kept.eq(is.durable.events.iter()) && is.known.get(&from) == Some(&known),
+            "keep exactly the updates that a receiver may lack (rule 2.4)",
+        )?;
+        let sent: Vec<_> = step
+            .sent_to(from)
+            .flat_map(|it| if let Message::Events(events) = it { &events[..] } else { &[] })
+            .collect();
+        sent.iter().for_each(|event| known.insert(event.dot));
+        let is_useful = |it: &Event| {
+            !theirs.contains(it.dot)
+                && (policy.delivery != Delivery::Causal || it.past.is_subset(&known))
+        };
+        let useful = was.durable.events.iter().filter(|(_, it)| is_useful(it)).count();
+        demand(
+            sent.iter().all(|it| is_useful(it)) && sent.len() == useful.min(policy.batch.into()),
+            "send what a receiver lacks and can apply (rule 2.4)",
+        )
+    }
+}

@@ -1,0 +1,45 @@
+//! What the rules demand of a step beyond the theorem's actions: results, whom it tells, whole states, and all of recovery.
+
+mod gossiping;
+mod merging;
+mod serving;
+
+use holdfast_cluster::{Handled, demand};
+use holdfast_contract::protocol::Input;
+
+use crate::{Convergent, Message, Replica, Timer};
+
+type Verdict = Result<(), String>;
+
+/// A step of a replica that runs before and after it.
+#[derive(Clone, Copy)]
+struct Duties<'a> {
+    step: &'a Handled<'a, Convergent>,
+    policy: &'a Convergent,
+    was: &'a Replica,
+    is: &'a Replica,
+}
+
+/// Whether `step` does what the rules demand, with any settings of nodes.
+pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
+    let Some(process) = &step.after.process else { return Ok(()) };
+    demand(process.timers.contains(&Timer::Gossip), "keep its timer armed (rules 1.1 and 2.3)")?;
+    let Some((was, is)) = step.replicas() else { return merging::asks(step, &process.replica) };
+    let duties = Duties { step, policy: step.protocol, was, is };
+    duties.recovers()?;
+    match step.input {
+        Some(Input::Request { from, request }) => duties.serves(*from, request),
+        Some(Input::Message { from, message }) => match message {
+            Message::Events(events) => duties.delivers(*from, events),
+            Message::Have(theirs) => duties.repeats(*from, theirs),
+            Message::Want(want) => duties.gives(*from, want),
+            Message::State(told) => duties.takes_state(*from, told),
+            Message::Recover { nonce, told } => duties.helps(*from, *nonce, told.as_ref()),
+            Message::Recovered { nonce, told } => {
+                duties.merges(told.as_ref().filter(|_| was.durable.doubt == Some(*nonce)))
+            }
+        },
+        Some(Input::Timeout(Timer::Gossip)) => duties.gossips(),
+        None => Ok(()),
+    }
+}

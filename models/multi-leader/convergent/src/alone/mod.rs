@@ -1,0 +1,33 @@
+//! One convergent replica alone, against all that its peers may say.
+//!
+//! `peers` has the updates of other replicas, and `worlds` the combinations that are explored. A step is right if the theorem
+//! allows it, and if it omits no obliged action and none of its `duties`.
+
+mod duties;
+mod peers;
+mod worlds;
+
+use holdfast_cluster::{Handled, Property};
+
+pub use worlds::worlds;
+
+use crate::{Convergent, Message};
+
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+pub const STEPS_ARE_RIGHT: Property<Convergent> =
+    Property::right_steps(|view| view.every_step(is_right));
+
+/// With settings that have no theorem, a step has only its duties. So has one that loses a disk, or recovers.
+fn is_right(step: &Handled<'_, Convergent>) -> Result<(), String> {
+    let mut cells = step.after.disk.synced.iter().flat_map(|disk| disk.cells.iter());
+    let has_text = cells.any(|(_, cell)| cell.text.elements().next().is_some());
+    let recovers =
+        matches!(step.message(), Some((_, Message::Recover { .. } | Message::Recovered { .. })));
+    if step.protocol.steps_as_proved(has_text)
+        && !recovers
+        && step.before.doubts == step.after.doubts
+    {
+        Convergent::theorem_allows(step)?;
+    }
+    duties::are_done(step)
+}

@@ -1,0 +1,38 @@
+//! Merging a whole state has to give what receiving its updates would: by the theorem, that depends on the updates alone.
+
+use std::collections::BTreeSet;
+
+use holdfast_contract::vocabulary::{Key, Map};
+
+use super::item::Item;
+use crate::{Cell, Convergent, Told};
+
+/// Whether `merged` has the right items of two states. `policy` has to merge once.
+///
+/// Of a slot, the winner stays. Another item stays unless a side has applied its update and does not have it.
+pub(crate) fn is_right(
+    policy: &Convergent,
+    sides: [&Told; 2],
+    merged: &Map<Key, Cell>,
+) -> Result<(), String> {
+    let (rule, held) = (policy.register, sides.map(|side| items(&side.cells)));
+    let all = || held.iter().flatten();
+    let stays =
+        |item: &&Item<'_>| match item.slot(rule) {
+            Some(slot) => all()
+                .all(|other| other.slot(rule) != Some(slot) || other.rank(rule) <= item.rank(rule)),
+            None => sides.iter().zip(&held).all(|(side, held)| {
+                held.contains(*item) || !side.delivered.contains(item.origin())
+            }),
+        };
+    let (right, is): (BTreeSet<_>, _) = (all().filter(stays).cloned().collect(), items(merged));
+    match right.symmetric_difference(&is).next() {
+        Some(item) if right.contains(item) => Err(format!("it merges a state, and lacks {item}")),
+        Some(item) => Err(format!("it merges a state, and has {item}")),
+        None => Ok(()),
+    }
+}
+
+fn items(cells: &Map<Key, Cell>) -> BTreeSet<Item<'_>> {
+    cells.iter().flat_map(|(key, cell)| Item::all(key, cell)).collect()
+}

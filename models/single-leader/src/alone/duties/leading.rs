@@ -1,0 +1,285 @@
+//! Duties of a leader.
+
+use holdfast_cluster::demand;
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{
+    ClientId, Log, LogPosition, Operation, ReplicaId, ReplicaSet, Request, RequestId,
+};
+
+use super::{Duties, Verdict};
+use crate::{AckRule, Leader, Message, Progress, ReadRule, Rejoin, Role, Timer, Visibility};
+
+impl Duties<'_> {
+    pub(super) fn leads(&self) -> Verdict {
+        let same_epoch = self.was.durable.epoch == self.is.durable.epoch;
+        let was = if let Role::Leader(was) = &self.was.role {
+            Some(&**was).filter(|_| same_epoch)
+        } else {
+            None
+        };
+        let Role::Leader(is) = &self.is.role else {
+            return was.map_or(Ok(()), |was| self.leaves(was));
+        };
+        self.step.sent.iter().try_for_each(|(to, message)| self.copies_its_log(*to, message))?;
+        let has_appended =
+            self.is.durable.log.last_position() > self.was.durable.log.last_position();
+        demand(
+            !has_appended || self.tells(self.others().union(is.learners), carries_log),
+            "replicate a new entry (rule 3.3)",
+        )?;
+        let Some(was) = was else { return Ok(()) };
+        self.confirms(was, is)?;
+        match self.step.input {
+            Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
+            Some(Input::Timeout(Timer::CheckQuorum)) => {
+                let is_heard = self.policy.can_decide(self.was, was.heard.with(self.step.me));
+                demand(
+                    is_heard && is.heard.is_empty(),
+                    "count the answers since the last check (rule 2.8)",
+                )
+            }
+            Some(Input::Message { from, message }) if *from != self.step.me => {
+                self.hears((was, is), *from, message)
+            }
+            Some(Input::Request { from, request }) => self.takes_up((was, is), *from, request),
+            Some(Input::Message { .. } | Input::Timeout(_)) | None => Ok(()),
+        }
+    }
+
+    /// A leader gives up its epoch only unheard, removed, or to hand over.
+    fn leaves(&self, was: &Leader) -> Verdict {
+        let has_cause = match self.step.input {
+            Some(Input::Timeout(Timer::CheckQuorum)) => {
+                !self.policy.can_decide(self.was, was.heard.with(self.step.me))
+            }
+            Some(&Input::Timeout(Timer::HandOver(to))) => {
+                let request = Message::TakeOver {
+                    epoch: self.is.durable.epoch,
+                    last: self.is.durable.log.last_mark(),
+                };
+                self.step.sent_to(to).any(|it| *it == request)
+            }
+            _ => {
+                !self.is.exposed.members.contains(self.step.me)
+                    && self.tells(self.others(), carries_log)
+            }
+        };
+        demand(has_cause, "keep leading (rules 2.8, 5.4 and 7.1)")
+    }
+
+    fn copies_its_log(&self, to: ReplicaId, message: &Message) -> Verdict {
+        let (durable, batch) = (&self.is.durable, usize::from(self.policy.batch));
+        // Entries of this step may follow the message, or be compacted since.
+        let is_copy = |log: &Log| match message {
+            Message::Append { previous, entries, .. } => {
+                let all = log.after(previous.position, batch);
+                let is_full = entries.len() == all.len() || self.policy.without_data().contains(to);
+                log.epoch_at(previous.position) == Some(previous.epoch)
+                    && all.starts_with(entries)
+                    && is_full
+            }
+            Message::Snapshot { snapshot, entries, .. } => {
+                snapshot.applied == log.base() && entries == log.entries()
+            }
+            _ => true,
+        };
+        let is_changed = self.was.durable.log != durable.log && self.step.sent_to(to).count() > 1;
+        let is_copied = is_copy(&durable.log) || is_copy(&self.was.durable.log) || is_changed;
+        demand(is_copied, "send the next entries of its log (rule 3.3)")
+    }
+
+    fn beats(&self, was: &Leader) -> Verdict {
+        for to in self.others().union(was.learners).iter() {
+            let known = was.followers.get(&to).map(|it| it.matched.max(it.held));
+            let has_data = !self.policy.without_data().contains(to);
+            let repeats = self.step.sent_to(to).any(|message| match message {
+                Message::Append { previous, commit, .. } => {
+                    let tells = self.policy.visibility == Visibility::Committed
+                        || *commit == self.is.commit_position;
+                    tells && (!has_data || known.is_none_or(|known| previous.position == known))
+                }
+                other => carries_log(other),
+            });
+            demand(
+                repeats,
+                "repeat what a follower has not acknowledged, with its commit index (rule 3.9)",
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Reads wait for a round that has begun, and each round is asked for at once and with every heartbeat.
+    fn confirms(&self, was: &Leader, is: &Leader) -> Verdict {
+        if self.policy.read != ReadRule::ReadIndex || is.reads.is_empty() {
+            return Ok(());
+        }
+        demand(
+            is.reads.iter().any(|read| read.round <= is.round),
+            "begin a round for a read (rule 4.4)",
+        )?;
+        let is_due = is.round > was.round
+            || matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
+        let asks =
+            |it: &Message| matches!(it, Message::Confirm { round, .. } if *round == is.round);
+        demand(
+            !is_due || self.tells(self.others(), asks),
+            "ask every member to confirm it (rules 3.9 and 4.4)",
+        )
+    }
+
+    fn hears(&self, (was, is): (&Leader, &Leader), from: ReplicaId, message: &Message) -> Verdict {
+        let (Some(&known), Some(&now)) = (was.followers.get(&from), is.followers.get(&from)) else {
+            return Ok(());
+        };
+        let last = self.was.durable.log.last_position();
+        let is_sent_to = self.step.sent_to(from).any(carries_log);
+        match *message {
+            Message::Appended { position, incarnation, .. } if incarnation >= known.incarnation => {
+                let earlier = if incarnation == known.incarnation {
+                    known.matched
+                } else {
+                    LogPosition::ZERO
+                };
+                demand(now.matched == earlier.max(position), "note an acknowledgement (rule 3.6)")?;
+                let has_more = position > earlier && known.next.max(position.next()) <= last;
+                demand(!has_more || is_sent_to, "send the next entries (rule 3.6)")?;
+            }
+            Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
+                if incarnation >= known.incarnation =>
+            {
+                let recorded = is.tip.answered(ClientId::of(from)).map(|last| last.request);
+                demand(
+                    recorded == Some(RequestId(nonce)) && now.held >= position,
+                    "record a return (rule 6.3)",
+                )?;
+            }
+            Message::NotAppended { resume, incarnation, .. } => {
+                self.goes_back(from, known, (resume, incarnation))?
+            }
+            Message::Appended { .. } => {
+                demand(
+                    now == known,
+                    "ignore an acknowledgement from before a restart (rule 3.10)",
+                )?;
+            }
+            Message::Confirmed { round, .. } => {
+                demand(now.round == known.round.max(round), "note a confirmation (rule 4.3)")?
+            }
+            _ => return Ok(()),
+        }
+        demand(
+            !self.policy.counts_answers() || is.heard.contains(from),
+            "count an answer (rule 3.10)",
+        )
+    }
+
+    fn goes_back(
+        &self,
+        from: ReplicaId,
+        known: Progress,
+        (resume, incarnation): (Option<LogPosition>, u64),
+    ) -> Verdict {
+        let mut sent = self.step.sent_to(from);
+        if resume.is_some_and(|resume| (incarnation, resume) < (known.incarnation, known.matched)) {
+            let (epoch, position) = (self.is.durable.epoch, known.matched);
+            let reminder = Message::AppendedInDoubt {
+                epoch,
+                position,
+                incarnation: known.incarnation,
+                nonce: 0,
+            };
+            let is_done =
+                sent.eq(Some(&reminder).filter(|_| self.policy.rejoin != Rejoin::Trusted));
+            return demand(
+                is_done,
+                "remind a follower that claims less than it has acknowledged (rule 6.4)",
+            );
+        }
+        let log = &self.is.durable.log;
+        let resume =
+            resume.map(|it| it.min(log.last_position())).filter(|it| *it >= log.base().position);
+        let continues = sent.any(|message| match message {
+            Message::Append { previous, .. } => Some(previous.position) == resume,
+            other => carries_log(other) && resume.is_none(),
+        });
+        let is_due = incarnation >= known.incarnation && !self.policy.without_data().contains(from);
+        demand(!is_due || continues, "continue where the follower says (rule 3.8)")
+    }
+
+    /// A request is answered or waits, unless its client has gone on.
+    fn takes_up(
+        &self,
+        (was, is): (&Leader, &Leader),
+        client: ClientId,
+        request: &Request,
+    ) -> Verdict {
+        let is_it = |other: ClientId, id: RequestId| (other, id) == (client, request.id);
+        let waits = is.pending.iter().any(|it| is_it(it.client, it.request))
+            || is.reads.iter().any(|it| is_it(it.client, it.request));
+        let latest = was
+            .tip
+            .answered(client)
+            .map(|it| it.request)
+            .max(was.served.get(&client).map(|it| it.request));
+        let is_answered = self.step.reply_to(client, request.id).is_some();
+        demand(
+            waits || is_answered || latest > Some(request.id),
+            "take up a request (rules 3.1 and 4.1)",
+        )?;
+        if latest >= Some(request.id) {
+            return Ok(());
+        }
+        match request.operation {
+            Operation::AddReplica(added)
+                if added.0 < self.policy.replicas && !self.was.members.contains(added) =>
+            {
+                let learns = is.learners.union(self.is.members).contains(added);
+                let is_told =
+                    was.learners.contains(added) || self.step.sent_to(added).any(carries_log);
+                demand(
+                    !self.has_plain_majorities()
+                        || !self.policy.checks_changes()
+                        || learns && is_told,
+                    "let a replica learn (rule 5.3)",
+                )?;
+                self.changes_members(was, self.was.members.with(added))
+            }
+            Operation::RemoveReplica(removed) => {
+                self.changes_members(was, self.was.members.without(removed))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn has_plain_majorities(&self) -> bool {
+        let policy = self.policy;
+        policy.ack == AckRule::Majority
+            && policy.elects_by_majority()
+            && policy.without_data().is_empty()
+            && policy.lag_limit.is_none()
+    }
+
+    /// A leader that has committed its whole log begins a change if all new members answer and hold that log. It begins none
+    /// that lacks a majority of such.
+    fn changes_members(&self, was: &Leader, members: ReplicaSet) -> Verdict {
+        let (last, others) = (self.was.durable.log.last_position(), members.without(self.step.me));
+        let is_ready = |id| was.heard.contains(id) && was.matched(id) == last;
+        let is_easy =
+            self.was.commit_position == last && !others.is_empty() && others.iter().all(is_ready);
+        let is_begun = self.is.members == members;
+        demand(
+            !self.has_plain_majorities() || !is_easy || is_begun,
+            "begin a change of members (rule 5.3)",
+        )?;
+        let answering = members.intersection(was.heard.with(self.step.me)).len();
+        let is_checked = self.policy.checks_changes() && members != self.was.members;
+        demand(
+            !is_checked || !is_begun || 2 * answering > members.len(),
+            "refuse a change that cannot commit (rule 5.3)",
+        )
+    }
+}
+
+const fn carries_log(message: &Message) -> bool {
+    matches!(message, Message::Append { .. } | Message::Snapshot { .. })
+}

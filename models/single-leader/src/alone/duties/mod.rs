@@ -1,0 +1,123 @@
+//! What the rules demand of a step beyond the theorem's actions: whom it tells, what its messages carry, and which timers it
+//! arms. The theorems leave that out, since safety does not need it. Progress does.
+
+mod election;
+mod following;
+mod leading;
+
+use holdfast_cluster::{Handled, demand};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
+
+use crate::check::predicates::{leads, voter};
+use crate::{Election, Message, Replica, SingleLeader};
+
+type Verdict = Result<(), String>;
+
+/// A step of a replica that runs before and after it.
+struct Duties<'a> {
+    step: &'a Handled<'a, SingleLeader>,
+    policy: &'a SingleLeader,
+    was: &'a Replica,
+    is: &'a Replica,
+}
+
+/// Whether `step` does what the rules demand, with any settings.
+pub(super) fn are_done(step: &Handled<'_, SingleLeader>) -> Verdict {
+    let Some((was, is)) = step.replicas().and_then(|(was, is)| voter(was).zip(voter(is))) else {
+        return Ok(());
+    };
+    let duties = Duties { step, policy: step.protocol, was, is };
+    if let Some((from, message)) = step.message().filter(|(from, _)| *from != step.me) {
+        if is_stale(message, was) {
+            return duties.ignores(from, message);
+        }
+        duties.observes(from, message)?;
+        duties.follows(from, message)?;
+    }
+    if let Some(Input::Request { from, request }) = step.input {
+        demand(
+            leads(was) || step.reply_to(*from, request.id).is_some(),
+            "answer a client (rule 3.1)",
+        )?;
+    }
+    duties.elects()?;
+    duties.leads()
+}
+
+/// Whether `message` is of an epoch that `replica` has left.
+pub(super) fn is_stale(message: &Message, replica: &Replica) -> bool {
+    epoch_of(message).is_some_and(|epoch| epoch < replica.durable.epoch)
+}
+
+const fn epoch_of(message: &Message) -> Option<Epoch> {
+    match *message {
+        Message::Append { epoch, .. }
+        | Message::Appended { epoch, .. }
+        | Message::NotAppended { epoch, .. }
+        | Message::Snapshot { epoch, .. }
+        | Message::RequestVote { epoch, .. }
+        | Message::Vote { epoch, .. }
+        | Message::Confirm { epoch, .. }
+        | Message::Confirmed { epoch, .. }
+        | Message::AppendedInDoubt { epoch, .. }
+        | Message::PreVote { epoch, .. }
+        | Message::PreVoted { epoch }
+        | Message::TakeOver { epoch, .. } => Some(epoch),
+        Message::Propose { .. } | Message::Register { .. } | Message::Announce(_) => None,
+    }
+}
+
+impl Duties<'_> {
+    /// The other members by its log.
+    fn others(&self) -> ReplicaSet {
+        self.is.durable.members().without(self.step.me)
+    }
+
+    /// Whether each of `receivers` is sent such a message.
+    fn tells(&self, receivers: ReplicaSet, is_it: impl Fn(&Message) -> bool) -> bool {
+        receivers.iter().all(|to| self.step.sent_to(to).any(&is_it))
+    }
+
+    fn ignores(&self, from: ReplicaId, message: &Message) -> Verdict {
+        let refusal = Message::Vote { epoch: self.was.durable.epoch, granted: false };
+        let is_silent =
+            self.step.sent.iter().all(|(_, sent)| *sent == refusal) && self.step.armed.is_empty();
+        demand(
+            self.was == self.is && is_silent,
+            "ignore a message of an earlier epoch (rule 1.3)",
+        )?;
+        let is_stranger = !self.policy.voters(self.was).union(self.was.members).contains(from);
+        let may_win = match message {
+            Message::RequestVote { last, .. } => *last >= self.was.durable.log.last_mark(),
+            other => matches!(other, Message::PreVote { .. }),
+        };
+        let is_due = self.policy.tells_epochs() && is_stranger && may_win;
+        demand(
+            !is_due || !self.step.sent.is_empty(),
+            "tell its epoch to a candidate that it does not know (rule 2.9)",
+        )
+    }
+
+    fn observes(&self, from: ReplicaId, message: &Message) -> Verdict {
+        let binds = match message {
+            Message::RequestVote { .. } | Message::PreVote { .. } => {
+                self.policy.elects_by_majority()
+                    && self.may_vote()
+                    && self.was.members.contains(from)
+            }
+            Message::TakeOver { .. } => self.policy.elects_by_majority(),
+            other => !matches!(other, Message::AppendedInDoubt { nonce: 0, .. }),
+        };
+        let epoch = epoch_of(message).filter(|_| binds);
+        demand(
+            epoch.is_none_or(|epoch| self.is.durable.epoch >= epoch),
+            "observe a later epoch (rule 1.3)",
+        )
+    }
+
+    /// Whether followers suspect their leader.
+    const fn has_election_timeouts(&self) -> bool {
+        !matches!(self.policy.election, Election::Never | Election::Appointed { .. })
+    }
+}

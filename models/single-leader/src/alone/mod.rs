@@ -1,0 +1,46 @@
+//! One replica of the log alone, against all that its peers may say.
+//!
+//! `past` has what earlier leaders did, `peers` what follows from that for a replica to hear, and `worlds` the combinations that
+//! are explored. A step is right if the theorem allows it, and if it omits no obliged action and none of its `duties`.
+
+mod duties;
+mod past;
+mod peers;
+mod worlds;
+
+use holdfast_cluster::{Handled, Property};
+use holdfast_contract::protocol::Input;
+
+pub use past::{Appends, Past};
+pub use peers::{Cast, Part};
+pub use worlds::worlds;
+
+use crate::check::predicates::voter;
+use crate::{Role, SingleLeader};
+
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
+    Property::right_steps(|view| view.every_step(is_right));
+
+/// Whether `step` is right. With settings that have no theorem, it has only its duties.
+///
+/// # Errors
+/// What it does or omits.
+pub fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
+    let replica = step.replicas().and_then(|(was, _)| voter(was));
+    // The duty to ignore it leaves nothing for a theorem to judge.
+    let is_stale = step.message().zip(replica).is_some_and(|((from, message), replica)| {
+        from != step.me && duties::is_stale(message, replica)
+    });
+    let waits = replica
+        .is_some_and(|it| matches!(&it.role, Role::Leader(leader) if !leader.reads.is_empty()));
+    let reads = waits
+        || matches!(step.input, Some(Input::Request { request, .. }) if !request.operation.is_update());
+    if !is_stale
+        && step.protocol.has_proved_settings()
+        && (!reads || step.protocol.reads_as_proved())
+    {
+        SingleLeader::proof_allows(step)?;
+    }
+    duties::are_done(step)
+}

@@ -1,0 +1,61 @@
+//! The values in replies. In the theorems a client is told an entry; the log up to there says what that means.
+
+use holdfast_cluster::Handled;
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{ClientId, Command, Operation, Outcome, Reply};
+
+use super::Machine;
+use crate::check::predicates::replay;
+use crate::{Durable, SingleLeader};
+
+/// Whether the reply to an update has the outcome and the position of its entry.
+pub(super) fn of_update(is: Machine<'_>, client: ClientId, reply: &Reply) -> Result<(), String> {
+    let Durable { log, .. } = is.durable;
+    let store = replay(is.durable, reply.token.0.clamp(log.base().position, log.last_position()));
+    match store.answered(client).filter(|it| it.request == reply.request) {
+        Some(logged) if logged.outcome != reply.outcome => Err(differs(reply, &logged.outcome)),
+        Some(logged) if logged.token == reply.token => Ok(()),
+        Some(_) | None => {
+            Err(format!("it answers with position {}, where the request is not", reply.token.0))
+        }
+    }
+}
+
+/// Whether the reply to a read has the result of `operation` on the store that it names.
+pub(super) fn of_read(is: Machine<'_>, operation: &Operation, reply: &Reply) -> Result<(), String> {
+    let Durable { log, .. } = is.durable;
+    let store = replay(is.durable, reply.token.0.clamp(log.base().position, log.last_position()));
+    let (_, outcome) = store.after(operation);
+    if outcome == reply.outcome { Ok(()) } else { Err(differs(reply, &outcome)) }
+}
+
+/// Whether the entry of the request that has arrived, if there is one, writes what the client has asked for.
+pub(super) fn holds_the_request(
+    step: &Handled<'_, SingleLeader>,
+    is: Machine<'_>,
+) -> Result<(), String> {
+    let Some(Input::Request { from, request: asked }) = step.input else { return Ok(()) };
+    // A leader may move the conditions of a transaction forward, and settles deadlines.
+    let is_rewritten =
+        |logged: &Operation| matches!(logged, Operation::Transact { .. } | Operation::Certify(_));
+    let differs = is.durable.log.iter().any(|(_, entry)| match &entry.command {
+        Command::Update { client, request, operation } => {
+            (client, *request) == (from, asked.id)
+                && *operation != asked.operation
+                && !is_rewritten(operation)
+        }
+        Command::NewEpoch => false,
+    });
+    if differs {
+        Err("it appends another operation than the client has asked for".to_owned())
+    } else {
+        Ok(())
+    }
+}
+
+fn differs(reply: &Reply, outcome: &Outcome) -> String {
+    format!(
+        "it answers \"{}\", and the log up to position {} gives \"{outcome}\"",
+        reply.outcome, reply.token.0
+    )
+}
