@@ -79,7 +79,7 @@ struct CommandLine {
     /// Prints only the faults that survived, and the summary.
     #[arg(long)]
     survivors: bool,
-    /// Runs the unit tests with each fault that survives, and records which notice it. With all derived faults of a
+    /// Runs the unit tests with each fault that no scenario notices, and records which notice it. With all derived faults of a
     /// protocol, also records the number of results in checks/recorded/seeded.json, for the documents. Records which
     /// scenarios reach which functions, for the order of `check`.
     #[arg(long)]
@@ -138,7 +138,7 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let fates = try_all(&program, &reached, &scenarios, switched, effort, needs_all)?;
     if command_line.record {
         let tried = faults.switched.iter().zip(&fates);
-        let survivors = tried.filter(|(_, fate)| fate.is_survival()).map(|(fault, _)| *fault);
+        let survivors = tried.filter(|(_, fate)| !fate.is_noticed()).map(|(fault, _)| *fault);
         unit_tests.renew(&root, faults.all(), &survivors.collect::<Vec<_>>(), threads)?;
         unit_tests.write(&root)?;
     }

@@ -51,15 +51,10 @@ impl Results<'_> {
             tally.tried += 1;
             match fate {
                 Fate::Noticed { .. } => tally.noticed += 1,
+                _ if self.unit_tests.test(fault).is_some() => tally.unit_tested += 1,
+                _ if self.harmless.why(fault).is_some() => tally.harmless += 1,
                 Fate::Idle => tally.idle += 1,
-                Fate::Unreached | Fate::Survived { .. }
-                    if self.unit_tests.test(fault).is_some() =>
-                {
-                    tally.unit_tested += 1;
-                }
-                Fate::Unreached | Fate::Survived { .. } => {
-                    tally.harmless += usize::from(self.harmless.why(fault).is_some());
-                }
+                Fate::Unreached | Fate::Survived { .. } => {}
             }
         }
         tallies
@@ -110,12 +105,14 @@ impl Results<'_> {
                 };
                 (word, format!("{scenario}: {}", noticed.because))
             }
-            (Fate::Idle, _) => (
+            (Fate::Idle, None) => (
                 "idle",
                 "never put to the test: no scenario reaches it in a state where it matters"
                     .to_owned(),
             ),
-            (Fate::Unreached | Fate::Survived { .. }, Some((word, why))) => (word, why.to_owned()),
+            (Fate::Idle | Fate::Unreached | Fate::Survived { .. }, Some((word, why))) => {
+                (word, why.to_owned())
+            }
             (Fate::Unreached, None) => ("UNREACHED", "no scenario gets there".to_owned()),
             (Fate::Survived { tried, unfinished, left }, None) => {
                 let tried = tried - unfinished;

@@ -36,9 +36,8 @@ pub(crate) enum Fate {
 }
 
 impl Fate {
-    /// Whether the fault needs an explanation.
-    pub(crate) const fn is_survival(&self) -> bool {
-        matches!(self, Self::Unreached | Self::Survived { .. })
+    pub(crate) const fn is_noticed(&self) -> bool {
+        matches!(self, Self::Noticed { .. })
     }
 
     /// The same after so many other scenarios, which did not notice the fault, grew too large, or were not tried.
@@ -104,10 +103,11 @@ pub(crate) fn try_all(
             whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let without_limit = Effort { steps: usize::MAX, ..effort };
         let second = if needs_all(fault) { without_limit } else { effort };
-        let mut fate = try_one(worker, *number, &alone, second)?;
-        if !matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by <= By::Panic) {
-            fate = try_one(worker, *number, &scenarios, effort)?;
-        }
+        let first = try_one(worker, *number, &alone, second)?;
+        let mut fate = match &first {
+            Fate::Noticed { noticed, .. } if noticed.by <= By::Panic => first.clone(),
+            _ => try_one(worker, *number, &scenarios, effort)?,
+        };
         if let Fate::Survived { tried, unfinished, left: 1.. } = fate
             && unfinished < MOST_UNFINISHED
         {
@@ -121,6 +121,9 @@ pub(crate) fn try_all(
             let some = if needs_all(fault) { &worlds } else { &spread(&worlds) };
             let left = left + worlds.len() - some.len();
             fate = try_one(worker, *number, some, second)?.after(tried, unfinished, left);
+        }
+        if let Fate::Survived { tried, unfinished, left } = first {
+            fate = fate.after(tried, unfinished, left);
         }
         if matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by > By::Panic)
             && !fault.is_derived

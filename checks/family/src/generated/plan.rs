@@ -27,7 +27,8 @@ struct Limits {
     heaviest: i8,
 }
 
-const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 14 };
+/// No heavier world of pairs notices a derived mistake that nothing cheaper notices.
+const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 12 };
 const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 20, ..PAIRS };
 const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
 
@@ -51,7 +52,7 @@ pub struct Coverage {
     pub idle: Vec<String>,
     /// The combinations whose smallest world is too large to exhaust, or has no end.
     pub too_large: Vec<String>,
-    /// The features that act in no world.
+    /// The features that act in no world, although their smallest one is not too large.
     pub never_acting: Vec<&'static str>,
 }
 
@@ -144,6 +145,9 @@ impl<'a> Planner<'a> {
         for combination in combinations.into_iter().take_while(|_| !interrupt::is_raised()) {
             self.cover(combination);
         }
+        let is_heavy =
+            |at: &usize| features.weight(self.smallest(Set::of(*at))) > self.limits.heaviest;
+        let heavy: Set = self.all.filter(is_heavy).collect();
         let Self { worlds, mut coverage, all, acted, idle, too_large, covered, .. } = self;
         let left = |sets: Vec<Set>| -> Vec<_> {
             sets.into_iter()
@@ -157,8 +161,8 @@ impl<'a> Planner<'a> {
             *coverage.covered_with.entry(features.all()[feature].name).or_default() += 1;
         }
         if !interrupt::is_raised() {
-            coverage.never_acting =
-                all.difference(acted).map(|at| features.all()[at].name).collect();
+            let never_acting = all.difference(acted).difference(heavy);
+            coverage.never_acting = never_acting.map(|at| features.all()[at].name).collect();
         }
         (worlds, coverage)
     }

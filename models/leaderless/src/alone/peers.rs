@@ -211,7 +211,10 @@ impl Cast {
                     other.into_iter().for_each(|ballot| {
                         say(Message::Promise { tag, ballot, register: Register::default() })
                     });
-                    say(preempted(tag, *ballot, from));
+                    other
+                        .into_iter()
+                        .chain([*ballot])
+                        .for_each(|ballot| say(preempted(tag, ballot, from)));
                 }
                 Stage::Accepting { register, .. } => {
                     for ballot in register.versions().into_iter().chain(other) {

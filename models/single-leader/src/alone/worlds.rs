@@ -240,6 +240,8 @@ fn leaders_of_data() -> Vec<World> {
             first_leader(nodes(2, 2), &[Straggler]).asking(&[write("1"), write("1"), write("2")]),
         )
         .undisturbed(),
+        leader("leads-one-in-doubt", first_leader(three, &[Straggler]).asking(&[write("1")]))
+            .undisturbed(),
         leader("leads-after-another", heir(three, Write, &[]).asking(&[read()]))
             .with_faults(|it| it.with_unclean_crashes(0)),
         leader("leads-and-crashes", first_leader(three, &[Voters]).asking(&[write("1")])),
@@ -260,6 +262,13 @@ fn leaders_of_changes() -> Vec<World> {
             IT_LEAVES,
         )
         .undisturbed(),
+        leader(
+            "leads-idle-changes",
+            first_leader(nodes(3, 2), &[])
+                .asking(&[add(0), add(1)])
+                .asking(&[remove(2)])
+                .asking(&[add(5)]),
+        ),
         leader("leads-jointly", first_leader(jointly(nodes(3, 2)), &[AnyOrder]).asking(&replaces)),
         leader("leads-after-a-change", heir(nodes(3, 3), Write, &[]).asking(&[remove(2)]))
             .with_faults(|it| it.with_suspicions(2)),

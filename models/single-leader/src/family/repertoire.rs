@@ -54,6 +54,10 @@ pub fn of_log<P>(failover: fn(&P, Roles) -> Failover) -> Repertoire<P> {
     repertoire.weights = vec![
         ("election=appointed", 3),
         ("election=appointed-unclean", 3),
+        ("restart-all", 3),
+        ("former-leader", 2),
+        ("timeout", 4),
+        ("another-key", 1),
         ("reordering", 2),
         ("duplicates", 3),
         ("leaving=hands-over", 2),

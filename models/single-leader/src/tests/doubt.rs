@@ -3,7 +3,10 @@
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
 use crate::machine::recovery::doubt::REMINDER;
-use crate::{Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer, Visibility};
+use crate::{
+    AckRule, Election, Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer,
+    Visibility,
+};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
@@ -187,4 +190,28 @@ fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
     network.in_flight.push_back(late);
     network.deliver_if(|_, _, message| matches!(message, Message::Vote { .. }));
     assert_eq!(leaders(&network), [1, 4]);
+}
+
+/// The others could never end its doubt. Its disk says so, too, or a later start among more members would doubt again.
+#[test]
+fn one_of_two_first_members_takes_part_although_its_disk_has_forgotten() {
+    let bench = forgetful(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT });
+    assert_eq!(
+        (bench.replica().doubt, bench.disk.as_ref().and_then(Remembered::doubt)),
+        (None, None)
+    );
+}
+
+#[test]
+fn replicas_are_in_doubt_only_where_the_others_can_go_on_and_end_it() {
+    let unable = [
+        SingleLeader { ack: AckRule::All, ..IN_DOUBT },
+        SingleLeader { election: Election::Never, ..IN_DOUBT },
+        SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(2) },
+        SingleLeader { witnesses: ReplicaSet::of(&[2]), ..IN_DOUBT },
+    ];
+    for policy in unable {
+        let disk = Remembered::Replica(remembered(&policy, &[]));
+        assert_eq!(policy.doubting(&disk, true, NONCE), None, "{policy:?}");
+    }
 }

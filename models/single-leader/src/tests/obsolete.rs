@@ -6,8 +6,8 @@ use super::messages::{
     request_vote, vote, written,
 };
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, Message, Persistence, Registry,
-    SingleLeader, Timer,
+    AckMeans, AckRule, AckTimeout, Election, Eviction, Message, Persistence, Registry, Rejoin,
+    SingleLeader, Timer, Truncation,
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Sequence, StateMachine};
@@ -231,5 +231,32 @@ fn no_answer_is_obsolete_to_a_leader_that_counts_them() {
     for answer in [appended(1, 1), confirmed(1, 0, 0), in_doubt] {
         bench.receive(1, answer.clone());
         assert!(!is_obsolete(&bench, 1, &answer), "{answer:?}");
+    }
+}
+
+#[test]
+fn a_reminder_is_obsolete_only_where_a_log_keeps_what_it_has_acknowledged() {
+    let reminder =
+        Message::AppendedInDoubt { epoch: Epoch(1), position: at(1), incarnation: 0, nonce: 0 };
+    let truncates = SingleLeader { truncation: Truncation::HighWatermark, ..MAJORITY };
+    let forgets = SingleLeader { ack_means: AckMeans::Received, ..MAJORITY };
+    for (policy, is_ignored) in [(MAJORITY, true), (truncates, false), (forgets, false)] {
+        assert_eq!(
+            is_obsolete(&Bench::follower(policy, &[1]), 0, &reminder),
+            is_ignored,
+            "{policy:?}"
+        );
+    }
+}
+
+#[test]
+fn an_answer_in_doubt_is_not_obsolete_where_it_keeps_the_leader_in_office() {
+    let answer =
+        Message::AppendedInDoubt { epoch: Epoch(1), position: at(1), incarnation: 1, nonce: 1 };
+    for (election, is_ignored) in [(Election::Majority, true), (Election::PreVote, false)] {
+        let mut bench =
+            Bench::leader(SingleLeader { election, rejoin: Rejoin::InDoubt, ..MAJORITY }, 1);
+        bench.receive(1, answer.clone());
+        assert_eq!(ignores(&mut bench, 1, answer.clone()), is_ignored, "{election:?}");
     }
 }

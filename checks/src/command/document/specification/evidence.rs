@@ -17,12 +17,14 @@ const FAULTS: Environment =
 
 /// A table for each promise: its properties with their evidence. `nodes` is what nodes run.
 pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
-    let mut tables = Vec::new();
+    let (mut tables, alone) = (Vec::new(), family.alone());
     for promise in P::promises() {
         let rows = promise.properties.iter().map(|property| {
             let name = property.name;
             let elsewhere = if promise.is_generated() {
                 "Left to the generated worlds."
+            } else if alone.iter().any(|world| world.property(name).is_ok()) {
+                "Explored with [each replica alone](../alone.md)."
             } else {
                 "In no quick scenario."
             };

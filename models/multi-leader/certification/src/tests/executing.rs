@@ -1,6 +1,6 @@
 //! Execution: the snapshot that a transaction reads, and what is submitted to the log.
 
-use super::bench::{Bench, add, over_one_leader, read, transact, write};
+use super::bench::{Bench, Copies, add, over_one_leader, read, transact, transact_unless, write};
 use crate::{Certificate, Certification, Message, Safeguard};
 use holdfast_contract::vocabulary::{
     Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Value,
@@ -120,4 +120,16 @@ fn readers_see_no_transaction_before_its_place_in_the_log() {
         bench.ask(1, 6, 1, read("x"));
         assert_eq!(bench.heard(), [(6, Outcome::Found(Some(Value::from(seen))))]);
     }
+}
+
+#[test]
+fn the_deletion_of_another_key_does_not_abort_a_transaction_that_watches_an_absent_one() {
+    let mut bench = Bench::start(over_one_leader(2));
+    for (request, operation) in [(1, write("y", "1")), (2, Operation::Delete { key: "y".into() })] {
+        bench.ask(0, 1, request, operation);
+        bench.deliver();
+    }
+    bench.ask(1, 2, 1, transact_unless(&[], &[("z", "1")], &[("x", 0)]));
+    bench.deliver();
+    assert_eq!(bench.value(1, "z"), Some("1".into()));
 }

@@ -3,7 +3,9 @@
 use super::bench::{Bench, add, key, lock, sent, transaction};
 use crate::{Durable, Locking, Message, Timer};
 use holdfast_contract::bench::Network;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, Value};
+use holdfast_contract::vocabulary::{
+    Author, ClientId, Key, Operation, Outcome, Refusal, RequestId, Value,
+};
 
 const NONCE: u64 = 7;
 
@@ -238,4 +240,12 @@ fn an_older_copy_does_not_abort_what_the_whole_replicas_have_prepared() {
     }
     network.deliver();
     assert_eq!(at_rest(network, [0, 1, 2]), [Some(5); 3]);
+}
+
+/// Its client may have given it up, and have been answered at another key.
+#[test]
+fn a_later_answer_does_not_show_that_a_prepared_update_was_applied() {
+    let (mut prepared, blank) = (committed(0).replicas[2].durable.clone(), Durable::default());
+    prepared.note(Author { client: ClientId(1), request: RequestId(2) }, Outcome::Done);
+    assert_eq!(restored([&prepared, &blank, &blank]), [None; 3]);
 }

@@ -195,6 +195,9 @@ impl Duties<'_> {
                 "remind a follower that claims less than it has acknowledged (rule 6.4)",
             );
         }
+        let reminds =
+            self.step.sent_to(from).any(|it| matches!(it, Message::AppendedInDoubt { .. }));
+        demand(!reminds, "trust a follower that claims all that it has acknowledged (rule 6.4)")?;
         let log = &self.is.durable.log;
         let resume =
             resume.map(|it| it.min(log.last_position())).filter(|it| *it >= log.base().position);

@@ -41,6 +41,7 @@ pub(super) fn are_done(step: &Handled<'_, SingleLeader>) -> Verdict {
             "answer a client (rule 3.1)",
         )?;
     }
+    duties.keeps_what_it_needs()?;
     duties.elects()?;
     duties.leads()
 }
@@ -77,6 +78,22 @@ impl Duties<'_> {
     /// Whether each of `receivers` is sent such a message.
     fn tells(&self, receivers: ReplicaSet, is_it: impl Fn(&Message) -> bool) -> bool {
         receivers.iter().all(|to| self.step.sent_to(to).any(&is_it))
+    }
+
+    fn keeps_what_it_needs(&self) -> Verdict {
+        let Self { step, policy, was, is } = *self;
+        let (log, base) = (&is.durable.log, is.durable.log.base());
+        if policy.without_data().contains(step.me) {
+            let is_empty =
+                log.entries().is_empty() && is.durable.snapshot.registers().next().is_none();
+            return demand(is_empty, "stay without data");
+        }
+        let compacts = base.position > was.durable.log.base().position
+            && was.durable.log.agrees_with(base) == Some(true);
+        demand(
+            !compacts || !policy.is_joint(was, base.position),
+            "keep a joint change in its log (rule 5.1)",
+        )
     }
 
     fn ignores(&self, from: ReplicaId, message: &Message) -> Verdict {

@@ -26,6 +26,11 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
     demand(process.timers.contains(&Timer::Gossip), "keep its timer armed (rules 1.1 and 2.3)")?;
     let Some((was, is)) = step.replicas() else { return merging::asks(step, &process.replica) };
     let duties = Duties { step, policy: step.protocol, was, is };
+    let mut registers = is.durable.cells.iter().map(|(_, cell)| cell.register.versions());
+    demand(
+        registers.all(|it| it.is_sorted_by_key(|it| it.dot)),
+        "keep siblings in the order of their dots (rule 1.2)",
+    )?;
     duties.recovers()?;
     match step.input {
         Some(Input::Request { from, request }) => duties.serves(*from, request),

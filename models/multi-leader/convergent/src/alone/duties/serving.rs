@@ -33,10 +33,10 @@ impl Duties<'_> {
             );
         }
         let Some(key) = request.operation.key() else {
-            return demand(
-                matches!(outcome, Some(Outcome::Refused(_))),
-                "refuse what is not about one key (rule 1.3)",
-            );
+            let is_remembered = outcome != Some(&Outcome::Refused(Refusal::Unsupported));
+            let is_refused =
+                matches!(outcome, Some(Outcome::Refused(_))) && is_remembered != (was == is);
+            return demand(is_refused, "refuse what is not about one key (rule 1.3)");
         };
         let right = self.outcome(request, &cell(was, key));
         demand(
