@@ -115,6 +115,45 @@ pub fn steps_are_deterministic<P: Generate>() {
     });
 }
 
+/// A message does nothing if its sender is one of `strangers`, which are named for a replica: those that cannot have sent it.
+///
+/// # Panics
+/// With the shortest life that was found, if the law is broken.
+pub fn strangers_are_ignored<P: Generate>(strangers: impl Fn(&Bench<P>) -> Vec<u8>) {
+    check(&(lives::<P>(), vec(P::messages(), 1..20)), |(life, messages)| {
+        let mut bench = Bench::start(life.protocol, life.me);
+        for event in life.events {
+            happen(&mut bench, event);
+        }
+        let known = bench.replica.clone();
+        for from in strangers(&bench) {
+            for message in &messages {
+                assert_eq!(bench.receive(from, message.clone()), Effects::none(), "{message:?}");
+                assert_eq!(bench.replica, known, "{message:?}");
+            }
+        }
+    });
+}
+
+/// The only replica of a cluster does not doubt its disk: nobody could end the doubt.
+///
+/// # Panics
+/// With the shortest life that was found, if the law is broken; and if no replica was the only one.
+pub fn an_only_replica_never_doubts<P: Generate>() {
+    let found = Cell::new(false);
+    check(&lives::<P>(), |life| {
+        let mut bench = Bench::start(life.protocol, life.me);
+        for event in life.events {
+            happen(&mut bench, event);
+        }
+        if let Some(disk) = bench.disk.as_ref().filter(|_| bench.protocol.replicas() == 1) {
+            found.set(true);
+            assert_eq!(bench.protocol.doubting(disk, true, 1), None);
+        }
+    });
+    assert!(found.get(), "no replica was the only one");
+}
+
 /// A message that its receiver calls obsolete does nothing, neither at once nor after any later events. At most it
 /// restarts a timer that is armed.
 ///

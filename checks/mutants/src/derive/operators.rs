@@ -11,7 +11,7 @@ use syn::{
 };
 
 use super::switches::Switches;
-use super::syntax::{ASKING, Returned, binds, is_action, is_conditional, mistaken};
+use super::syntax::{ASKING, Returned, binds, is_action, is_conditional, is_default, mistaken};
 
 /// Traits whose implementations are no part of the protocol.
 const ASIDE: [&str; 5] = ["Debug", "Display", "Serialize", "Deserialize", "FromStr"];
@@ -37,6 +37,7 @@ impl<'a> Switches<'a> {
             return self.visit_expr(condition);
         }
         let code = self.code(condition);
+        let wrong: Vec<_> = wrong.iter().filter(|(_, value)| code != *value).collect();
         let told = wrong.iter().map(|(when, _)| format!("the condition {when} holds: {code}"));
         let Some(first) = self.add(condition, "holds", told.collect::<Vec<_>>()) else {
             return self.visit_expr(condition);
@@ -245,6 +246,9 @@ impl<'a> Visit<'a> for Switches<'a> {
             item.rest.as_deref().filter(|rest| matches!(rest, Expr::Path(_) | Expr::Field(_)));
         for field in &item.fields {
             let Member::Named(name) = &field.member else { continue };
+            if kept.is_none() && is_default(&field.expr) {
+                continue;
+            }
             let (operator, what) = if kept.is_some() {
                 ("kept", "keeps its old value")
             } else {

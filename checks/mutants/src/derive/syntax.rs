@@ -1,6 +1,6 @@
 //! Questions about syntax trees.
 
-use syn::{Attribute, BinOp, Expr, ReturnType, Stmt, Type};
+use syn::{Attribute, BinOp, Expr, ExprPath, Lit, ReturnType, Stmt, Type};
 
 /// What a function returns, as far as its faults depend on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +51,25 @@ pub(super) fn binds(condition: &Expr) -> bool {
         Expr::Let(_) => true,
         Expr::Binary(chain) if matches!(chain.op, BinOp::And(_)) => {
             binds(&chain.left) || binds(&chain.right)
+        }
+        _ => false,
+    }
+}
+
+/// Whether a value is written as the default of its type, so that to forget it is no mistake.
+pub(super) fn is_default(value: &Expr) -> bool {
+    let ends_in = |it: &ExprPath, names: &[&str]| {
+        it.path.segments.last().is_some_and(|last| names.iter().any(|name| last.ident == name))
+    };
+    match value {
+        Expr::Lit(literal) => match &literal.lit {
+            Lit::Bool(truth) => !truth.value,
+            Lit::Int(number) => number.base10_digits() == "0",
+            _ => false,
+        },
+        Expr::Path(path) => ends_in(path, &["None", "EMPTY", "ZERO"]),
+        Expr::Call(call) if call.args.is_empty() => {
+            matches!(&*call.func, Expr::Path(path) if ends_in(path, &["default", "new"]))
         }
         _ => false,
     }

@@ -148,3 +148,17 @@ fn a_replica_that_holds_less_hands_a_long_part_back_to_be_divided() {
     let is_first = |of: &&Message| matches!(of, Message::Compare { after: None, .. });
     assert_eq!(delivered.iter().filter(is_first).count(), 4, "the whole, and its first part");
 }
+
+#[test]
+fn a_comparison_begins_where_the_last_one_ended() {
+    let count = comparing(1).compared_at_once() as u64;
+    let keys: Vec<_> = (0..=count).map(|number| (number, 1)).collect();
+    let mut bench = holding(1, 0, &keys);
+    let mut range = || match bench.fire(Timer::Compare).send.remove(0).1 {
+        Message::Compare { after, mut parts } => (after, parts.pop().and_then(|it| it.last)),
+        other => panic!("{other:?}"),
+    };
+    let (first, second) = (range(), range());
+    assert!(first.1.is_some());
+    assert_eq!((first.0, second), (None, (first.1, None)));
+}

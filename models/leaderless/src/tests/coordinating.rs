@@ -133,6 +133,8 @@ fn clearing_sets_and_texts_are_refused() {
     assert_eq!(replies(&bench.ask(1, 1, Operation::Clear)), [(1, refused())]);
     let include = Operation::Edit { key: x(), edit: Edit::Include(Value::from("1")) };
     assert_eq!(replies(&bench.ask(1, 2, include)), [(1, refused())]);
+    let custom = Operation::Custom(Value::from("1"));
+    assert_eq!(replies(&bench.ask(2, 1, custom)), [(2, refused())]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use super::bench::{Bench, quorums, receivers, register, replies, tag, version};
 use crate::{Fallback, HintExpiry, Leaderless, Message, Register, Timer};
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaSet, Value};
 
 const fn policy(fallback: Fallback) -> Leaderless {
     Leaderless { replicas: 4, fallback, ..quorums(2, 2, 3) }
@@ -161,4 +161,45 @@ fn no_hint_is_owed_to_a_home_that_has_stored_the_update() {
         }
         assert!(bench.owed.is_empty(), "w = {write_quorum}");
     }
+}
+
+#[test]
+fn a_hint_for_other_versions_or_for_no_replica_does_not_count() {
+    let mut bench = Bench::start(two_homes(Fallback::CountsForWrites), 0);
+    bench.ask(1, 1, write());
+    bench.fire(Timer::Fallback);
+    let (known, beyond) = (bench.replica.clone(), ReplicaSet::CAPACITY);
+    for (owner, versions) in [(2, vec![version(9, 1, 0)]), (beyond, written().versions())] {
+        let kept = Message::Kept { tag: tag(1, 1), owner: ReplicaId(owner), versions };
+        assert!(bench.receive(3, kept).is_empty());
+        assert_eq!(bench.replica, known);
+    }
+}
+
+#[test]
+fn hints_of_different_keys_are_told_apart() {
+    let mut bench = keeper(policy(Fallback::CountsForReads));
+    let (tag, key) = (tag(2, 1), Key::from("zz"));
+    bench.receive(1, Message::HandedOver { key: key.clone(), versions: written().versions() });
+    assert_eq!(bench.replica.durable.hints.len(), 1);
+    let nothing = Message::Answer { tag, register: Register::default() };
+    assert_eq!(bench.receive(0, Message::Ask { tag, key }).send, [(ReplicaId(0), nothing)]);
+}
+
+#[test]
+fn a_replica_that_is_no_home_takes_no_part_of_one() {
+    let (tag, ballot) = (tag(1, 1), version(1, 1, 0));
+    for message in [
+        Message::Prepare { tag, key: z(), ballot },
+        Message::Propose { tag, key: z(), register: written() },
+        Message::Repair { key: z(), register: written() },
+        Message::HandOver { key: z(), register: written() },
+    ] {
+        let mut bench = Bench::start(policy(Fallback::KeepsHints), 3);
+        assert!(bench.receive(0, message.clone()).is_empty(), "{message:?}");
+    }
+    let mut home = Bench::start(policy(Fallback::KeepsHints), 1);
+    home.receive(0, Message::Repair { key: z(), register: written() });
+    assert_eq!(receivers(&home.receive(2, Message::Fetch { keys: vec![z()] })), [2]);
+    assert!(home.receive(3, Message::Fetch { keys: vec![z()] }).is_empty());
 }

@@ -3,7 +3,7 @@
 use super::bench::{Bench, at, author, prepare, prepared, sent, write_both};
 use crate::{Message, Sharded};
 use holdfast_contract::bench::outcomes;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, Timestamp};
+use holdfast_contract::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal, Timestamp};
 
 #[test]
 fn a_transaction_commits_at_the_latest_proposed_time() {
@@ -81,4 +81,8 @@ fn operations_that_depend_on_a_value_are_refused() {
     let mut shard = Bench::start(Sharded::one_time(2), 0);
     let add = Operation::Add { key: Key::from("x"), amount: 1 };
     assert_eq!(shard.outcome(1, 1, add), Outcome::Refused(Refusal::Unsupported));
+    let (reads, writes) = Default::default();
+    let unchanged = vec![(Key::from("x"), LogPosition::ZERO)];
+    let watching = Operation::Transact { reads, writes, unchanged };
+    assert_eq!(shard.outcome(1, 2, watching), Outcome::Refused(Refusal::Unsupported));
 }

@@ -3,7 +3,7 @@
 use super::recovery::doubt::REMINDER;
 use crate::{
     AckTimeout, Election, Eviction, Message, Participant, Persistence, Replica, Role, Safeguard,
-    SingleLeader, Truncation,
+    SingleLeader,
 };
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, RequestId};
 
@@ -71,9 +71,8 @@ fn is_past(
             leads_once && acks_only_count && tells_nothing
         }
         (Message::AppendedInDoubt { position, incarnation, nonce: REMINDER, .. }, _) => {
-            // With these rules a log never gets shorter than it was acknowledged in its epoch.
-            let only_grows = policy.truncation != Truncation::HighWatermark && !policy.may_forget();
-            only_grows && !replica.has_forgotten(*position, *incarnation)
+            // Then a log never gets shorter than it was acknowledged in its epoch.
+            !policy.may_forget() && !replica.has_forgotten(*position, *incarnation)
         }
         (Message::AppendedInDoubt { position, incarnation, nonce, .. }, Role::Leader(leader)) => {
             let is_told = leader

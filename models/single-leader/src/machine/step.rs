@@ -59,13 +59,13 @@ impl Protocol for SingleLeader {
         let durable = remembered.and_then(Remembered::durable);
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
+        replica.doubt = remembered.and_then(Remembered::doubt);
         // Where disks are trusted again, an operator has decided so.
-        let doubt = remembered.and_then(Remembered::doubt);
-        replica.doubt = doubt.filter(|_| self.rejoin != Rejoin::Trusted);
-        let is_needed =
-            replica.doubt.take_if(|_| self.is_indispensable(me, replica.members)).is_some();
+        let is_trusted =
+            self.rejoin == Rejoin::Trusted || self.is_indispensable(me, replica.members);
+        let doubt_ends = replica.doubt.take_if(|_| is_trusted).is_some();
         let mut turn = Turn::new(self, me, now, &mut replica, effects);
-        if is_needed {
+        if doubt_ends {
             turn.keep(SyncPolicy::BeforeRelease);
         }
         match remembered {
@@ -103,6 +103,10 @@ impl Protocol for SingleLeader {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
+        if matches!(input, Input::Message { from, .. } if from.0 >= self.replicas()) {
+            // ignored: there is no such participant.
+            return;
+        }
         match participant {
             Participant::Controller(controller) => controller.step(self, input, effects),
             Participant::Monitor(monitor) => monitor.step(self, input, effects),
@@ -133,10 +137,6 @@ impl Turn<'_> {
     }
 
     fn on_message(&mut self, from: ReplicaId, message: Message) {
-        if from.0 >= self.policy.replicas() {
-            // ignored: there is no such participant.
-            return;
-        }
         match message {
             Message::Append { epoch, previous, entries, commit } => {
                 self.on_append(from, epoch, previous, entries, commit);

@@ -1,6 +1,6 @@
 //! Witnesses and arbiters: members that keep no data.
 
-use super::bench::{Bench, Roles};
+use super::bench::{Bench, Roles, compacted};
 use super::messages::{
     append, appended, at, done, mark, read, refused, request_vote, to, vote, write,
 };
@@ -92,4 +92,14 @@ fn enough_members_with_data_stay() {
 #[test]
 fn a_witness_lacks_no_entry() {
     assert_eq!(Bench::leader(WITNESSED, 2).leading().followers[&ReplicaId(2)].held, at(2));
+}
+
+#[test]
+fn a_witness_keeps_only_the_end_of_a_snapshot() {
+    let (snapshot, log) = compacted(&WITNESSED, &[1, 1], 1);
+    let (epoch, entries) = (Epoch(1), log.entries().clone());
+    let mut bench = Bench::start(WITNESSED, 2);
+    let sent = Message::Snapshot { epoch, snapshot, entries, commit: at(1) };
+    assert_eq!(bench.receive(0, sent).send, [to(0, appended(1, 2))]);
+    assert!(bench.epochs().is_empty());
 }

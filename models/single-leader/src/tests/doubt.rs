@@ -215,3 +215,13 @@ fn replicas_are_in_doubt_only_where_the_others_can_go_on_and_end_it() {
         assert_eq!(policy.doubting(&disk, true, NONCE), None, "{policy:?}");
     }
 }
+
+#[test]
+fn a_doubt_ends_when_an_operator_trusts_disks_again() {
+    let disk = forgetful(IN_DOUBT).disk;
+    let trusting = SingleLeader { rejoin: Rejoin::Trusted, ..IN_DOUBT };
+    for (policy, doubts) in [(IN_DOUBT, true), (trusting, false)] {
+        let bench = Bench::boot(policy, 1, disk.clone(), 0).0;
+        assert_eq!(bench.replica().doubt.is_some(), doubts);
+    }
+}

@@ -145,3 +145,9 @@ fn a_replica_that_takes_itself_for_an_outsider_agrees_once_it_misses_the_leader(
     assert_eq!(bench.fire(Timer::Suspect).send, []);
     assert_eq!(bench.receive(2, pre_vote(1, 1)).send, [to(2, pre_voted(1))]);
 }
+
+#[test]
+fn a_replica_agrees_to_nothing_where_no_majority_elects() {
+    let mut bench = Bench::start(SingleLeader { election: Election::Never, ..PRE_VOTE }, 1);
+    assert_eq!(bench.receive(2, pre_vote(5, 0)), Effects::none());
+}

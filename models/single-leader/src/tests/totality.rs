@@ -19,6 +19,13 @@ fn the_same_inputs_lead_to_the_same_state() {
     holdfast_laws::steps_are_deterministic::<SingleLeader>();
 }
 
+#[test]
+fn messages_of_no_replica_are_ignored() {
+    holdfast_laws::strangers_are_ignored::<SingleLeader>(|bench| {
+        vec![holdfast_contract::protocol::Protocol::replicas(&bench.protocol)]
+    });
+}
+
 /// The epoch that a replica is in, or that of the controller's latest appointment.
 fn epoch(bench: &Bench) -> Epoch {
     match &bench.replica {

@@ -1,7 +1,7 @@
 //! What the rules demand of a step beyond the theorem's actions: snapshots, write sets, results of reads, and whom it tells.
 
 use holdfast_cluster::{Handled, demand};
-use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::protocol::{Effects, Input, Protocol, SyncPolicy};
 use holdfast_contract::vocabulary::{
     Author, Executed, LogPosition, Operation, Outcome, Refusal, ReplicaId, StateMachine,
 };
@@ -82,8 +82,10 @@ impl Duties<'_> {
         );
         let is_sent = effects.send.into_iter().all(|(to, it)| step.tells([to], &Message::Log(it)));
         let is_armed = effects.arm.into_iter().all(|it| step.armed.contains(&Timer::Log(it)));
+        let disk = &step.after.disk;
         let is_written = effects.persist.is_none_or(|it| {
-            self.is.leads() || step.after.disk.written.as_deref() == Some(&it.durable)
+            (self.is.leads() || disk.written.as_deref() == Some(&it.durable))
+                && (it.sync == SyncPolicy::Lazy || disk.synced == disk.written)
         });
         demand(is_sent && is_armed && is_written, "do what its log does (rule 1.2)")
     }

@@ -97,6 +97,7 @@ fn clearing_and_membership_changes_are_refused() {
     for (operation, refusal) in [
         (Operation::Clear, Refusal::Unsupported),
         (Operation::Certify(Box::new(executed)), Refusal::Unsupported),
+        (Operation::Custom(Value::from("1")), Refusal::Unsupported),
         (Operation::AddReplica(ReplicaId(1)), Refusal::ChangeImpossible),
     ] {
         let mut bench = start(Certificate::Writes);

@@ -1,10 +1,10 @@
 //! Recovery of a replica whose disk has forgotten updates.
 
-use super::bench::{Bench, Updates, add, made};
-use crate::{Convergent, CounterRule, Delivery, Durable, Message, Propagation, Timer};
+use super::bench::{Bench, Updates, add, key, made};
+use crate::{Convergent, CounterRule, Delivery, Durable, Limit, Message, Propagation, Timer, Want};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, ReplicaId, RequestId};
 
 const NONCE: u64 = 7;
 
@@ -38,6 +38,11 @@ fn a_replica_in_doubt_refuses_requests_and_asks_again() {
     network.fire(0, Timer::Gossip);
     network.deliver();
     assert_eq!(network.replicas[0].durable.doubt, None);
+}
+
+#[test]
+fn an_only_replica_never_doubts() {
+    assert_eq!(Convergent::keeping_all(1).doubting(&Durable::default(), true, NONCE), None);
 }
 
 #[test]
@@ -116,4 +121,16 @@ fn an_update_that_moves_on_between_two_answers_is_recovered_although_a_second_di
         network.deliver_if(|_, _, message| !matches!(message, Message::Have(_)));
     }
     assert_eq!(made(&network.replicas[0].ask(1, 2, add(1))).dot.counter, 2, "no name is reused");
+}
+
+#[test]
+fn a_replica_in_doubt_gives_no_rights() {
+    let policy = Convergent { limit: Limit::Escrow, ..THREE };
+    let mut bench = Bench::start(policy, 0);
+    bench.ask(1, 1, add(5));
+    let disk = policy.doubting(&bench.durable, true, NONCE);
+    let author = Author { client: ClientId(2), request: RequestId(1) };
+    let want = Message::Want(Want { key: key(), lacking: 1, given: 0, author });
+    assert!(Bench::boot(policy, 0, disk, 0).0.receive(1, want.clone()).is_empty());
+    assert!(!bench.receive(1, want).is_empty());
 }

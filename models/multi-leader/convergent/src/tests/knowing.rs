@@ -1,7 +1,7 @@
 //! Causal contexts: clients that track what they have seen, and send it with their requests.
 
 use super::bench::{Bench, Effects, Updates, erase, exclude, insert, key, made};
-use crate::{Convergent, Event, RegisterRule};
+use crate::{Convergent, Delivery, Event, RegisterRule};
 use holdfast_contract::vocabulary::{
     Context, Dot, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Terms, Value,
 };
@@ -268,4 +268,19 @@ fn the_right_neighbour_of_an_insertion_is_one_that_its_client_has_seen() {
     let mut zero = Bench::start(Convergent::keeping_all(2), 0);
     zero.ask(1, 1, insert(0, "a"));
     assert_eq!(zero.cell().text.between(0, Some(&Context::default())).right, None);
+}
+
+/// A later update tells of an earlier one, but a place in a text is known only once that is applied.
+#[test]
+fn an_edit_is_refused_until_all_that_its_client_has_seen_is_applied() {
+    let policy = Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(2) };
+    let (mut first, mut second) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    let mut client = Knowing::new(1);
+    client.made(&mut first, insert(0, "a"));
+    let later = client.made(&mut first, insert(0, "b"));
+    client.ask(&mut first, Operation::Read { key: key() });
+    second.hear(0, &[&later]);
+    for edit in [insert(0, "c"), erase(0)] {
+        assert_eq!(client.outcome(&mut second, edit), Outcome::Refused(Refusal::Behind));
+    }
 }

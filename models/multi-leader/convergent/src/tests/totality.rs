@@ -108,6 +108,11 @@ fn the_same_inputs_lead_to_the_same_state() {
 }
 
 #[test]
+fn messages_of_no_replica_are_ignored() {
+    holdfast_laws::strangers_are_ignored::<Convergent>(|bench| vec![bench.protocol.replicas]);
+}
+
+#[test]
 fn obsolete_messages_stay_obsolete() {
     holdfast_laws::obsolete_messages_stay_obsolete::<Convergent>(lives(), |message, _| {
         match message {

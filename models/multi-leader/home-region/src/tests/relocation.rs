@@ -106,3 +106,12 @@ fn a_new_home_recognises_requests_that_earlier_homes_answered() {
     third.receive(0, replicated(&[Entry { number: 1, ..moved }]));
     assert_eq!(outcome(&third.ask(3, 1, add("packet", 1))), Outcome::Counted(1));
 }
+
+#[test]
+fn only_another_region_is_suspected() {
+    let mut away = Bench::start(taking_over(), 1);
+    for region in [1, away.protocol.replicas] {
+        away.fire(Timer::Silence(ReplicaId(region)));
+    }
+    assert!(away.replica.suspected.is_empty());
+}

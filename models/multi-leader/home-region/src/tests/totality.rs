@@ -117,6 +117,18 @@ fn the_same_inputs_lead_to_the_same_state() {
 }
 
 #[test]
+fn messages_of_no_other_replica_are_ignored() {
+    holdfast_laws::strangers_are_ignored::<HomeRegion>(|bench| {
+        vec![bench.protocol.replicas, bench.me.0]
+    });
+}
+
+#[test]
+fn an_only_replica_never_doubts() {
+    holdfast_laws::an_only_replica_never_doubts::<HomeRegion>();
+}
+
+#[test]
 fn obsolete_messages_stay_obsolete() {
     holdfast_laws::obsolete_messages_stay_obsolete::<HomeRegion>(lives(), |_, _| true);
 }

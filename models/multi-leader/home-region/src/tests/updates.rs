@@ -118,3 +118,20 @@ fn membership_changes_are_refused() {
     assert_eq!(outcome(&home.ask(1, 1, Operation::AddReplica(ReplicaId(2)))), refused);
     assert!(home.made().is_empty());
 }
+
+#[test]
+fn a_session_from_the_far_future_is_refused() {
+    let furthest = 1 << 32;
+    let behind = Outcome::Refused(Refusal::Behind);
+    for (time, expected) in [(furthest, Outcome::Counted(1)), (furthest + 1, behind)] {
+        let mut home = Bench::start(HomeRegion::fixed(2), 0);
+        assert_eq!(outcome(&home.request(1, asked_after(time, add("y", 1)))), expected);
+    }
+}
+
+#[test]
+fn an_update_that_no_region_could_answer_is_ignored() {
+    let mut home = Bench::start(HomeRegion::fixed(2), 0);
+    home.receive(1, forwarded(2, 1, add("y", 2)));
+    assert_eq!(number(&home, "y"), None);
+}
