@@ -135,6 +135,9 @@ fn every_mentioned_scenario_and_property_exists() {
         known.extend(family.choices().into_iter().flatten().map(|choice| choice.name.to_owned()));
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
+        let alone = family.alone();
+        let claims = alone.iter().flat_map(|world| &world.claims);
+        known.extend(claims.map(|(property, _)| property.name.to_owned()));
         let Some(generated) = family.generated() else { continue };
         known.extend(generated.features().into_iter().map(str::to_owned));
         for world in ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.world(it)) {

@@ -77,8 +77,9 @@ fn all_protocols_have_the_same_rooms() {
     assert_eq!(folders.len(), 7);
     for folder in folders {
         let mut found: Vec<_> = listed(&folder).iter().map(|path| name(path)).collect();
-        // Shards have no theorem, and so no peers that follow from one.
-        found.retain(|path| !path.ends_with("/proof") && !path.ends_with("/alone"));
+        // Shards have no theorem, no peers that follow from one, and no generated worlds.
+        let others = ["/proof", "/alone", "/promises.rs"];
+        found.retain(|path| !others.iter().any(|room| path.ends_with(room)));
         let rooms = ["check", "config", "family", "lib.rs", "machine", "scenarios", "tests"];
         assert_eq!(found, rooms.map(|room| name(&folder.join(room))));
     }

@@ -8,74 +8,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::erased::Erased;
+use super::peers::{Isolation, Peers};
 use super::{
     Action, Address, Body, Cluster, Crash, Envelope, Environment, FaultBudget, Narrate, Property,
     Shared, State, Tier,
 };
 use holdfast_contract::protocol::{Input, Protocol};
-use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId, Request, RequestId};
-
-/// The other replicas and the clients, as what they may say.
-///
-/// They share a *past*: a small state of the protocol's theorem, such as the logs of some leaders. They send any message whose
-/// claims are true in it, and answer whatever the replica may have sent. They remember nothing else.
-pub trait Peers<P: Protocol>: Send + Sync {
-    /// The messages and requests that may reach the replica in this state. Timers fire by themselves.
-    fn inputs(&self, replica: &P::Replica) -> Vec<Input<P>>;
-
-    /// Whether the search goes on from this state. The step to it is judged in any case.
-    fn is_within_bounds(&self, replica: &P::Replica) -> bool {
-        let _ = replica;
-        true
-    }
-}
-
-/// The clients of a replica alone. Each sends its requests in order, each once the one before is taken up, and any number of times.
-#[doc(hidden)]
-#[derive(Clone, Debug, Default)]
-pub struct Scripts(Vec<Vec<Request>>);
-
-impl Scripts {
-    /// The same with one more client.
-    #[must_use]
-    pub fn and(self, operations: &[Operation]) -> Self {
-        self.and_with(operations, |_| {})
-    }
-
-    /// The same with one more client, whose requests have the token or the terms that `change` gives them.
-    #[must_use]
-    pub fn and_with(mut self, operations: &[Operation], change: impl Fn(&mut Request)) -> Self {
-        let numbered = (1..).map(RequestId).zip(operations.iter().cloned());
-        let mut script: Vec<_> = numbered.map(|(id, it)| Request::new(id, it)).collect();
-        script.iter_mut().for_each(change);
-        self.0.push(script);
-        self
-    }
-
-    /// The requests that may arrive, if the `last` of each client is taken up.
-    pub fn requests(
-        &self,
-        last: impl Fn(ClientId) -> Option<RequestId>,
-    ) -> impl Iterator<Item = (ClientId, Request)> {
-        (0..).map(ClientId).zip(&self.0).flat_map(move |(client, script)| {
-            let next = last(client).map_or(1, |last| last.0 + 1);
-            script.iter().filter(move |it| it.id.0 <= next).map(move |it| (client, it.clone()))
-        })
-    }
-
-    /// These requests, and each message in `sent` once.
-    pub fn inputs<P: Protocol>(
-        &self,
-        mut sent: Vec<(ReplicaId, P::Message)>,
-        last: impl Fn(ClientId) -> Option<RequestId>,
-    ) -> Vec<Input<P>> {
-        sent.sort();
-        sent.dedup();
-        let messages = sent.into_iter().map(|(from, message)| Input::Message { from, message });
-        let requests = self.requests(last).map(|(from, request)| Input::Request { from, request });
-        messages.chain(requests).collect()
-    }
-}
+use holdfast_contract::vocabulary::ReplicaId;
 
 /// A world in which one replica is explored alone.
 #[non_exhaustive]
@@ -147,12 +86,6 @@ impl<P: Protocol> fmt::Debug for Alone<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Alone").field("name", &self.name).finish_non_exhaustive()
     }
-}
-
-/// The replica that runs, and its peers: what `Protocol::isolation` returns.
-pub(super) struct Isolation<P: Protocol> {
-    pub(super) me: ReplicaId,
-    pub(super) peers: Box<dyn Peers<P>>,
 }
 
 impl<P: Protocol> Cluster<P> {

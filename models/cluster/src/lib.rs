@@ -11,6 +11,7 @@
 mod act;
 mod action;
 mod alone;
+mod peers;
 pub mod calm;
 mod client;
 mod client_step;
@@ -67,7 +68,7 @@ use std::sync::atomic::AtomicBool;
 
 pub use act::{Act, acts};
 pub use action::{Action, Crash, Stimulus};
-pub use alone::{Alone, Peers, Scripts};
+pub use alone::Alone;
 pub use client::{Ask, At, Client, ClientState, Custom, CustomRequest, Session, Step, Waiting};
 pub use cost::{Cost, costs};
 pub use describe::{Description, Field, Item};
@@ -84,6 +85,7 @@ pub use holdfast_contract::protocol::Kinds;
 pub use kind::Kind;
 pub use narrate::{Narrate, Past, Violation, interned};
 pub use network::{Address, Body, Envelope, Network, NetworkKind};
+pub use peers::{Peers, Scripts};
 pub use promise::{Conditions, Promise};
 pub use property::{Judge, Property};
 pub use renaming::{renamed_envelope, renamed_place};

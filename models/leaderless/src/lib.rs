@@ -38,6 +38,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
+//! | `promises.rs` | under which settings and faults each property is promised |
 //! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
 //! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
 //! | `scenarios/` | the table of scenarios with their verdicts |
@@ -53,6 +54,8 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
+pub mod promises;
+#[cfg(feature = "model-checking")]
 pub mod scenarios;
 
 #[cfg(feature = "command-line")]
@@ -62,7 +65,7 @@ pub mod family;
 mod tests;
 
 #[cfg(feature = "model-checking")]
-pub use check::{promises, properties, witnesses};
+pub use check::{properties, witnesses};
 pub use config::policy::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Patience, Senseless, TieBreak, Versions, WriteBack,

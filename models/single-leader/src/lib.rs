@@ -58,6 +58,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
+//! | `promises.rs` | under which settings and faults each property is promised |
 //! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
 //! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
 //! | `scenarios/` | the table of scenarios with their verdicts |
@@ -73,6 +74,8 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
+pub mod promises;
+#[cfg(feature = "model-checking")]
 pub mod scenarios;
 
 #[cfg(feature = "command-line")]
@@ -82,7 +85,7 @@ pub mod family;
 mod tests;
 
 #[cfg(feature = "model-checking")]
-pub use check::{promises, properties, recovering, witnesses};
+pub use check::{properties, recovering, witnesses};
 pub use config::policy::{Accepting, Changing, Joining, Leaving, Monitors};
 pub use config::policy::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Notice, Persistence, ReadRule, Rejoin,

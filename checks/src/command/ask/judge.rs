@@ -5,7 +5,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use clap::{Arg, ArgMatches, Args, Command};
-use holdfast_cluster::{Environment, FaultBudget, Session, Subject, Verdict};
+use holdfast_cluster::{Conditions, Environment, FaultBudget, Session, Subject, Verdict};
 use holdfast_contract::consistency::Guarantee;
 
 use super::Limits;
@@ -132,6 +132,12 @@ pub fn judge(
     let Some(configuration) = configuration(family, entry) else {
         let violated = claims.into_iter().filter(|(_, is_violated)| *is_violated);
         return Ok(violated.map(|(name, _)| (name, Outcome::NoFlag)).collect());
+    };
+    // Its operator also knows of disks that have forgotten before the search begins.
+    let prepared = Conditions::of(entry.environment, entry.clients).faults().forgets;
+    let configuration = match entry.environment.faults.forgets {
+        0 if prepared > 0 => configuration.with("forgets", &prepared.min(2).to_string())?,
+        _ => configuration,
     };
     let names: Vec<_> = claims.iter().map(|(name, _)| *name).collect();
     let except = without_itself.then_some(entry.name);

@@ -15,7 +15,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use super::alone::Isolation;
+use super::peers::Isolation;
 use super::{
     Cluster, Description, Environment, Judge, Kind, Narrate, Past, Property, View, Violation,
 };

@@ -129,7 +129,7 @@ impl Protocols for Leaderless {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::check::promises::PROMISES
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

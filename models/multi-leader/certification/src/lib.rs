@@ -37,6 +37,7 @@
 //! | `config/` | policies, settings, safeguards, what nodes run |
 //! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
 //! | `check/` | properties, witnesses, narration |
+//! | `promises.rs` | under which settings and faults each property is promised |
 //! | `proof/` | the theorem, and the refinement mapping |
 //! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
 //! | `scenarios/` | the table of scenarios with their verdicts |
@@ -52,6 +53,8 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
+pub mod promises;
+#[cfg(feature = "model-checking")]
 pub mod scenarios;
 
 #[cfg(feature = "command-line")]
@@ -61,7 +64,7 @@ pub mod family;
 mod tests;
 
 #[cfg(feature = "model-checking")]
-pub use check::{promises, properties, witnesses};
+pub use check::{properties, witnesses};
 pub use config::policy::{Certificate, Certification, SnapshotRule};
 pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;

@@ -6,7 +6,6 @@ mod succession;
 mod fencing;
 mod quorums;
 pub mod recovering;
-pub mod promises;
 pub mod witnesses;
 pub(crate) mod predicates;
 mod well_formed;

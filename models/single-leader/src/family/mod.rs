@@ -159,7 +159,7 @@ impl Protocols for SingleLeader {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::check::promises::PROMISES
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -49,33 +49,9 @@ impl Duties<'_> {
                     "acknowledge a register (rule 2.5)",
                 )
             }
-            Message::HandOver { key, register } => {
-                self.holds(key, register)?;
-                answers(
-                    Some(Message::HandedOver { key: key.clone(), versions: register.versions() }),
-                    "acknowledge a hint (rule 4.7)",
-                )
-            }
             Message::Repair { key, register } => self.holds(key, register),
-            Message::Keep { tag, owner, key, register } => {
-                let hint = Hint { owner: *owner, key: key.clone() };
-                let [was, is] = [self.was, self.is]
-                    .map(|it| it.durable.hints.get(&hint).cloned().unwrap_or_default());
-                demand(is == self.policy.merge(&was, register), "keep a hint (rule 4.4)")?;
-                answers(
-                    Some(Message::Kept { tag: *tag, owner: *owner, versions: register.versions() }),
-                    "acknowledge a hint (rule 4.4)",
-                )
-            }
-            Message::HandedOver { key, versions } => {
-                let is_handed = |hint: &Hint, register: &Register| {
-                    (hint.owner, &hint.key) == (from, key) && register.versions() == *versions
-                };
-                let left = self.was.durable.hints.iter().filter(|(hint, it)| !is_handed(hint, it));
-                demand(
-                    left.eq(self.is.durable.hints.iter()),
-                    "drop exactly the hint that its home holds (rule 4.8)",
-                )
+            Message::HandOver { .. } | Message::Keep { .. } | Message::HandedOver { .. } => {
+                self.hands_off(from, message)
             }
             Message::Reap { key, version } => {
                 let left = held(self.was, key)
@@ -99,6 +75,41 @@ impl Duties<'_> {
                 keys.iter().all(|key| self.repairs(from, key)),
                 "send what is fetched (rule 5.4)",
             ),
+            _ => Ok(()),
+        }
+    }
+
+    fn hands_off(&self, from: ReplicaId, message: &Message) -> Verdict {
+        let answers =
+            |answer: Option<Message>, what| demand(self.step.sent_to(from).eq(&answer), what);
+        match message {
+            Message::HandOver { key, register } => {
+                self.holds(key, register)?;
+                answers(
+                    Some(Message::HandedOver { key: key.clone(), versions: register.versions() }),
+                    "acknowledge a hint (rule 4.7)",
+                )
+            }
+            Message::Keep { tag, owner, key, register } => {
+                let hint = Hint { owner: *owner, key: key.clone() };
+                let [was, is] = [self.was, self.is]
+                    .map(|it| it.durable.hints.get(&hint).cloned().unwrap_or_default());
+                demand(is == self.policy.merge(&was, register), "keep a hint (rule 4.4)")?;
+                answers(
+                    Some(Message::Kept { tag: *tag, owner: *owner, versions: register.versions() }),
+                    "acknowledge a hint (rule 4.4)",
+                )
+            }
+            Message::HandedOver { key, versions } => {
+                let is_handed = |hint: &Hint, register: &Register| {
+                    (hint.owner, &hint.key) == (from, key) && register.versions() == *versions
+                };
+                let left = self.was.durable.hints.iter().filter(|(hint, it)| !is_handed(hint, it));
+                demand(
+                    left.eq(self.is.durable.hints.iter()),
+                    "drop exactly the hint that its home holds (rule 4.8)",
+                )
+            }
             _ => Ok(()),
         }
     }

@@ -103,7 +103,7 @@ impl Protocols for Certification {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::check::promises::PROMISES
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

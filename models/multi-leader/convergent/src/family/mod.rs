@@ -144,7 +144,7 @@ impl Protocols for Convergent {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::check::promises::PROMISES
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

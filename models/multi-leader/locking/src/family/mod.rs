@@ -111,7 +111,7 @@ impl Protocols for Locking {
     }
 
     fn promises() -> &'static [Promise<Self>] {
-        crate::check::promises::PROMISES
+        crate::promises::PROMISES
     }
 
     fn properties() -> Vec<Property<Self>> {

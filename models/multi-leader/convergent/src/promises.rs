@@ -1,8 +1,8 @@
 //! Under which settings and faults each property is promised, and what recovery means once faults end.
 
-use super::predicates::Moment;
-use super::properties::*;
 use crate::alone::STEPS_ARE_RIGHT;
+use crate::check::predicates::Moment;
+use crate::check::properties::*;
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, Safeguards,
     SetRule, TextRule, Ties, Timer, Topology,

@@ -1,8 +1,8 @@
 //! Under which settings and faults each property is promised, and what recovery means once faults end.
 
-use super::predicates::{Moment, have_converged};
-use super::properties::*;
 use crate::alone::STEPS_ARE_RIGHT;
+use crate::check::predicates::{Moment, have_converged};
+use crate::check::properties::*;
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Safeguards, TieBreak, Timer, Versions, WriteBack,

@@ -1,8 +1,8 @@
 //! Under which settings and faults each property is promised, and what recovery means once faults end.
 
-use super::predicates::Moment;
-use super::properties::*;
 use crate::alone::STEPS_ARE_RIGHT;
+use crate::check::predicates::Moment;
+use crate::check::properties::*;
 use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::Converging;

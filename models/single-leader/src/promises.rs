@@ -1,7 +1,7 @@
 //! Under which settings and faults each property is promised.
 
-use super::properties::*;
 use crate::alone::STEPS_ARE_RIGHT;
+use crate::check::properties::*;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     Safeguards, SingleLeader, Truncation, Visibility,
