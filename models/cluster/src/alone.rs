@@ -113,7 +113,7 @@ impl<P: Protocol> Cluster<P> {
         true
     }
 
-    /// The crash by which a replica alone comes to doubt its disk, while that is left.
+    /// The crash after which a replica alone doubts its disk, if the budget allows another.
     pub(super) fn forgetting_alone(&self, state: &State<P>) -> Option<Action<P>> {
         let replica = self.isolation()?.me;
         let place = state.place(replica);

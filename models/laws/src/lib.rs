@@ -135,7 +135,7 @@ pub fn strangers_are_ignored<P: Generate>(strangers: impl Fn(&Bench<P>) -> Vec<u
     });
 }
 
-/// The only replica of a cluster does not doubt its disk: nobody could end the doubt.
+/// The only replica of a cluster does not doubt its disk: only other replicas can end a doubt.
 ///
 /// # Panics
 /// With the shortest life that was found, if the law is broken; and if no replica was the only one.

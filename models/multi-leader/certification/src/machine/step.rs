@@ -187,3 +187,19 @@ impl<'a> Turn<'a> {
         self.effects.reply.push((author.client, reply));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_syncs_if_any_step_of_its_log_does() {
+        let (policy, me, now) = (Certification::write_sets(1), ReplicaId(0), Timestamp(0));
+        let mut effects = Effects::none();
+        let mut replica = policy.start(me, None, now, &mut effects);
+        let first = effects.persist.clone().expect("a new disk is synced");
+        let mut turn = Turn::new(&policy, me, now, &mut replica, &mut effects);
+        turn.persist(Persist { sync: SyncPolicy::Lazy, ..first });
+        assert_eq!(effects.persist.map(|it| it.sync), Some(SyncPolicy::BeforeRelease));
+    }
+}
