@@ -247,6 +247,14 @@ impl Processes {
         }
     }
 
+    /// Waits until the leader among `live` no longer counts the answers of a killed replica. They count until its next check of
+    /// the quorum, 40 heartbeats at most. The nodes' own timers measure two such periods, however busy the machine is.
+    pub(crate) fn wait_until_missed(&self, live: &[usize]) {
+        let fired = || live.iter().map(|it| self.counted(*it, "holdfast_timers_total ")).sum();
+        let before: u64 = fired();
+        self.wait("the killed replica is missed", |_| fired() > before + 90);
+    }
+
     /// Waits until these replicas have a common leader. Returns it.
     pub(crate) fn elected(&self, of: &[usize]) -> usize {
         let mut leader = None;

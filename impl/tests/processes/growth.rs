@@ -78,9 +78,10 @@ fn a_live_member_is_not_removed_while_another_one_is_lost() {
     processes.start_all();
     let leader = processes.elected(&[0, 1, 2]);
     let (live, lost) = ((leader + 1) % 3, (leader + 2) % 3);
+    assert_eq!(processes.ask_again(lost, &["SET", "x", "0"]), "+OK");
+    processes.wait("a copy", |of| of.state(lost).is_some_and(|state| state["last"] != 0));
     processes.kill(lost);
-    // An answer counts until the leader's next heartbeat.
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    processes.wait_until_missed(&[leader, live]);
     // On a busy machine, the deadline may pass during an election.
     processes.wait("the leader says why it refuses", |of| {
         let (code, said) = of.kv(&["--deadline", "3000", "leave", &live.to_string()]);

@@ -1,7 +1,7 @@
 //! Tests of the procedures for a lost disk in `spec-docs/running.md`.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use crate::processes::cluster::{Processes, node};
 
@@ -172,8 +172,7 @@ fn a_member_leaves_only_by_force_while_too_few_others_answer() {
     processes.kill(down);
     let members =
         |of: &Processes| of.state(leader).and_then(|it| it["members"].as_array().map(Vec::len));
-    // Two periods of check-quorum.
-    std::thread::sleep(Duration::from_secs(5));
+    processes.wait_until_missed(&[leader, (leader + 2) % 3]);
     let (code, said) = processes.kv(&["leave", &leaving, "--deadline", "1000"]);
     assert!(code == Some(1) && said.contains("--force"), "{said}");
     assert_eq!(members(&processes), Some(3));
