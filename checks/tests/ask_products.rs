@@ -127,73 +127,6 @@ fn settings_are_spelt_as_in_the_manual_and_the_mapping_is_told() {
     assert_eq!(refused.code, 2, "{}", refused.out);
 }
 
-/// The answer about keeping writes for a product with these files, of which the first is named.
-fn with_files(product: &str, files: &[(&str, &[u8])], more: &[&str]) -> (i32, String) {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    std::fs::create_dir(folder.path().join("conf.d")).expect("a new folder");
-    for (name, content) in files {
-        std::fs::write(folder.path().join(name), content).expect("a new file");
-    }
-    let mut ask =
-        crate::support::binary::command(&["ask", product, "--config", files[0].0, "--no-advice"]);
-    ask.args(["--property", "no-acknowledged-update-is-lost"]).args(more).current_dir(&folder);
-    let told = crate::support::binary::ran(&mut ask);
-    (told.code, (told.out + &told.err).split_whitespace().collect::<Vec<_>>().join(" "))
-}
-
-#[test]
-fn a_yes_beside_what_is_not_understood_is_not_decided() {
-    let file: &[(&str, &[u8])] = &[("etcd.yml", b"name: a\ncommand: [etcd, --unsafe-no-fsync]\n")];
-    let (code, told) = with_files("etcd", file, &[]);
-    assert!(code == 3 && told.starts_with("Not decided") && !told.contains("proved"), "{told}");
-    assert!(told.contains("Not understood: command (etcd.yml:2)"), "{told}");
-    let (code, json) = with_files("etcd", file, &["--format", "json"]);
-    assert!(code == 3 && json.contains("etcd.yml:2") && !json.contains("\"holds\""), "{json}");
-    let (code, told) = with_files("etcd", file, &["--accept-unknown"]);
-    assert!(code == 0 && told.contains("proved of its model"), "{told}");
-    assert_eq!(with_files("etcd", &[("etcd.yml", b"name: a\n")], &[]).0, 0);
-    assert_eq!(with_files("etcd", &[("etcd.yml", b"name: a\n")], &["frobnicate=1"]).0, 3);
-    assert_eq!(with_files("etcd", &[("pod.yml", b"kind: Pod\n")], &[]).0, 2);
-}
-
-#[test]
-fn included_files_count_at_their_place_and_unread_ones_decide_nothing() {
-    let (safe, off) =
-        ("synchronous_standby_names = 'a'\r", b"ALTER SYSTEM SET synchronous_commit TO off;\n");
-    let wide = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
-    for (rest, other, code) in [
-        ("port = 1", "unrelated.conf", 0),
-        ("include_dir = 'conf.d'", "conf.d/a.conf", 1),
-        ("include 'a.conf'\rsynchronous_commit = on", "a.conf", 0),
-        ("", "postgresql.auto.conf", 1),
-        ("include 'missing.conf'", "a.conf", 3),
-        ("include 'postgresql.conf'", "a.conf", 3),
-        ("include_if_exists 'missing.conf'", "a.conf", 0),
-    ] {
-        let first = wide(&format!("{safe}{rest}"));
-        let (found, told) =
-            with_files("postgresql", &[("postgresql.conf", &first), (other, off)], &[]);
-        assert_eq!(found, code, "{rest}: {told}");
-    }
-}
-
-#[test]
-fn the_weakest_topic_is_named_and_overrides_its_broker() {
-    let topics = "Topic: safe\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2,flush.messages=1\n\
-                  Topic: weak\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: \n";
-    let (code, told) = with_files("kafka", &[("topics.txt", topics.as_bytes())], &[]);
-    assert!(code == 1 && told.contains("about topic weak, the weakest of 2"), "{told}");
-}
-
-#[test]
-fn a_release_that_is_not_covered_decides_no_yes() {
-    let file: &[(&str, &[u8])] = &[("etcd.yml", b"name: a\n")];
-    for (name, code) in [("etcd-3.5", 0), ("etcd-2.3", 3), ("etcd-4.0", 3)] {
-        let (found, told) = with_files(name, file, &[]);
-        assert_eq!((found, told.contains("(covered: ")), (code, code == 3), "{name}: {told}");
-    }
-}
-
 #[test]
 fn reads_are_not_called_fresh_where_writes_are_lost() {
     let settings = ["--number-of-replicas", "0", "--translog-durability", "async"];
@@ -211,47 +144,6 @@ fn a_read_that_is_undone_is_not_said_to_miss_an_acknowledged_write() {
     let told = asked.out.replace('\n', " ");
     assert!(told.contains("a failover undoes a write that was read"), "{told}");
     assert!(told.contains("An operator takes the primary for failed"), "{told}");
-}
-
-#[test]
-fn what_alter_system_has_set_is_read_in_the_data_directory() {
-    let data = tempfile::tempdir().expect("a temporary folder");
-    let text =
-        format!("data_directory = '{}'\nsynchronous_standby_names = 'a'", data.path().display());
-    let ask = |more| with_files("postgresql", &[("postgresql.conf", text.as_bytes())], more);
-    let write = |name, text| std::fs::write(data.path().join(name), text).expect("a new file");
-    let (code, told) = ask(&[]);
-    assert!(code == 3 && told.contains("postgresql.auto.conf, which cannot be read"), "{told}");
-    let (code, told) = ask(&["fsync = off"]);
-    assert!(code == 1 && !told.contains("--accept-unknown"), "{told}");
-    for (altered, code) in [("# Do not edit", 0), ("fsync = 'off'", 1), ("fsync = 'on'", 0)] {
-        write("postgresql.auto.conf", altered);
-        assert_eq!(ask(&[]).0, code, "{altered}");
-    }
-    write("postmaster.opts", "postgres \"-c\" \"config_file=/another/postgresql.conf\"");
-    assert_eq!(ask(&[]).0, 3);
-}
-
-#[test]
-fn a_safe_file_or_connection_does_not_hide_a_weak_one() {
-    let (weak, safe): (&[u8], &[u8]) = (b"port = 1", b"synchronous_standby_names = 'a'");
-    let (code, told) = with_files(
-        "pg",
-        &[("a.conf", weak), ("conf.d/a.conf", safe)],
-        &["--config", "conf.d/a.conf"],
-    );
-    assert!(code == 1 && told.contains("the weakest of 2"), "{told}");
-    let files = [("a.conf", &b"synchronous_standby_names = ''"[..]), ("b.conf", safe)];
-    assert_eq!(with_files("pg", &files, &["--config", "b.conf"]).0, 3);
-    assert_eq!(
-        with_files("pg", &[("a.conf", b"include_dir 'conf.d'"), ("conf.d/a.cnf", safe)], &[]).0,
-        1
-    );
-    let urls = b"A_URL=mongodb://a/b?w=1\nB_URL=mongodb://a/b?w=majority";
-    let (code, told) = with_files("mongodb", &[("a.env", urls)], &[]);
-    assert!(code == 1 && told.contains("connection in line 1 of a.env"), "{told}");
-    let urls = br#"["mongodb://a/b?w=1", "mongodb://a/b?w=majority"]"#;
-    assert_eq!(with_files("mongodb", &[("a.json", urls)], &[]).0, 1);
 }
 
 #[test]

@@ -6,6 +6,7 @@ mod alone;
 mod ask;
 mod ask_all_clears;
 mod ask_answers;
+mod ask_files;
 mod ask_products;
 mod atlas;
 mod bench;

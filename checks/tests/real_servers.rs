@@ -179,7 +179,7 @@ fn redis_with_wait_loses_a_write_after_a_full_sync() {
 
 /// Debian's own files, where they are installed and readable: nothing in them is left that is not understood.
 #[test]
-fn stock_files_are_decided() {
+fn stock_files_are_understood() {
     let clusters = fs::read_dir("/etc/postgresql").into_iter().flatten().flatten();
     let postgresql =
         clusters.map(|version| ("postgresql", version.path().join("main/postgresql.conf")));
@@ -188,10 +188,14 @@ fn stock_files_are_decided() {
         let file = file.to_string_lossy();
         let asked = check(&["ask", product, "--config", &file, "--no-advice"]);
         let told = asked.out.replace('\n', " ");
-        if fs::File::open(&*file).is_err() || told.contains("auto.conf, which cannot be read") {
+        if fs::File::open(&*file).is_err() {
             println!("NOT TRIED: {file}");
             continue;
         }
-        assert!(asked.code == 1 && !told.contains("Not understood"), "{told}{}", asked.err);
+        assert!(
+            [1, 3].contains(&asked.code) && !told.contains("Not understood"),
+            "{told}{}",
+            asked.err
+        );
     }
 }

@@ -117,7 +117,8 @@ impl fmt::Display for Operation {
                 write!(f, " {answer}")
             }
             Outcome::Ok(answer) => write!(f, " {} → {answer}", self.input),
-            Outcome::Failed(_) => write!(f, " {}: failed", self.input),
+            Outcome::Failed(Value::Nil) => write!(f, " {}: failed", self.input),
+            Outcome::Failed(error) => write!(f, " {}: failed with {error}", self.input),
             Outcome::Unknown => write!(f, " {}: outcome unknown", self.input),
         }
     }

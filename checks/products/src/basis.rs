@@ -18,12 +18,12 @@ const RELEASES: &[(&str, &str, &str)] = &[
     ("redis", "5", "8"),
     ("valkey", "7.2", "9"),
     ("mongodb", "4.0", "8"),
-    ("kafka", "0.11", "4"),
+    ("kafka", "0.11", "4.1"),
     ("rabbitmq", "3.8", "4"),
-    ("jetstream", "2.9", "2"),
-    ("etcd", "3.4", "3"),
-    ("consul", "1.7", "1"),
-    ("zookeeper", "3.5", "3"),
+    ("jetstream", "2.9", "2.12"),
+    ("etcd", "3.4", "3.6"),
+    ("consul", "1.7", "1.21"),
+    ("zookeeper", "3.5", "3.9"),
     ("cockroachdb", "21", "25"),
     ("tikv", "4", "8"),
     ("cassandra", "3", "5"),
@@ -56,9 +56,18 @@ impl Chosen<'_> {
         let since = defaults.map(|(since, _)| since).max_by_key(|since| numbers(since));
         match self.releases() {
             _ if !self.release.is_empty() => format!("release {}", self.release),
-            Some((from, to)) => format!("releases {} to {to}.x", since.unwrap_or(from)),
+            Some((from, to)) => {
+                format!("releases {} to {}.x", since.unwrap_or(from), numbers(to)[0])
+            }
             None => "the current service".to_owned(),
         }
+    }
+
+    /// The release that was given, or else the newest one that is covered. A service has none.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn likely_release(&self) -> Option<&str> {
+        self.releases().map(|(_, to)| if self.release.is_empty() { to } else { &self.release })
     }
 
     /// The role that promotes a follower. `None` where replicas elect their leader, or have none.
@@ -80,7 +89,7 @@ impl Chosen<'_> {
     #[must_use]
     pub fn failover(&self) -> String {
         let crate::Words { leader, follower, .. } = self.product.words;
-        let translation = (self.product.translate)(self).ok();
+        let translation = self.translation().ok();
         let mut pairs = translation.iter().flat_map(crate::Translation::pairs);
         let election = pairs.find(|(name, _)| *name == "election").map(|(_, how)| how);
         let whom = match election {
@@ -106,8 +115,9 @@ impl Chosen<'_> {
             let is_newer = own.first().is_none_or(|major| Some(major) > numbers(to).first());
             !self.release.is_empty() && (self.is_before(from) || is_newer)
         });
-        let uncovered = uncovered
-            .map(|(from, to)| format!("release {} (covered: {from} to {to}.x)", self.release));
+        let uncovered = uncovered.map(|(from, to)| {
+            format!("release {} (covered: {from} to {}.x)", self.release, numbers(to)[0])
+        });
         let is_given = |name: &str| self.has(name) && self.get(name) != self.usual(name);
         let missing = SINCE.iter().filter(|(name, since)| is_given(name) && self.is_before(since));
         let missing =
@@ -125,6 +135,13 @@ impl Chosen<'_> {
             "redis" if self.is_on("cluster-enabled") => Some("Redis Cluster, which has no model"),
             "kafka" if self.is_before("4.0") && self.is_on("eligible-leader-replicas") => {
                 Some("eligible.leader.replicas.version, which came with release 4.0")
+            }
+            "cassandra"
+                if self.get("lightweight-transactions") == "all"
+                    && self.is_said("read-consistency")
+                    && !self.get("read-consistency").ends_with("SERIAL") =>
+            {
+                Some("reads that are not SERIAL beside lightweight transactions")
             }
             "etcd" if matches!(own[..], [3, 5, 0..=2]) => {
                 Some("etcd 3.5.0 to 3.5.2, whose members can miss committed writes after a crash")
@@ -175,9 +192,9 @@ impl Chosen<'_> {
             "drbd" if self.get("quorum") == "off" => Some("with a fence-peer handler that works"),
             _ => None,
         };
-        let translation = (self.product.translate)(self);
-        let is_alone = translation.is_ok_and(|it| it.pairs().any(|pair| pair == ("replicas", "1")));
-        let alone = is_alone.then_some("while the only disk lasts");
+        let is_alone = self.translation().is_ok_and(|it| it.servers() == 1);
+        let (unseen, alone) =
+            (unseen.filter(|_| !is_alone), is_alone.then_some("while the only disk lasts"));
         let all: Vec<_> = self.proviso().into_iter().chain(unseen).chain(alone).collect();
         (!all.is_empty()).then(|| all.join(", "))
     }
@@ -186,22 +203,13 @@ impl Chosen<'_> {
     #[must_use]
     pub fn proviso(&self) -> Option<&'static str> {
         match self.product.name {
-            "kafka" => {
-                match (self.is_said("replication-factor"), self.get("flush-each-message") == "1") {
-                    (true, true) => None,
-                    (false, true) => Some("in topics with three replicas"),
-                    (true, false) => Some("if brokers lose power one at a time"),
-                    (false, false) => {
-                        Some("in topics with three replicas that lose power one at a time")
-                    }
-                }
+            "kafka" if self.get("flush-each-message") != "1" => {
+                Some("if brokers lose power one at a time")
             }
             "redis" => Some("if no server restarts with an empty disk"),
             "patroni" if !self.is_on("synchronous-mode-strict") => {
                 Some("if the primary's disk is not lost while no standby is synchronous")
             }
-            "jetstream" => Some("in streams with three replicas, apart from nats-server #5957"),
-            "galera" => Some("apart from the defects that Jepsen found in 12.1.2"),
             "riak" => Some("if clients resolve siblings and no node loses power"),
             "couchdb" => Some("if every node comes back"),
             "drbd" => Some("if both disks sync what they acknowledge"),

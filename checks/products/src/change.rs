@@ -27,7 +27,13 @@ impl Product {
             let is_changed = |name: &str| change.settings.iter().any(|(own, _)| *own == name);
             !SINCE.iter().any(|(name, since)| is_changed(name) && chosen.is_before(since))
         };
-        (self.stronger)(chosen).into_iter().filter(is_new).filter(exists).collect()
+        let disks = chosen.habit(
+            "disks",
+            "lasting",
+            "keep the data on disks that last",
+            "a volume for each server",
+        );
+        [disks].into_iter().chain((self.stronger)(chosen)).filter(is_new).filter(exists).collect()
     }
 }
 
@@ -52,7 +58,6 @@ impl Chosen<'_> {
     /// The same settings after `change`.
     #[must_use]
     pub fn with(&self, change: &Change) -> Self {
-        let changed = change.settings.iter().map(|(name, value)| ((*name).into(), value.clone()));
-        self.and(changed)
+        self.set(change.settings.iter().map(|(name, value)| (*name, value.as_str())))
     }
 }

@@ -92,8 +92,9 @@ pub(crate) const KAFKA: Product = Product {
         usual.into_iter().chain(replicate).collect()
     },
     translate: |chosen| {
-        let in_sync = chosen.count(IN_SYNC)?;
         let replicas = chosen.count("replication-factor")?;
+        // `Partition.effectiveMinIsr`
+        let in_sync = chosen.count(IN_SYNC)?.min(if chosen.is_before("3.7") { u8::MAX } else { replicas });
         let ack =
             if chosen.get("acks") == "all" { format!("in-sync={in_sync}") } else { "async".into() };
         let unclean = chosen.is_on(UNCLEAN);

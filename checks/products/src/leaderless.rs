@@ -87,6 +87,10 @@ pub(crate) const CASSANDRA: Product = Product {
     not_covered: "Columns and batches are left out.",
     named: |_| Vec::new(),
     stronger: |chosen| {
+        let written = "write with IF ..., and read with CONSISTENCY SERIAL";
+        let cost = "each statement takes several rounds between the replicas";
+        let mut serial = chosen.habit(TRANSACTIONS, "all", written, cost);
+        serial.settings.push((READ, "SERIAL".to_owned()));
         vec![
             chosen.change(
                 "read-repair",
@@ -96,12 +100,7 @@ pub(crate) const CASSANDRA: Product = Product {
             chosen.change("commitlog-sync", "batch", "each write waits for the disks"),
             chosen.change(WRITE, "QUORUM", "writes fail while two replicas are down"),
             chosen.change(READ, "QUORUM", "reads fail while two replicas are down"),
-            chosen.habit(
-                TRANSACTIONS,
-                "all",
-                "write with IF ..., and read with CONSISTENCY SERIAL",
-                "each statement takes several rounds between the replicas",
-            ),
+            serial,
         ]
     },
     translate: |chosen| {

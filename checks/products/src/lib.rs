@@ -8,6 +8,7 @@ mod basis;
 mod change;
 mod drbd;
 mod elasticsearch;
+mod facts;
 pub mod file;
 mod kafka;
 mod leaderless;

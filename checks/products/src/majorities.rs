@@ -161,9 +161,7 @@ pub(crate) const JETSTREAM: Product = Product {
         .read_as(interval),
     ],
     safest: &[("sync-interval", "always")],
-    not_covered: "Consumers and their acknowledgements are left out. So is a defect that NATS 2.9.10 shows: a killed \
-                  leader comes back with a message that no other server has, and the acknowledged one in its place is \
-                  lost (nats-server #5957).",
+    not_covered: "Consumers and their acknowledgements are left out.",
     stronger: |chosen| {
         vec![chosen.change("sync-interval", "always", "each message waits for the disks")]
     },

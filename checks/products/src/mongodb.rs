@@ -4,7 +4,7 @@ use super::file::Format;
 use super::postgresql::persistence;
 use super::setting::{Setting, fact, setting};
 use super::words::Words;
-use super::{Product, SWITCH, TEXT, Translation};
+use super::{Chosen, Product, SWITCH, TEXT, Translation};
 
 const JOURNALED: &str = "write-concern-majority-journal-default";
 
@@ -72,7 +72,7 @@ pub(crate) const MONGODB: Product = Product {
         .also(&["arbiter-only", "arbiter-enabled"]),
     ],
     safest: &[("read-concern", "linearizable")],
-    not_covered: "The replica set has three voting members, and no shards.",
+    not_covered: "Shards, and members without a vote.",
     named: |_| Vec::new(),
     stronger: |chosen| {
         let cost = "each write waits for the journals of a majority";
@@ -95,7 +95,7 @@ pub(crate) const MONGODB: Product = Product {
         ]
     },
     translate: |chosen| {
-        let w = if chosen.is_on("arbiter") && !chosen.is_said("w") { "1" } else { chosen.get("w") };
+        let w = concern(chosen);
         let ack = match w {
             "majority" => "majority".to_owned(),
             "0" | "1" => "async".to_owned(),
@@ -140,6 +140,12 @@ pub(crate) const MONGODB: Product = Product {
             ))
     },
 };
+
+/// The write concern. Beside an arbiter and without a replica set, the default is 1.
+pub(crate) fn concern<'a>(chosen: &'a Chosen<'_>) -> &'a str {
+    let is_weak = chosen.is_on("arbiter") || !chosen.is_on("replication");
+    if is_weak && !chosen.is_said("w") { "1" } else { chosen.get("w") }
+}
 
 /// `majority`, or how many of three members.
 fn members(_: &Setting, value: &str) -> Result<String, String> {

@@ -355,8 +355,7 @@ pub(crate) const GALERA: Product = Product {
         FLUSH_COMMITS,
     ],
     safest: &[("wsrep-sync-wait", "1")],
-    not_covered: "Two nodes instead of three. Jepsen also saw lost writes in 12.1.2 when nodes crashed during \
-                  partitions, which are defects and no setting.",
+    not_covered: "Two nodes are explored instead of three.",
     stronger: |chosen| {
         vec![
             chosen.change(SPLIT, "false", "a node without a majority refuses writes"),

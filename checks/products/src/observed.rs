@@ -48,10 +48,17 @@ impl Chosen<'_> {
         self.written().join("; ")
     }
 
-    /// What real servers did with exactly these settings.
+    /// What real servers did with exactly these settings, so many members, and this release.
     pub fn observations(&self) -> impl Iterator<Item = Observation> {
         let (product, settings) = (self.product.name, self.summary());
-        Observation::all().filter(move |seen| seen.product == product && seen.settings == settings)
+        let is_as_tried = self.translation() == (self.product.translate)(self);
+        let release = format!(" {}", self.release.rsplit('-').next().unwrap_or_default());
+        Observation::all().filter(move |seen| {
+            seen.product == product
+                && seen.settings == settings
+                && is_as_tried
+                && seen.server.contains(&release)
+        })
     }
 }
 

@@ -38,13 +38,23 @@ impl<'a> Chosen<'a> {
         changed
     }
 
+    /// The same settings with these values.
+    pub(crate) fn set<'v>(&self, said: impl IntoIterator<Item = (&'v str, &'v str)>) -> Self {
+        self.and(said.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())))
+    }
+
     /// The setting `name`.
     ///
     /// # Panics
     /// If the product has no such setting: a bug in the table, which a test finds.
     #[must_use]
     pub fn setting(&self, name: &str) -> &'a Setting {
-        let found = self.product.settings.iter().find(|setting| setting.name == name);
+        let found = self
+            .product
+            .settings
+            .iter()
+            .chain(super::facts::COMMON)
+            .find(|setting| setting.name == name);
         found.unwrap_or_else(|| panic!("{} has no {name}", self.product.name))
     }
 
@@ -139,6 +149,13 @@ impl Translation {
     pub fn pairs(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let pairs = self.lines.iter().flat_map(|(_, means)| means);
         pairs.map(|(name, value)| (*name, value.as_str()))
+    }
+
+    /// The number of servers. Other families are modelled with as many as stand for three.
+    pub(crate) fn servers(&self) -> u8 {
+        let count =
+            self.pairs().find(|(name, _)| *name == "replicas" && self.family == "single-leader");
+        count.and_then(|(_, count)| count.parse().ok()).unwrap_or(3)
     }
 
     /// The settings of the protocol as words of a command line.

@@ -19,7 +19,7 @@ pub use inference::joined::{Relation, read_together, relation};
 use inference::{joined, log, shapes};
 use layouts::{assignments, blocks, sentences, structures, tables};
 use syntax::notation::Reader;
-use syntax::times;
+use syntax::{times, traces};
 use tools::{etcd, jepsen, scripts, tagged};
 pub(crate) use words::meanings::{Guess, Meaning, Meanings, Means};
 
@@ -160,7 +160,23 @@ pub fn parse(text: &str) -> Result<History, Unusable> {
     parse_as(text, &Options::default(), &mut Meanings::default())
 }
 
+/// Only a text that is refused loses its stack traces: an entry may quote one.
 fn parse_as(text: &str, options: &Options, meanings: &mut Meanings) -> Result<History, Unusable> {
+    let before = meanings.clone();
+    parse_whole(text, options, meanings).or_else(|refusal| {
+        let (rest, lines) = traces::without(text).ok_or(refusal)?;
+        *meanings = before;
+        let mut history = parse_whole(&rest, options, meanings)?;
+        history.notes.extend(input::left_out(&lines, "of stack traces"));
+        Ok(history)
+    })
+}
+
+fn parse_whole(
+    text: &str,
+    options: &Options,
+    meanings: &mut Meanings,
+) -> Result<History, Unusable> {
     let first = text.lines().map(str::trim).find(|line| !(line.is_empty() || is_comment(line)));
     let Some(first) = first else {
         return Err(Unusable::whole("the file has no entries; expected a history"));

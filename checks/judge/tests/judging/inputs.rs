@@ -244,3 +244,47 @@ proptest! {
         let _ = decode(bytes).and_then(|text| parse(&text));
     }
 }
+
+#[test]
+fn stack_traces_between_entries_are_left_out() {
+    let trace = "java.io.IOException: {:type :timeout}\n\tat a.B.c(B.java:1)\nCaused by: a.Error\n\t... 2 more\n";
+    let table = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n";
+    for (text, count) in [(HISTORY, 2), (table, 1)] {
+        let history = parse(&text.replacen('\n', &format!("\n{trace}"), 1)).expect(text);
+        assert_eq!((history.operations.len(), history.operations[0].lines), (count, (1, Some(6))));
+        assert!(history.notes.concat().contains("4 lines of stack traces"), "{:?}", history.notes);
+    }
+    let other = HISTORY.replacen('\n', &format!("\n{trace}lost\n"), 1);
+    assert!(refused(&other).contains("line 6"), "{}", refused(&other));
+}
+
+/// The report about one client's operations: function, argument, and the rest of the entry for the end.
+fn report(operations: &[(&str, &str, &str)]) -> String {
+    let entries = operations.iter().map(|(f, value, end)| {
+        format!("{{:process 0, :f :{f}, :value {value}, :type :invoke}}\n{{:process 0, :f :{f}, {end}}}\n")
+    });
+    let mut history = parse(&entries.collect::<String>()).expect("it is a history");
+    let judgement = judge(&mut history, &Question::default()).expect("it can be judged");
+    holdfast_judge::report::text(&history, &judgement)
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+#[test]
+fn independent_keys_need_no_write() {
+    let told = report(&[
+        ("read", "[0 nil]", ":type :ok, :value [0 nil]"),
+        ("cas", "[0 [1 2]]", ":type :fail, :value [0 [1 2]]"),
+    ]);
+    assert!(told.starts_with("kept") && told.contains("independent keys"), "{told}");
+}
+
+#[test]
+fn an_error_that_breaks_a_guarantee_is_told() {
+    for (function, value) in [("cas", "[1 2]"), ("read", "nil")] {
+        let end = format!(":type :fail, :value {value}, :error :key-does-not-exist");
+        let told = report(&[("write", "1", ":type :ok, :value 1"), (function, value, &end)]);
+        assert!(told.starts_with("broken") && told.contains("key-does-not-exist"), "{told}");
+    }
+}

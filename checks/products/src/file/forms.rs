@@ -2,21 +2,29 @@
 
 use std::collections::BTreeMap;
 
-use super::{Format, Item, Origin, Pair, commands, lines, listings, manifests, modelled, tree};
+use super::{
+    Format, Item, Origin, Pair, commands, lines, listings, manifests, modelled, reports, tree,
+};
 use crate::Product;
 
 /// The items in `text`, whose form is told from its content.
 ///
 /// # Errors
-/// If the form is one that is not read, or if YAML is invalid.
+/// If YAML is invalid.
 pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> {
     let said =
         || text.lines().map(str::trim_end).filter(|it| !it.is_empty() && !it.starts_with('#'));
-    if let Some(line) = text.lines().position(is_terraform) {
-        let (line, file) = (line + 1, product.file.0);
-        return Err(format!(
-            "line {line}: Terraform is not read; paste the settings as lines of {file}"
-        ));
+    if let Some(items) = manifests::terraform(product, text) {
+        return Ok(items);
+    }
+    let is_deployed = said()
+        .any(|line| ["services:", "kind:", "apiVersion:"].iter().any(|it| line.starts_with(it)));
+    if is_deployed {
+        let files = |pair| nested(product, pair, &mut Vec::new());
+        return Ok(manifests::items(product, &tree::leaves(text)?, files));
+    }
+    if let Some(items) = reports::items(product, text) {
+        return Ok(items);
     }
     if let Some(items) = listings::items(product, text) {
         return Ok(without_contradictions(product, items, |_| true));
@@ -29,19 +37,11 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
             .flat_map(|(line, (name, value))| commands::environment(product, line, name, &value))
             .collect());
     }
-    let is_deployed = said()
-        .any(|line| ["services:", "kind:", "apiVersion:"].iter().any(|it| line.starts_with(it)));
-    if is_deployed {
-        let mut files = Vec::new();
-        let leaves = tree::leaves(text)?;
-        let items = manifests::items(product, &leaves, |pair| nested(product, pair, &mut files))?;
-        // A server's flags override its environment.
-        return Ok(
-            [without_contradictions(product, items, str::is_empty), several(&files)].concat()
-        );
-    }
     let is_tree = first == "---" || first.ends_with(':') && !first.contains(' ');
-    if product.file.1 == Format::Yaml && !commands::is_address(first) || is_tree {
+    // Before 2.6, MongoDB had assignments, and it still reads them.
+    let is_old = product.name == "mongodb"
+        && first.split([':', '{']).next().is_some_and(|it| it.contains('='));
+    if product.file.1 == Format::Yaml && !commands::is_address(first) && !is_old || is_tree {
         return of_a_tree(product, text);
     }
     let items = lines::items(product, text);
@@ -138,19 +138,9 @@ fn without_contradictions(
                         .push(Item::Unread(pair.line, format!("a second value of {}", pair.name)));
                 }
             }
-            Item::Pair(_) | Item::Release(_) | Item::Unread(..) => {}
+            _ => {}
         }
     }
     items.append(&mut unread);
     items
-}
-
-/// Whether a line opens a block such as `resource "type" "name" {`. A resource of DRBD has one name.
-fn is_terraform(line: &str) -> bool {
-    match line.split_whitespace().collect::<Vec<_>>()[..] {
-        ["resource" | "data", kind, _, "{", ..] => kind.starts_with('"'),
-        ["module" | "provider" | "variable", name, "{", ..] => name.starts_with('"'),
-        ["terraform" | "locals", "{", ..] => true,
-        _ => false,
-    }
 }

@@ -49,7 +49,7 @@ fn table(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         Some((name, _)) if name == "name" || name == "Variable_name" => None,
         Some((name, value)) if name == "server_version" || name == "version" => {
             let of = if value.contains("MariaDB") { "mariadb-" } else { "" };
-            Some(Item::Release(format!("{of}{}", value.split([' ', '-']).next()?)))
+            Some(Item::Fact(number, "release", format!("{of}{}", value.split([' ', '-']).next()?)))
         }
         // The server has read these files already.
         Some((name, _)) if name == "data_directory" || name == "config_file" => None,
@@ -116,7 +116,8 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
             items.extend(assigned(setting));
         } else if let Some(factor) = after("ReplicationFactor:") {
             items.push(Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default())));
-            items.push(Item::pair(number, "replication.factor", factor));
+            items.push(Item::Fact(number, "replication-factor", factor.to_owned()));
+            items.push(Item::Fact(number, "replication", "on".to_owned()));
             items.extend(after("Configs:").unwrap_or_default().split(',').filter_map(assigned));
         } else if !line.contains("Partition:") && !line.starts_with('$') {
             items.extend(assigned(line));

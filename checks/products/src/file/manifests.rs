@@ -1,109 +1,96 @@
-//! Compose files and Kubernetes manifests. Each service, container or topic is a scope.
+//! Compose files, Kubernetes manifests and Terraform, which are read for danger only: what is not recognised is skipped. Each
+//! service, container or topic is a scope.
 
 use super::tree::Leaf;
-use super::{Item, Pair, commands};
+use super::{Item, Origin, Pair, commands, lines, modelled};
 use crate::Product;
 
-/// Kinds that run containers.
-const WORKLOADS: &[&str] = &["Pod", "StatefulSet", "Deployment", "DaemonSet"];
-/// Kinds without settings of a server.
-const OTHERS: &[&str] = &[
-    "Service",
-    "ServiceAccount",
-    "Namespace",
-    "PersistentVolumeClaim",
-    "PodDisruptionBudget",
-    "Secret",
-];
-/// Parts of the names of mounted files and folders that hold settings.
-const MOUNTED: &[&str] = &[
-    ".conf",
-    ".cnf",
-    ".cfg",
-    ".properties",
-    ".yml",
-    ".yaml",
-    ".json",
-    "/etc/",
-    "/config",
-    "initdb",
-];
-
 /// The items of all documents. `nested` reads the files in a ConfigMap.
-///
-/// # Errors
-/// If one is the resource of an operator.
 pub(super) fn items(
     product: &Product,
     leaves: &[Leaf],
     mut nested: impl FnMut(Pair) -> Vec<Item>,
-) -> Result<Vec<Item>, String> {
-    let mut items = Vec::new();
-    let is_map = |leaf: &&Leaf| leaf.path == ["kind"] && leaf.value == "ConfigMap";
-    let maps: Vec<_> = leaves.iter().filter(is_map).map(|leaf| leaf.document).collect();
-    let is_read = |map: &str| {
-        let is_name = |leaf: &Leaf| leaf.path == ["metadata", "name"] && leaf.value == map;
-        leaves.iter().any(|leaf| is_name(leaf) && maps.contains(&leaf.document))
-    };
+) -> Vec<Item> {
+    let mut items = vec![Item::Manifest];
     for document in leaves.chunk_by(|one, other| one.document == other.document) {
         let find = |path: &[&str]| document.iter().find(|leaf| leaf.path == path);
         let name = find(&["metadata", "name"]).map_or("", |leaf| &leaf.value);
         items.push(Item::Scope(String::new()));
-        match find(&["kind"]).map(|leaf| (leaf.line, leaf.value.as_str())) {
+        match find(&["kind"]).map(|leaf| leaf.value.as_str()) {
             None => items.extend(servers(product, document, "services", "service")),
-            Some((_, kind)) if WORKLOADS.contains(&kind) => {
-                items.extend(unread(document, is_read).map(|it| Item::Unread(it.line, it.name(0))));
-                items.extend(servers(
-                    product,
-                    document,
-                    "containers",
-                    format!("{kind} {name}").trim(),
-                ));
-            }
-            Some((_, "ConfigMap")) => {
+            Some("ConfigMap") => {
                 for pair in below(document, &["data"]) {
-                    match commands::variable(&format!("{}=", pair.name)) {
-                        Some((name, _)) => items.extend(commands::environment(
-                            product,
-                            pair.line,
-                            name,
-                            &pair.value,
-                        )),
-                        None => items.extend(nested(pair)),
-                    }
+                    items.extend(match commands::variable(&format!("{}=", pair.name)) {
+                        Some((name, _)) => {
+                            commands::environment(product, pair.line, name, &pair.value)
+                        }
+                        None => nested(pair),
+                    });
                 }
             }
-            Some((_, "KafkaTopic")) if product.name == "kafka" => {
+            Some("KafkaTopic") if product.name == "kafka" => {
+                let factor = find(&["spec", "replicas"]);
                 items.push(Item::Scope(format!("topic {name}")));
-                items.extend(
-                    find(&["spec", "replicas"])
-                        .map(|it| Item::pair(it.line, "replication.factor", &it.value)),
-                );
+                items.extend(factor.map(|it| Item::pair(it.line, "replication.factor", &it.value)));
                 items.extend(below(document, &["spec", "config"]).map(Item::Pair));
             }
-            Some((_, kind)) if OTHERS.contains(&kind) => {}
-            Some((line, kind)) => {
-                let file = product.file.0;
-                return Err(format!(
-                    "line {line}: the fields of an operator's {kind} are not read; paste the settings as lines of {file}"
-                ));
+            Some(kind) => {
+                let scope = format!("{kind} {name}");
+                items.extend(servers(product, document, "containers", scope.trim()));
+                items.extend(scoped(product, scope.trim(), below(document, &["spec"])));
             }
         }
     }
-    Ok(items)
+    items
 }
 
-/// The first part of a workload that may hold settings or lose data. `is_read` tells the ConfigMaps that were given.
-fn unread(document: &[Leaf], is_read: impl Fn(&str) -> bool) -> Option<&Leaf> {
-    let has_files = document.iter().any(|leaf| leaf.has("secret") || leaf.has("hostPath"));
-    let is_of_settings =
-        |path: &str| ["conf", ".cnf", "/etc/mysql", "initdb"].iter().any(|it| path.contains(it));
-    document.iter().find(|leaf| {
-        leaf.has("emptyDir")
-            || leaf.has("initContainers")
-            || leaf.name(0).ends_with("configMap.name") && !is_read(&leaf.value)
-            || has_files && leaf.has("mountPath") && is_of_settings(&leaf.value)
-    })
+/// The items of Terraform, if `text` has a block such as `resource "type" "name" {`. A resource of DRBD has one name.
+pub(super) fn terraform(product: &Product, text: &str) -> Option<Vec<Item>> {
+    let opens = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        ["resource" | "data", kind, _, "{", ..] => kind.starts_with('"'),
+        ["module" | "provider" | "variable", name, "{", ..] => name.starts_with('"'),
+        ["terraform" | "locals", "{", ..] => true,
+        _ => false,
+    };
+    text.lines().find(|line| opens(line))?;
+    let (mut items, numbered) = (vec![Item::Manifest], Vec::from_iter(text.lines().zip(1..)));
+    for block in numbered.chunk_by(|_, (next, _)| !opens(next)) {
+        let (mut pairs, mut named) = (Vec::new(), String::new());
+        for &(text, line) in block.iter().filter(|(text, _)| !text.trim().starts_with(['#', '/'])) {
+            let parts = text.split(|it| text.contains('{') && "{},".contains(it));
+            for (name, value) in parts.filter_map(lines::pasted) {
+                match name.trim_matches('"') {
+                    _ if value.starts_with("var.") || value.starts_with("local.") => {}
+                    "name" => named = value,
+                    "value" => pairs.push(Pair { line, name: named.clone(), value }),
+                    "kafka_version" | "kafka_versions" => {
+                        items.push(Item::Scope(String::new()));
+                        items.extend(
+                            value
+                                .split(['[', ']', '"', ','])
+                                .find(|it| !it.is_empty())
+                                .map(|it| Item::Release(it.to_owned())),
+                        );
+                    }
+                    name => pairs.push(Pair { line, name: name.to_owned(), value }),
+                }
+            }
+        }
+        items.extend(scoped(
+            product,
+            &format!("the block in line {}", block[0].1),
+            pairs.into_iter(),
+        ));
+    }
+    Some(items)
+}
+
+/// The modelled ones of `pairs`, in a scope of their own.
+fn scoped(product: &Product, scope: &str, pairs: impl Iterator<Item = Pair>) -> Vec<Item> {
+    let own = pairs.filter(|it| modelled(product, &it.name, Origin::File).is_some());
+    let mut items: Vec<_> = own.map(Item::Pair).collect();
+    items.splice(..0, (!items.is_empty()).then(|| Item::Scope(scope.to_owned())));
+    items
 }
 
 /// The values below `path`, named from there.
@@ -137,29 +124,24 @@ fn servers(product: &Product, leaves: &[Leaf], list: &str, kind: &str) -> Vec<It
             items.push(Item::Scope(format!("{kind} {name}")));
             let release = tag.trim_start_matches('v').split(['-', '@']).next().unwrap_or_default();
             if is_own && release.starts_with(|it: char| it.is_ascii_digit()) {
-                let is_relative = find("image").is_some_and(|it| it.contains("/cp-"));
-                items.push(Item::Release(format!(
-                    "{}-{release}",
-                    if is_relative { "confluent" } else { image }
-                )));
+                // Relatives count their releases differently.
+                items.push(Item::Release(match find("image") {
+                    Some(path) if path.contains("/cp-") => format!("confluent-{release}"),
+                    _ if product.name.starts_with(image) => release.to_owned(),
+                    _ => format!("{image}-{release}"),
+                }));
             }
             items.extend(own);
         } else {
             items.push(Item::Scope(String::new()));
-            items.extend(own.into_iter().filter(|item| is_of_a_client(product, item)));
+            let connects = |it: &Item| matches!(it, Item::Pair(it) if commands::is_own_address(product, &it.value));
+            items.extend(own.into_iter().filter(connects));
         }
     }
     items
 }
 
-/// Whether an item of another program is a connection string, or a variable such as `PRODUCER_ACKS`.
-fn is_of_a_client(product: &Product, item: &Item) -> bool {
-    let Item::Pair(Pair { name, value, .. }) = item else { return false };
-    let mut ends = name.match_indices('_').map(|(at, _)| &name[at + 1..]);
-    commands::is_own_address(product, value) || ends.any(|end| product.setting(end).is_some())
-}
-
-/// The environment of a server, and then its flags. Other files that it may read are named.
+/// The environment of a server, and then its flags.
 fn server(product: &Product, leaves: &[Leaf]) -> Vec<Item> {
     let (mut items, mut words) = (Vec::new(), Vec::new());
     for leaf @ Leaf { line, value, .. } in leaves {
@@ -175,14 +157,6 @@ fn server(product: &Product, leaves: &[Leaf]) -> Vec<Item> {
             ["env", index, "name"] => {
                 let given = leaves.iter().find(|other| other.path == ["env", index, "value"]);
                 items.extend(variable(value, given.map_or("${}", |given| &given.value)));
-            }
-            ["env_file" | "envFrom" | "extends" | "configs" | "tmpfs" | "build", ..] => {
-                items.push(Item::Unread(*line, leaf.name(0)))
-            }
-            ["volumes", ..]
-                if value == "tmpfs" || MOUNTED.iter().any(|part| value.contains(part)) =>
-            {
-                items.push(Item::Unread(*line, format!("the mounted {value}")));
             }
             _ => {}
         }

@@ -6,6 +6,7 @@ mod harmless;
 mod lines;
 mod listings;
 mod manifests;
+mod reports;
 #[cfg(test)]
 mod tests;
 mod tree;
@@ -43,6 +44,9 @@ enum Item {
     Release(String),
     /// Something that may hold settings, with its line.
     Unread(usize, String),
+    /// A fact that a running server reports, with its line and its value.
+    Fact(usize, &'static str, String),
+    Manifest,
 }
 
 impl Item {
@@ -104,6 +108,10 @@ pub enum Statement {
     Release(String),
     /// The folder in which PostgreSQL keeps what `ALTER SYSTEM` has set.
     DataDirectory(String),
+    /// A running server reports the fact of this name. The statement before has its value.
+    Stated(&'static str),
+    /// This is a manifest. What is not recognised in it is skipped, so it shows danger only.
+    Manifest,
 }
 
 /// Where a text comes from.
@@ -141,7 +149,10 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
                 content.others += 1
             }
             Statement::Include { path, .. } => content.includes.push(path),
-            Statement::Scope(_) | Statement::Release(_) => {}
+            Statement::Scope(_)
+            | Statement::Release(_)
+            | Statement::Stated(_)
+            | Statement::Manifest => {}
         }
     }
     Ok(content)
@@ -208,7 +219,27 @@ fn classified(
             }
             Item::Release(release) => statements.push(Statement::Release(release)),
             Item::Unread(line, what) => statements.push(Statement::NotUnderstood(line, what)),
+            Item::Fact(line, name, value) => {
+                let mut facts = product.common_facts().chain(product.settings);
+                statements.push(match facts.find(|fact| fact.name == name) {
+                    Some(setting) => Statement::Modelled(Found { line, setting, value }),
+                    None => Statement::Release(value),
+                });
+                statements.push(Statement::Stated(name));
+            }
+            Item::Manifest => statements.push(Statement::Manifest),
         }
+    }
+    if matches!(statements.first(), Some(Statement::Manifest)) {
+        statements.retain(|it| {
+            matches!(
+                it,
+                Statement::Manifest
+                    | Statement::Modelled(_)
+                    | Statement::Scope(_)
+                    | Statement::Release(_)
+            )
+        });
     }
     Ok(statements)
 }
@@ -230,6 +261,15 @@ fn statement(
     }
     if product.name == "postgresql" && crate::is_same(name, "data_directory") {
         return Ok(vec![Statement::DataDirectory(value)]);
+    }
+    // Later releases no longer have these names.
+    let last = match product.name {
+        "kafka" if crate::is_same(name, "zookeeper.connect") => Some("3.9"),
+        "elasticsearch" if name.starts_with("discovery.zen.ping") => Some("6"),
+        _ => None,
+    };
+    if let Some(release) = last {
+        return Ok(vec![Statement::Release(release.to_owned()), Statement::Harmless]);
     }
     if product.is_harmless(name, &value) && !hides_a_setting(product, &value) {
         return Ok(vec![Statement::Harmless]);

@@ -132,20 +132,12 @@ fn pasted_text_is_read_to_its_end() {
 
 #[test]
 fn what_could_be_read_in_two_ways_is_not_understood() {
-    let maps = "kind: ConfigMap\ndata:\n  a.conf: |\n    port = 1\n    fsync = on\n  b.conf: |\n    port = 1\n    synchronous_standby_names = a\n";
     for (product, text) in [
         ("postgresql", "port = 1 fsync=off"),
         ("postgresql", "synchronous_standby_names = 'a' fsync = off"),
         ("postgresql", "ALTER SYSTEM SET synchronous_standby_names TO DEFAULT;"),
         ("postgresql", " fsync | off\n fsync | on"),
-        ("postgresql", maps),
         ("postgresql", "user=a options=-csynchronous_commit=off"),
-        ("postgresql", "services:\n  db: {image: postgres, volumes: [{type: tmpfs}]}"),
-        ("kafka", "services:\n  app: {environment: {SPRING_KAFKA_PRODUCER_ACKS: 1}}"),
-        (
-            "postgresql",
-            "kind: Pod\nspec:\n  volumes:\n  - configMap: {name: other}\n---\nkind: ConfigMap\nmetadata: {name: a}",
-        ),
         ("mysql", "[mariadb]\nsync_relay_log = 1"),
         ("mysql", "[mysqld-5.7]\nsync_relay_log = 1"),
         ("mariadb", "[mysqld.one]\nsync_binlog = 0"),
@@ -229,21 +221,14 @@ fn every_form_gives_the_same_settings() {
 }
 
 #[test]
-fn what_may_hide_settings_is_not_understood_or_refused() {
-    let postgresql = find("postgresql").expect("it is known");
-    for rest in [
-        "env_file: a.env",
-        "volumes: ['a.conf:/a.conf']",
-        "command: ./start.sh",
-        "command: -c fsync=${SYNC}",
+fn a_manifest_shows_what_is_dangerous_and_skips_the_rest() {
+    for text in [
+        "services:\n  db:\n    image: postgres\n    env_file: a.env\n    command: [\n      -c, fsync=off\n    ]",
+        "kind: Cluster\nspec:\n  instances: 3\n  postgresql: {parameters: {fsync: 'off'}}",
+        "resource \"a\" \"b\" {\n  parameter {\n    name = \"fsync\"\n    value = \"0\"\n  }\n}",
     ] {
-        let text = format!("services:\n  db:\n    image: postgres\n    {rest}");
-        let all = statements(postgresql, &text).expect(rest);
-        assert!(all.iter().any(|it| matches!(it, Statement::NotUnderstood(4, _))), "{all:?}");
-    }
-    for (text, form) in
-        [("resource \"a\" \"b\" {\n}", "Terraform"), ("kind: Cluster", "operator's Cluster")]
-    {
-        assert!(read(postgresql, text).expect_err(text).contains(form), "{text}");
+        let all = statements(find("postgresql").expect("it is known"), text).expect(text);
+        assert!(matches!(all[0], Statement::Manifest), "{all:?}");
+        assert_eq!(found("postgresql", text), ["fsync = off"], "{text}");
     }
 }

@@ -21,10 +21,6 @@ impl Leaf {
     pub(super) fn pair(&self, depth: usize) -> Pair {
         Pair { line: self.line, name: self.name(depth), value: self.value.clone() }
     }
-
-    pub(super) fn has(&self, name: &str) -> bool {
-        self.path.iter().any(|own| own == name)
-    }
 }
 
 /// The scalars in `text`. The names on the way to each are joined by dots.
@@ -43,17 +39,14 @@ pub(super) fn leaves(_: &str) -> Result<Vec<Leaf>, String> {
 /// If this is no YAML, with the line.
 #[cfg(feature = "yaml")]
 pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
-    use saphyr_parser::{Event, Parser};
+    use saphyr_parser::Event;
 
     /// Aliases of aliases multiply, and each level copies its leaves.
     const MOST: (usize, usize) = (100_000, 64);
 
     let (mut all, mut open, mut document) = (Vec::new(), Vec::<Open>::new(), 0);
     let (mut anchors, mut copied) = (std::collections::BTreeMap::<usize, Vec<Leaf>>::new(), 0);
-    for event in Parser::new_from_str(text) {
-        let (event, at) = event.map_err(|error| {
-            format!("line {}: this is no YAML: {}", error.marker().line(), error.info())
-        })?;
+    for (event, at) in events(text)? {
         let line = at.start.line();
         if copied > MOST.0 || open.len() > MOST.1 {
             return Err(format!("line {line}: this YAML has too many aliases or levels"));
@@ -66,20 +59,10 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
                 continue;
             }
             Event::MappingEnd | Event::SequenceEnd => {
-                let Open { anchor, leaves: own, mut merged, names, name, .. } =
+                let Open { anchor, leaves: own, mut merged, names, .. } =
                     open.pop().unwrap_or_default();
                 merged.retain(|leaf| leaf.path.first().is_none_or(|name| !names.contains(name)));
-                let leaves = [merged, own].concat();
-                // `emptyDir: {}` says something.
-                let is_named = open.last().is_some_and(|it| it.name.as_deref() == Some("emptyDir"));
-                (
-                    anchor,
-                    if leaves.is_empty() && is_named {
-                        leaf(name.unwrap_or_default())
-                    } else {
-                        leaves
-                    },
-                )
+                (anchor, [merged, own].concat())
             }
             Event::Scalar(value, _, anchor, _) => (anchor, leaf(value.into_owned())),
             Event::Alias(anchor) => {
@@ -102,6 +85,34 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
         }
     }
     Ok(all)
+}
+
+/// The events of the parser. Compose and kubectl take any indentation between brackets, and the standard does not: so such a line
+/// is indented until it is taken.
+#[cfg(feature = "yaml")]
+fn events(text: &str) -> Result<Vec<(saphyr_parser::Event<'static>, saphyr_parser::Span)>, String> {
+    let mut lines: Vec<String> = text.lines().map(|line| format!("{line}\n")).collect();
+    let mut tries = 0..200;
+    loop {
+        let letters = lines.concat().chars().collect::<Vec<_>>().into_iter();
+        let error = match saphyr_parser::Parser::new_from_iter(letters).collect() {
+            Ok(events) => return Ok(events),
+            Err::<_, saphyr_parser::ScanError>(error) => error,
+        };
+        let (line, info) = (error.marker().line(), error.info());
+        let is_in_brackets =
+            ["invalid indentation", "invalid indentation in flow construct"].contains(&info);
+        match lines
+            .get_mut(line.wrapping_sub(1))
+            .filter(|_| is_in_brackets && tries.next().is_some())
+        {
+            Some(line) => line.insert_str(0, &" ".repeat(16)),
+            None if text.contains("{{") => {
+                return Err(format!("line {line}: this is a template; render it first"));
+            }
+            None => return Err(format!("line {line}: this is no YAML: {info}")),
+        }
+    }
 }
 
 /// A mapping or a sequence that is being read.

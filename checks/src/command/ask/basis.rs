@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use holdfast_products::{Chosen, Translation};
 use serde_json::{Value, json};
 
-use super::product::Asked;
+use super::gaps::Gaps;
+use super::product::{Asked, Scope};
 use super::said::Given;
 use crate::error::Failure;
 
@@ -22,6 +23,12 @@ pub(super) struct Basis {
     modelled: Vec<Given>,
     /// The settings that count, where they differ from the defaults.
     written: Vec<String>,
+    /// What clients and operators do, where that is usual.
+    habits: Vec<String>,
+    /// What files leave open.
+    pub(super) gaps: Option<Gaps>,
+    /// The lines of files that lose writes, each with its place. `None` without files.
+    pub(super) causes: Option<Vec<String>>,
 }
 
 impl Basis {
@@ -30,7 +37,13 @@ impl Basis {
         scope: &str,
         chosen: &Chosen<'_>,
         translation: &Translation,
+        (gaps, causes): (Option<Gaps>, Option<Vec<String>>),
     ) -> Self {
+        let is_as_tried =
+            gaps.is_none() && (asked.said.not_understood.is_empty() || asked.is_accepted);
+        let seen = chosen.observations().filter(|_| is_as_tried);
+        let own = chosen.facts().into_iter().skip_while(|it| it.name != "overrides").skip(1);
+        let habits = own.filter(|it| chosen.get(it.name) == it.usual && !it.choices.is_empty());
         Self {
             scope: (scope.to_owned(), asked.scopes.len()),
             release: chosen.release(),
@@ -39,8 +52,11 @@ impl Basis {
                 .find(|(name, _)| *name == "replicas")
                 .map(|(_, count)| count.to_owned()),
             failover: chosen.failover(),
-            seen: chosen.observations().map(|seen| format!("{seen}.")).collect(),
-            modelled: asked.modelled.clone(),
+            seen: seen.map(|seen| format!("{seen}.")).collect(),
+            modelled: asked.said.settings.clone(),
+            habits: habits.map(|it| it.written(it.usual)).collect(),
+            gaps,
+            causes,
             written: chosen.written(),
         }
     }
@@ -57,10 +73,13 @@ impl Basis {
             Some("1") => "a single server".to_owned(),
             Some(count) => format!("{count} servers; {failover}"),
         };
-        let basis = format!("Assumed: {release}; {replicas}.");
-        let read = self
-            .seen
-            .is_empty()
+        let how = match (&self.gaps, &self.causes) {
+            (Some(_), _) => "For example",
+            (None, Some(_)) => "Stated",
+            (None, None) => "Assumed",
+        };
+        let basis = format!("{how}: {release}; {replicas}.");
+        let read = (self.seen.is_empty() && self.gaps.is_none())
             .then(|| "From the manual: these settings were not tried on servers.".to_owned());
         weakest
             .into_iter()
@@ -69,6 +88,16 @@ impl Basis {
             .chain(read)
             .chain(self.seen.iter().cloned())
             .collect()
+    }
+
+    /// What every *yes* rests on beside its design.
+    pub(super) fn limit(&self) -> String {
+        let habits = if self.habits.is_empty() {
+            String::new()
+        } else {
+            format!("It rests on {}. ", self.habits.join(", "))
+        };
+        format!("{habits}This is about the design: defects of the product are not covered.")
     }
 
     /// The basis for programs.
@@ -80,6 +109,9 @@ impl Basis {
             "failover": self.failover,
             "evidence": if self.seen.is_empty() { "from the manual" } else { "seen on servers" },
             "seen": self.seen,
+            "because_of": self.causes,
+            "missing_facts": self.gaps.as_ref().map(|it| BTreeMap::from_iter(it.missing.clone())),
+            "ask_again": self.gaps.as_ref().map(|it| &it.command),
         })
     }
 
@@ -91,21 +123,13 @@ impl Basis {
 }
 
 /// The scope with the lowest `strength`: for each promise, whether it is unbroken and whether it holds.
-pub(super) fn weakest<'a>(
-    scopes: &'a [(String, Chosen<'static>)],
-    strength: impl Fn(&Chosen<'_>) -> Result<Vec<(bool, bool)>, Failure>,
-) -> Result<(&'a str, &'a Chosen<'static>), Failure> {
-    let mut distinct = BTreeMap::new();
-    for scope in scopes {
-        distinct.entry(scope.1.summary()).or_insert(scope);
-    }
+pub(super) fn weakest<'a, 's, T>(
+    scopes: &'a [(&'s Scope, T)],
+    strength: impl Fn(&(&Scope, T)) -> Result<Vec<(bool, bool)>, Failure>,
+) -> Result<&'a (&'s Scope, T), Failure> {
     let mut ranked = Vec::new();
-    for scope in distinct.values() {
-        ranked.push((if distinct.len() > 1 { strength(&scope.1)? } else { Vec::new() }, *scope));
+    for scope in scopes {
+        ranked.push((if scopes.len() > 1 { strength(scope)? } else { Vec::new() }, scope));
     }
-    let (name, chosen) = ranked
-        .into_iter()
-        .min_by(|one, other| one.0.cmp(&other.0))
-        .map_or(&scopes[0], |(_, scope)| scope);
-    Ok((name, chosen))
+    Ok(ranked.into_iter().min_by(|one, other| one.0.cmp(&other.0)).map_or(&scopes[0], |it| it.1))
 }

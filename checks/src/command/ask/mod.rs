@@ -2,6 +2,7 @@
 
 mod basis;
 pub(super) mod cluster;
+mod gaps;
 mod idle;
 pub mod judge;
 mod lines;
@@ -21,7 +22,7 @@ use std::time::{Duration, Instant};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_products::{Chosen, Product, Promise};
+use holdfast_products::{Chosen, Product, Promise, Translation};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
@@ -34,10 +35,12 @@ use crate::meaning::search;
 use crate::suggest::unknown;
 use crate::verdict::Status;
 use basis::Basis;
+use gaps::Gaps;
 use holdfast_ask::advice::{Cure, Search};
 use holdfast_ask::{Decision, properties, safeguards};
 use options::{JUDGED, Options, with_limits};
 use print::Unknown;
+use product::{Asked, Scope};
 use words::Words;
 
 /// Default time limit. Most questions take a few seconds.
@@ -51,6 +54,12 @@ const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
 /// The same for a product, whose cure may take several changes.
 const TIME_FOR_A_RECIPE: Duration = Duration::from_secs(30);
+
+/// Time limit for each question that shows whether a *no* depends on what files leave open.
+const TIME_FOR_A_GAP: Duration = Duration::from_secs(10);
+
+/// A scope, what its files leave open, and those of their lines that lose writes.
+type Weakest<'a> = (&'a Scope, Option<Gaps>, Option<Vec<String>>);
 
 /// The limit of a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
@@ -157,34 +166,17 @@ impl Ask {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let asked = product::chosen(product, &self.flags)?;
-        let configured = |chosen: &Chosen<'_>| -> Result<_, Failure> {
-            let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
-            let flags = product::flags(families, &translation, product::more(&self.flags))?;
-            let family = catalog::family(families, translation.family)?;
-            let configuration =
-                (family.read)(&flags).map_err(|misfit| product::in_its_words(chosen, misfit))?;
-            Ok((family, configuration, translation))
-        };
-        let until = Instant::now() + self.limits.time.unwrap_or(USUAL_TIME);
-        let (scope, chosen) = basis::weakest(&asked.scopes, |chosen| {
-            let (family, configuration, _) = configured(chosen)?;
-            let names = self.asked(family, &configuration, true)?;
-            let mut decision = Decision::about(family, &configuration, &names)?;
-            decision
-                .run(until.saturating_duration_since(Instant::now()), &self.limits.of_a_question());
-            Ok(names
-                .iter()
-                .map(|name| (!decision.is_violated(name), decision.holds(name)))
-                .collect())
-        })?;
+        let configured = |chosen: &Chosen<'_>| self.configured(families, chosen);
+        let (scope, gaps, causes) = self.weakest(families, product, &asked)?;
+        let chosen = &gaps.as_ref().map_or(&scope.chosen, |gaps| &gaps.shown).clone();
         let (family, configuration, translation) = configured(chosen)?;
         if self.options.is_told() && self.options.all {
             product::tell(product, &translation, out)?;
         }
-        let basis = Basis::of(&asked, scope, chosen, &translation);
+        let basis = Basis::of(&asked, &scope.name, chosen, &translation, (gaps, causes));
         let notes = translation.notes.iter().map(|note| (*note).to_owned());
         let not_covered = format!("Not covered: {}", product.not_covered);
-        let read = asked.read.iter().cloned();
+        let read = asked.said.read.iter().cloned();
         let notes: Vec<_> =
             read.chain(basis.sentences()).chain(notes).chain([not_covered]).collect();
         let words = Words::of_product(product, chosen);
@@ -192,12 +184,86 @@ impl Ask {
             search.of_product(product, chosen, |chosen| Ok(configured(chosen)?.1))
         };
         let doubts: BTreeSet<_> =
-            asked.scopes.iter().flat_map(|(_, chosen)| chosen.doubts()).collect();
+            asked.scopes.iter().flat_map(|scope| scope.chosen.doubts()).collect();
         let settings: Vec<_> =
-            doubts.into_iter().chain(asked.not_understood.iter().cloned()).collect();
+            doubts.into_iter().chain(asked.said.not_understood.iter().cloned()).collect();
         let unknown =
             Unknown { settings: &settings, is_accepted: asked.is_accepted, basis: Some(&basis) };
         self.answer(family, &configuration, (&words, &notes, unknown), &cure, out)
+    }
+
+    /// The protocol that behaves like `chosen` settings.
+    fn configured<'a>(
+        &self,
+        families: &'a [Family],
+        chosen: &Chosen<'_>,
+    ) -> Result<(&'a Family, Configuration, Translation), Failure> {
+        let translation = chosen.translation().map_err(Failure::Usage)?;
+        let flags = product::flags(families, &translation, product::more(&self.flags))?;
+        let family = catalog::family(families, translation.family)?;
+        let configuration =
+            (family.read)(&flags).map_err(|misfit| product::in_its_words(chosen, misfit))?;
+        Ok((family, configuration, translation))
+    }
+
+    /// The weakest of the scopes that are asked about.
+    fn weakest<'a>(
+        &self,
+        families: &[Family],
+        product: &Product,
+        asked: &'a Asked,
+    ) -> Result<Weakest<'a>, Failure> {
+        let until = Instant::now() + self.limits.time.unwrap_or(USUAL_TIME);
+        let decided = |chosen: &Chosen<'_>, names: &[&'static str], most: Duration| {
+            let (family, configuration, _) = self.configured(families, chosen)?;
+            // Other settings may be those of another family, which has another name for keeping writes.
+            let names: Vec<_> =
+                names.iter().map(|name| promise::in_family(name, family.name)).collect();
+            let mut decision = Decision::about(family, &configuration, &names)?.first(names[0]);
+            let time = until.saturating_duration_since(Instant::now()).min(most);
+            decision.run(time, &self.limits.of_a_question());
+            Ok::<Vec<_>, Failure>(
+                names
+                    .iter()
+                    .map(|name| (!decision.is_violated(name), decision.holds(name)))
+                    .collect(),
+            )
+        };
+        let violated = |chosen: &Chosen<'_>, names: &[&'static str]| {
+            // Settings that cannot run together show nothing.
+            let found = decided(chosen, names, TIME_FOR_A_GAP).unwrap_or_default();
+            names
+                .iter()
+                .zip(found)
+                .filter(|(_, (is_unbroken, _))| !is_unbroken)
+                .map(|(name, _)| *name)
+                .collect()
+        };
+        let names = |scope: &Scope| {
+            let (family, configuration, _) = self.configured(families, &scope.chosen)?;
+            let kept = Promise::Kept.property(family.name);
+            let others =
+                self.asked(family, &configuration, true)?.into_iter().filter(|name| *name != kept);
+            Ok::<Vec<_>, Failure>([kept].into_iter().chain(others).collect())
+        };
+        let (mut distinct, mut scopes) = (BTreeSet::new(), Vec::new());
+        for scope in &asked.scopes {
+            let given: BTreeSet<_> = scope.given.iter().map(|it| &it.name).collect();
+            if distinct.insert((scope.chosen.summary(), scope.chosen.release(), given)) {
+                scopes.push((scope, Gaps::of((product, asked, scope), &names(scope)?, &violated)));
+            }
+        }
+        let (scope, gaps) = basis::weakest(&scopes, |(scope, gaps)| {
+            let names = names(scope)?;
+            let is_uncertain = |name| gaps.as_ref().is_some_and(|it| !it.certain.contains(name));
+            let certain = names.iter().take(1).map(|name| (is_uncertain(name), false));
+            Ok(certain.chain(decided(&scope.chosen, &names, USUAL_TIME)?).collect())
+        })?;
+        let (shown, kept) = (gaps.as_ref().map_or(&scope.chosen, |it| &it.shown), names(scope)?[0]);
+        let may_lose =
+            asked.said.has_files && gaps.as_ref().is_none_or(|it| it.certain.contains(&kept));
+        let causes = may_lose.then(|| gaps::causes((product, scope), shown, kept, &violated));
+        Ok((scope, gaps.clone(), causes))
     }
 
     /// Decides the question, and prints the answer in `words`, with `notes`.

@@ -28,33 +28,29 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 const HEAD: &str = "\
 # Your database
 
-What databases promise with their usual settings, and with the safest that the checker knows. Each *no* leads to the \
-shortest way there. *Yes* means that every known way to break the promise was tried, and that none works.
+A file can show danger, never safety: it does not say how many servers there are, where their data lives, or what clients ask for. So \
+`check ask postgresql --config postgresql.conf` has two answers:
 
-To ask about your own settings, write them as the manual does, or hand in the file:
+- **It can lose writes**, whatever is not stated (exit code 1). The answer names the line.
+- **Nothing here loses writes; it depends on …** (exit code 3). The answer ends with a command that states these facts, with likely \
+values. Correct them, and run it.
 
-```console
-$ check ask postgresql \"synchronous_standby_names = 'ANY 1 (a, b)'\"
-$ check ask postgresql --config postgresql.conf
-```
+A *yes* needs every fact stated, by a flag or by a server's report, and begins with the design that it is about. **Defects of the product are \
+never covered.** Beside a setting or release that is not understood, a *yes* is *not decided*. `--accept-unknown` accepts those, but no missing fact.
 
-Each setting is modelled, known not to matter, or not understood. Beside one that is not understood, a *yes* is *not decided* (exit code 3), \
-unless you add `--accept-unknown`. The same goes for a release that is not covered. A *no* needs no flag.
-
-| Form | |
+| Given | Read as |
 |---|---|
-| configuration files, ALTER SYSTEM, SET GLOBAL | read, with includes below the folder of the file |
-| postgresql.auto.conf | read beside the file, or else in its data_directory; not understood if it cannot be read there |
-| pasted lines | read as files are, and count after them |
-| Compose files, manifests, files of environment variables | variables, flags, images and ConfigMaps are read; mounted files are not understood |
-| connection strings | read, pasted or in a file |
-| SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs, kafka-topics | read |
-| several servers, topics, resources or connection strings | the answer is about the weakest, and names it; files of one name in several folders are those of several servers |
-| two files or documents that contradict each other | not understood |
-| Terraform, resources of operators other than KafkaTopic | refused |
+| configuration files with their includes and postgresql.auto.conf; connection strings; variables | settings |
+| SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs; pasted lines, which count last | settings |
+| `rs.conf()`, `pg_stat_replication`, SHOW STATUS, `kafka-topics --describe` | facts |
+| Compose, Kubernetes, Terraform | danger only |
+| several servers, topics or connections | the weakest; files of one name in several folders are several servers |
 
-The three promises in the table are **read**: they are decided for a model that follows the manual. Only the last column was **seen** on servers. \
-Where it is empty, no server was tried.
+## Designs
+
+Without a file, `check ask` answers about a design, as this table does: three servers on lasting disks, or two of PostgreSQL, MySQL, MariaDB, \
+Elasticsearch and DRBD. Each row has the usual settings, or the safest. *Yes* means that a model of the manual is proved to keep the promise, or that \
+no known way breaks it there. Only the last column was seen on servers. Each answer of `check ask` says what its model leaves out.
 
 This page is generated: `check ask databases > spec-docs/your-database.md`.
 ";
@@ -162,10 +158,6 @@ pub(super) fn execute(
     for way in &ways {
         write(way, out)?;
     }
-    writeln!(out, "## What is left out\n\n| Database | |\n|---|---|")?;
-    for product in PRODUCTS {
-        writeln!(out, "| {} | {} |", product.title, product.not_covered)?;
-    }
     Ok(if is_open { Status::Truncated } else { Status::Fine })
 }
 
@@ -185,7 +177,7 @@ fn promises(
     resources: &Resources,
     ways: &mut Vec<Way>,
 ) -> Result<Vec<String>, Failure> {
-    let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
+    let translation = chosen.translation().map_err(Failure::Usage)?;
     let family = family(families, translation.family)?;
     let configuration = family.configured(translation.pairs())?;
     let subjects = configuration.subjects();

@@ -60,7 +60,8 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
         let accept = Arg::new(ACCEPT).long(ACCEPT).action(ArgAction::SetTrue).help_heading(None);
         let accept =
             accept.help("Answers as if the settings that are not understood did not matter");
-        let settings = product.settings.iter().map(argument);
+        let facts = product.common_facts().map(|fact| argument(fact).hide_default_value(true));
+        let settings = product.settings.iter().map(argument).chain(facts);
         command.arg(lines).arg(config).arg(accept).arg(release).args(settings).arg(more)
     })
 }
@@ -159,16 +160,31 @@ pub(crate) fn spelt_out(words: Vec<OsString>) -> Vec<OsString> {
 /// The settings of a product that a user chose, and what was read of them where.
 #[derive(Debug)]
 pub(super) struct Asked {
-    /// The settings of each server, topic or resource, with the defaults of the product. There is one at least.
-    pub(super) scopes: Vec<(String, Chosen<'static>)>,
-    /// The modelled settings that were given.
-    pub(super) modelled: Vec<Given>,
-    /// For each file, what was read from it.
-    pub(super) read: Vec<String>,
-    /// The settings and files that are not understood, each with its place.
-    pub(super) not_understood: Vec<String>,
-    /// Whether the user says that they do not matter.
+    /// There is one at least.
+    pub(super) scopes: Vec<Scope>,
+    pub(super) said: Said,
+    /// The release on the command line.
+    pub(super) release: Option<String>,
+    /// Whether the user says that the settings which are not understood do not matter.
     pub(super) is_accepted: bool,
+    /// The words of the command line that a second question repeats, beside files and settings.
+    pub(super) repeated: Vec<String>,
+}
+
+/// A server, topic or resource.
+#[derive(Debug)]
+pub(super) struct Scope {
+    pub(super) name: String,
+    /// The settings that were given for it. The last one counts.
+    pub(super) given: Vec<Given>,
+    /// These, with the product's defaults, and with what files suggest of facts.
+    pub(super) chosen: Chosen<'static>,
+}
+
+impl Scope {
+    pub(super) fn gives(&self, name: &str) -> bool {
+        self.given.iter().any(|it| it.name == name)
+    }
 }
 
 /// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one counts.
@@ -182,7 +198,7 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         product,
         &lines(product, matches.get_many::<String>(LINES).into_iter().flatten()),
     )?;
-    for setting in product.settings {
+    for setting in product.settings.iter().chain(product.common_facts()) {
         if matches.value_source(setting.name) == Some(ValueSource::CommandLine)
             && let Some(value) = matches.get_one::<String>(setting.name)
         {
@@ -190,21 +206,42 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
                 Failure::Usage(format!("--{} {value}: valid is {valid}", setting.name))
             })?;
             let (name, place) = (setting.name.to_owned(), COMMAND_LINE.to_owned());
+            said.stated.insert(name.clone());
             said.settings.push(Given { name, value, scope: String::new(), place });
         }
     }
-    let scopes = scopes(product, &said, matches.get_one(RELEASE));
-    let Said { settings: modelled, read, not_understood, .. } = said;
-    Ok(Asked { scopes, modelled, read, not_understood, is_accepted: matches.get_flag(ACCEPT) })
+    let release = matches.get_one::<String>(RELEASE).cloned();
+    if let Some(release) = &release {
+        let major = |it: &str| {
+            it.split(|it: char| !it.is_ascii_digit()).find_map(|it| it.parse::<u32>().ok())
+        };
+        // A server's report names the release of its program, which may be another one than that of the replication.
+        let other = said.releases.iter().find(|(_, it)| major(it) != major(release));
+        if let Some((_, other)) = other.filter(|_| !said.stated.contains(RELEASE)) {
+            said.not_understood.push(format!("a setting of release {other} in release {release}"));
+        }
+        said.stated.insert(RELEASE.to_owned());
+    }
+    let is_accepted = matches.get_flag(ACCEPT);
+    let properties = matches.get_many::<String>("property").into_iter().flatten();
+    let mut repeated: Vec<_> =
+        properties.flat_map(|it| ["--property".to_owned(), it.clone()]).collect();
+    repeated.extend(is_accepted.then(|| format!("--{ACCEPT}")));
+    repeated.extend(
+        matches.contains_id(MORE).then(|| "--".to_owned()).into_iter().chain(more(matches)),
+    );
+    Ok(Asked {
+        scopes: scopes(product, &said, release.as_ref()),
+        said,
+        release,
+        is_accepted,
+        repeated,
+    })
 }
 
 /// The settings of each topic, resource or connection on each server. In files, narrower scopes override wider ones. The
 /// command line overrides all.
-fn scopes(
-    product: &'static Product,
-    said: &Said,
-    release: Option<&String>,
-) -> Vec<(String, Chosen<'static>)> {
+fn scopes(product: &'static Product, said: &Said, release: Option<&String>) -> Vec<Scope> {
     let is_of_data = |scope: &&str| {
         ["topic ", "resource ", "connection "].iter().any(|it| scope.starts_with(it))
     };
@@ -215,6 +252,8 @@ fn scopes(
     for scopes in [&mut data, &mut servers] {
         scopes.extend(scopes.is_empty().then_some(""));
     }
+    let services = servers.iter().filter(|it| it.starts_with("service ")).count();
+    let services = u8::try_from(services).ok().filter(|count| *count > 0);
     let both = servers.iter().flat_map(|server| data.iter().map(move |data| (*server, *data)));
     both.map(|(server, data)| {
         let mut levels = vec!["", server, data];
@@ -223,10 +262,16 @@ fn scopes(
         levels.insert(0, "");
         let own = levels.iter().flat_map(|scope| saved.iter().filter(move |it| it.scope == *scope));
         let own = own.chain(typed.iter().filter(|it| levels.contains(&it.scope.as_str())));
-        let own = own.map(|it| (it.name.clone(), it.value.clone()));
+        let given: Vec<Given> = own.map(|it| (*it).clone()).collect();
+        let own = given.iter().map(|it| (it.name.clone(), it.value.clone()));
         let named = said.releases.iter().rfind(|(scope, _)| levels.contains(&scope.as_str()));
         let release = release.or(named.map(|(_, release)| release));
-        (name, Chosen::new(product, own).in_release(release.map_or("", String::as_str)))
+        let mut chosen = Chosen::new(product, own).in_release(release.map_or("", String::as_str));
+        if said.has_files {
+            chosen =
+                chosen.likely(&said.text, services, &|name| given.iter().all(|it| it.name != name));
+        }
+        Scope { name, given, chosen }
     })
     .collect()
 }

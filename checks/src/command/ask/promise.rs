@@ -21,6 +21,13 @@ pub(super) fn usual(configuration: &Configuration) -> Vec<&'static str> {
     kept.into_iter().chain(OF_READS.map(|guarantee| guarantee.name())).chain(transactions).collect()
 }
 
+/// The name in `family` of the property that another family calls `name`.
+pub(super) fn in_family(name: &'static str, family: &str) -> &'static str {
+    let families = ["single-leader", "multi-leader", "multi-leader-certification"];
+    let is_kept = families.iter().any(|other| Promise::Kept.property(other) == name);
+    if is_kept { Promise::Kept.property(family) } else { name }
+}
+
 /// Whether the promise that `statement` makes is kept, as a sentence without its full stop.
 pub(super) fn says(words: &Words, family: &str, statement: &Statement, is_kept: bool) -> String {
     let promise = Promise::ALL.into_iter().find(|one| one.property(family) == statement.name);

@@ -1,7 +1,7 @@
 //! Configuration files of a product with what they include, and pasted lines. Every setting in them is modelled, known not to
 //! matter, or not understood.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -47,6 +47,21 @@ pub(super) struct Said {
     pub(super) read: Vec<String>,
     /// Settings and files that were not, each with its place.
     pub(super) not_understood: Vec<String>,
+    /// The names among them that were pasted.
+    pub(super) unknown_names: Vec<String>,
+    /// The files that may override settings, and could not be read.
+    pub(super) unread: Vec<String>,
+    /// The facts that a flag, a pasted line or a running server states.
+    pub(super) stated: BTreeSet<String>,
+    /// Whether the question is about files, and not about a design.
+    pub(super) has_files: bool,
+    pub(super) has_manifest: bool,
+    /// The named files that are no manifests.
+    pub(super) files: Vec<String>,
+    /// The text of all files, in lower case.
+    pub(super) text: String,
+    /// How many files are reports of a cluster.
+    reports: usize,
     /// The files that are being read, each included by the one before.
     open: Vec<PathBuf>,
 }
@@ -58,6 +73,8 @@ impl Said {
         product: &Product,
         files: &[&PathBuf],
     ) -> Result<(), Failure> {
+        self.has_files = !files.is_empty();
+        self.files = files.iter().map(|file| file.display().to_string()).collect();
         let has_twin = |file: &PathBuf| {
             files.iter().any(|other| other.file_name() == file.file_name() && *other != file)
         };
@@ -74,6 +91,9 @@ impl Said {
             self.read_server(product, &files)?;
         }
         self.server.clear();
+        // What a server reports of its cluster shows none of its other settings.
+        let has_only_reports = self.reports > 0 && self.reports == files.len();
+        self.unread.extend(has_only_reports.then(|| product.file.0.to_owned()));
         Ok(())
     }
 
@@ -86,17 +106,14 @@ impl Said {
             self.enter("");
             if self.read_file(product, file)? == 0 {
                 let (file, name, usual) = (file.display(), product.words.name, product.file.0);
-                let said = format!("{file}: no setting of {name} was found; expected a {usual}");
+                let said =
+                    format!("{file}: no setting of {name} was found; expected a file like {usual}");
                 return Err(Failure::Usage(said));
             }
             let (earlier, own) = self.settings[first..].split_at(own - first);
             self.not_understood.extend(contradictions(earlier, own));
         }
         self.enter("");
-        let is_mysql = ["mysql", "group-replication"].contains(&product.name);
-        if is_mysql && files.iter().any(|file| file.extension().is_some_and(|it| it == "cnf")) {
-            self.read.push("SET PERSIST is taken to have set nothing.".to_owned());
-        }
         if product.name != "postgresql" {
             return altered.iter().try_for_each(|file| self.read_file(product, file).map(drop));
         }
@@ -104,14 +121,7 @@ impl Said {
         match (altered.first().map(|it| it.to_path_buf()).or(beside), self.data_directory.take()) {
             (Some(file), _) => self.read_file(product, &file).map(drop),
             (None, Some(folder)) => self.read_altered(product, &folder, files),
-            (None, None) => {
-                if files.iter().any(|file| file.ends_with(product.file.0)) {
-                    self.read.push(format!(
-                        "No {ALTERED} is beside it: ALTER SYSTEM is taken to have set nothing."
-                    ));
-                }
-                Ok(())
-            }
+            (None, None) => Ok(()),
         }
     }
 
@@ -124,10 +134,7 @@ impl Said {
     ) -> Result<(), Failure> {
         let file = folder.join(ALTERED);
         if !folder.is_absolute() || fs::File::open(&file).is_err() {
-            self.not_understood.push(format!(
-                "{}, which cannot be read (add it with --config, or give the output of SHOW ALL)",
-                file.display()
-            ));
+            self.unread.push(file.display().to_string());
             return Ok(());
         }
         let before = self.settings.len();
@@ -163,7 +170,10 @@ impl Said {
             })?;
             for statement in &mut all {
                 match statement {
-                    Statement::NotUnderstood(_, name) => refuse_a_slip(product, name)?,
+                    Statement::NotUnderstood(_, name) => {
+                        refuse_a_slip(product, name)?;
+                        self.unknown_names.push(name.clone());
+                    }
                     Statement::Scope(scope) if scope.starts_with("connection ") => {
                         *scope =
                             format!("{scope} of argument {number}").replace("in line 1 of", "in");
@@ -175,6 +185,7 @@ impl Said {
                 self.read.push(format!("{name}: known not to matter."));
             }
             self.enter("");
+            self.text += &format!("{}\n", line.to_lowercase());
             self.take(product, all, None)?;
         }
         self.not_understood.extend(self.data_directory.take().map(|_| "data_directory".to_owned()));
@@ -187,9 +198,19 @@ impl Said {
         let all = statements(product, &text)
             .map_err(|wrong| Failure::Usage(format!("{}, {wrong}", file.display())))?;
         let (mut found, mut harmless, mut others) = (Vec::new(), 0, 0);
+        let text = text.to_lowercase();
+        if matches!(all.first(), Some(Statement::Manifest)) {
+            let mut names = product.aliases.iter().chain([&product.name]);
+            others += usize::from(names.any(|name| text.contains(name)));
+            self.files.retain(|named| Path::new(named) != file);
+        }
+        self.text += &format!("{text}\n");
+        let is_fact = |it: &Statement| matches!(it, Statement::Stated(fact) if *fact != "release");
+        self.reports += usize::from(all.iter().any(is_fact));
         for statement in &all {
             match statement {
                 Statement::Modelled(it) => found.push(it.setting.written(&it.value)),
+                Statement::Release(release) => found.push(format!("release {release}")),
                 Statement::Harmless => harmless += 1,
                 Statement::Scope(scope) => others += usize::from(!scope.is_empty()),
                 Statement::Include { .. } | Statement::DataDirectory(_) => others += 1,
@@ -230,6 +251,7 @@ impl Said {
                 Statement::Modelled(it) => {
                     let (name, scope) = (it.setting.name.to_owned(), self.scope.clone());
                     let place = place(it.line).unwrap_or_else(|| COMMAND_LINE.to_owned());
+                    self.stated.extend(file.is_none().then(|| name.clone()));
                     self.settings.push(Given { name, value: it.value, scope, place });
                 }
                 Statement::Scope(scope) => {
@@ -239,9 +261,11 @@ impl Said {
                     }
                 }
                 Statement::Release(release) => self.releases.push((self.scope.clone(), release)),
+                Statement::Stated(fact) => drop(self.stated.insert(fact.to_owned())),
+                Statement::Manifest => (self.has_manifest, self.has_files) = (true, true),
                 Statement::Harmless => {}
                 Statement::Include { path, .. } if file.is_none() => {
-                    self.not_understood.push(unread(&path))
+                    self.not_understood.push(format!("the included {path}, which was not read"));
                 }
                 Statement::Include { path, is_optional } => {
                     self.include(product, &path, is_optional)?
@@ -302,15 +326,11 @@ impl Said {
             }
             Err(_) if is_optional && path.starts_with(&first) => Ok(()),
             Ok(_) | Err(_) => {
-                self.not_understood.push(unread(written));
+                self.unread.push(written.to_owned());
                 Ok(())
             }
         }
     }
-}
-
-fn unread(included: &str) -> String {
-    format!("the included {included}, which was not read")
 }
 
 /// The settings to which a file gives another value than the `earlier` ones: it may override them, or be another server's.

@@ -24,6 +24,8 @@ pub(super) struct Words {
     promoter: Option<&'static str>,
     /// The condition under which the product keeps acknowledged writes.
     pub(super) proviso: Option<String>,
+    /// The product's servers and settings as a subject, and whether that is a plural.
+    design: Option<(String, bool)>,
     /// Phrases of the model, each with the product's.
     phrases: &'static [(&'static str, &'static str)],
 }
@@ -58,6 +60,7 @@ impl Words {
             product: None,
             promoter: None,
             proviso: None,
+            design: None,
             phrases: &[],
         }
     }
@@ -72,7 +75,19 @@ impl Words {
             product: Some(product),
             promoter: chosen.promoter(),
             proviso: chosen.conditions(),
+            design: Some(chosen.design()),
             phrases: chosen.phrases(),
+        }
+    }
+
+    /// A `sentence` that begins with the subject and its verb, as one about the design.
+    pub(super) fn of_design(&self, sentence: String) -> String {
+        let rest =
+            sentence.strip_prefix(&self.subject).and_then(|it| it.trim_start().split_once("s "));
+        match (&self.design, rest) {
+            (Some((design, true)), Some((verb, rest))) => format!("{design} {verb} {rest}"),
+            (Some((design, false)), Some((verb, rest))) => format!("{design} {verb}s {rest}"),
+            _ => sentence,
         }
     }
 
@@ -184,6 +199,7 @@ mod tests {
             product: None,
             promoter: None,
             proviso: None,
+            design: None,
             phrases: &[],
         };
         assert_eq!(

@@ -73,6 +73,12 @@ pub(crate) fn read(
         let note = "Those of unknown outcome may have taken effect, at any time after their call.";
         history.notes.push(note.to_owned());
     }
+    for (error, line) in &schema.absences {
+        let (error, place) = (crate::input::excerpt(error), history.place(*line));
+        history
+            .notes
+            .push(format!("A read that fails with `{error}`, as in {place}, returns nil."));
+    }
     let unknown = schema.unknown();
     if !unknown.is_empty() {
         history.notes.push(format!("Not used: {}.", unknown.join(", ")));

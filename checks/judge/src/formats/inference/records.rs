@@ -85,7 +85,12 @@ impl Record {
         self.line = line;
         self.read(fields, schema, false)?;
         self.guess(&mut schema.meanings);
-        self.settle(schema.clock)
+        let error = self.error.clone();
+        self.settle(schema.clock)?;
+        if self.error.is_nil() && endings::is_absence(&error) {
+            schema.absences.entry(error.to_string()).or_insert(line);
+        }
+        Ok(())
     }
 
     /// Reads fields. In an answer, the value is what was read.

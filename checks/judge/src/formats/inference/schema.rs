@@ -51,6 +51,8 @@ pub(crate) struct Schema {
     pub(crate) names_success: bool,
     /// The meanings of words that are not understood.
     pub(crate) meanings: Meanings,
+    /// The errors of reads that were taken for nil, each with its first line.
+    pub(crate) absences: std::collections::BTreeMap<String, u32>,
     /// The fields of objects inside of entries: a request and its answer may both have a value.
     inner: Option<Box<Self>>,
     /// Names of operations as they are written, with their usual names.

@@ -184,6 +184,8 @@ pub(crate) fn unpack_answers(history: &mut History) -> Result<(), Unusable> {
         || all.iter().filter_map(Operation::answer).all(is_single)
         || !all.iter().filter(writes).all(|write| is_single(&write.input))
         || all.iter().all(|one| asks(&one.function))
+        // Independent keys, of which none is written but by compare-and-set.
+        || all.iter().all(|one| one.input.elements().is_some_and(|it| it.len() >= 2))
     {
         return Ok(());
     }

@@ -9,3 +9,4 @@ pub(crate) mod printed;
 pub(crate) mod sql;
 pub(crate) mod times;
 pub(crate) mod written;
+pub(crate) mod traces;

@@ -5,10 +5,12 @@ use std::io::Write;
 use std::time::Duration;
 
 use holdfast_cluster::{Address, Verdict};
+use holdfast_products::Promise;
 
 use super::{Report, is_on_paper};
 use crate::ask::Answer;
 use crate::catalog::program;
+use crate::command::ask::gaps::quoted;
 use crate::command::ask::words::cause;
 use crate::error::Failure;
 use crate::family::Setting;
@@ -45,26 +47,35 @@ pub(super) fn write(
         let mut about = answers.iter().filter(|answer| answer.judged.statement.name == name);
         about.find(|answer| !answer.is_of_modifying)
     };
-    let (mut has_told_story, mut is_missed) = (false, false);
+    let (mut has_told_story, mut is_missed, mut has_yes) = (false, false, false);
+    let (mut has_gaps, is_lost) =
+        (false, report.is_broken(Promise::Kept.property(report.family.name)));
     let mut cured = None;
     for name in report.asked.iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
         match (told(report, find(name), name), find(name)) {
             (Told::Kept, _) if report.misses_lost_writes(name) => is_missed = true,
+            _ if report.depends_on_gaps(name) => {
+                if !is_lost && !std::mem::replace(&mut has_gaps, true) {
+                    depends(report, &statement, find(name), out)?;
+                }
+            }
             (Told::Kept, _) if report.unknown.matters() => {
                 let whether = lowered(&report.says(&statement, true));
                 put(out, Tone::Open, &format!("Not decided: whether {whether}."))?;
             }
             (Told::Kept, _) => {
-                put(out, Tone::Good, &format!("{}.", report.says(&statement, true)))?;
+                let said = report.says(&statement, true);
+                let is_first = !std::mem::replace(&mut has_yes, true);
+                let said = if is_first { report.words.of_design(said) } else { said };
+                put(out, Tone::Good, &format!("{said}."))?;
             }
             (Told::Broken, Some(answer)) => {
-                let violation = answer.judged.trace.as_ref().and_then(|of| of.violation.as_ref());
-                let why = violation.and_then(cause);
-                let why =
-                    why.map_or_else(String::new, |why| format!(": {}", report.words.told(why)));
-                put(out, Tone::Bad, &format!("{}{why}.", report.says(&statement, false)))?;
+                put(out, Tone::Bad, &format!("{}.", broken(report, answer)))?;
                 if !std::mem::replace(&mut has_told_story, true) {
+                    if is_lost {
+                        causes(report, out)?;
+                    }
                     cured = report.cure(name);
                     cured.iter().try_for_each(|cured| cure(cured, out))?;
                     story(report, answer, out)?;
@@ -86,6 +97,15 @@ pub(super) fn write(
     if is_missed {
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
     }
+    if let Some(basis) = report.unknown.basis.filter(|_| has_yes) {
+        put(out, Tone::Quiet, &basis.limit())?;
+    }
+    grounds(report, cured.as_ref(), out)?;
+    if has_gaps { ask_again(report, out) } else { Ok(()) }
+}
+
+/// Prints what follows the answers.
+fn grounds(report: &Report<'_>, cured: Option<&Cure>, out: &mut dyn Write) -> Result<(), Failure> {
     not_understood(report, out)?;
     cured.iter().try_for_each(|cured| recipe(report, cured, out))?;
     evidence(report, out)?;
@@ -95,6 +115,72 @@ pub(super) fn write(
         put(out, Tone::Open, &format!("{said}{elsewhere}"))?;
     }
     Ok(())
+}
+
+/// That a promise can be broken, and how, as a sentence without its full stop.
+fn broken(report: &Report<'_>, answer: &Answer<'_>) -> String {
+    let violation = answer.judged.trace.as_ref().and_then(|of| of.violation.as_ref());
+    let why = violation.and_then(cause).map(|why| format!(": {}", report.words.told(why)));
+    report.says(&answer.judged.statement, false) + &why.unwrap_or_default()
+}
+
+/// Prints the lines of files that lose writes.
+fn causes(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    match report.unknown.basis.and_then(|basis| basis.causes.as_deref()) {
+        None => Ok(()),
+        Some([]) => put(out, Tone::Bad, "No line of the files prevents it."),
+        Some(lines) => put(out, Tone::Bad, &format!("Because of {}.", lines.join(" and "))),
+    }
+}
+
+/// Prints that the answer about a promise depends on what files leave open.
+fn depends(
+    report: &Report<'_>,
+    statement: &Statement,
+    answer: Option<&Answer<'_>>,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
+    let (name, decision) = (statement.name, report.decision);
+    let is_searched = decision.holds(name) || decision.is_violated(name);
+    let what = if name == Promise::Kept.property(report.family.name) && is_searched {
+        let product = &report.words.subject;
+        format!("nothing that was read here loses writes by itself. Whether {product} keeps them")
+    } else {
+        format!(
+            "whether {} in every case. That",
+            report.says(statement, true).split(", ").next().unwrap_or_default()
+        )
+    };
+    put(
+        out,
+        Tone::Open,
+        &format!("Not decided: {what} depends on {}.", gaps.depends_on.join("; ")),
+    )?;
+    match answer.filter(|_| decision.is_violated(name)) {
+        Some(answer) => {
+            put(out, Tone::Bad, &format!("With the values below, {}.", broken(report, answer)))
+        }
+        None => Ok(()),
+    }
+}
+
+/// Prints the command that states all facts.
+fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
+    let unknown = &report.unknown;
+    let accept = if unknown.settings.is_empty() || unknown.is_accepted {
+        ""
+    } else {
+        ", add --accept-unknown if what is not understood does not matter"
+    };
+    writeln!(out)?;
+    put(
+        out,
+        Tone::Loud,
+        &format!("Correct the values that are not yours{accept}, and ask again:"),
+    )?;
+    Ok(writeln!(out, "  {}", gaps.command)?)
 }
 
 fn told(report: &Report<'_>, answer: Option<&Answer<'_>>, name: &str) -> Told {
@@ -134,15 +220,8 @@ fn recipe(report: &Report<'_>, cure: &Cure, out: &mut dyn Write) -> Result<(), F
     let Some((product, recipe)) = report.words.product.zip(cure.recipe.as_ref()) else {
         return Ok(());
     };
-    let quoted = |line: &String| {
-        // Names of standbys are the user's text.
-        if line.contains(['"', '$', '`', '\\', '!']) {
-            format!(" '{}'", line.replace('\'', "'\\''"))
-        } else {
-            format!(" \"{line}\"")
-        }
-    };
-    let settings: String = cure.settings.iter().map(quoted).collect();
+    // Names of standbys are the user's text.
+    let settings: String = cure.settings.iter().map(|line| format!(" {}", quoted(line))).collect();
     writeln!(out, "\nThe recipe:\n{recipe}To try it on servers:")?;
     Ok(writeln!(out, "  {} reenact {}{settings} --rounds 50\n", program(), product.name)?)
 }
@@ -219,12 +298,12 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
         .asked
         .iter()
         .any(|name| report.decision.holds(name) && !report.misses_lost_writes(name));
-    let then = if report.unknown.matters() && !has_yes {
-        "The answer is about the other settings"
-    } else if report.unknown.matters() {
-        "They may change the answer. If you know that they do not: --accept-unknown"
-    } else {
-        "You have accepted that they do not matter"
+    let then = match (report.unknown.is_accepted, has_yes) {
+        (true, _) => "You have accepted that they do not matter",
+        (false, true) => {
+            "They may change the answer. If you know that they do not: --accept-unknown"
+        }
+        (false, false) => "The answer is about the other settings",
     };
     put(out, Tone::Open, &format!("Not understood: {}{more}. {then}.", shown.join(", ")))
 }

@@ -36,7 +36,7 @@ pub(super) fn write(
         })
     });
     let untested = report.idle.iter().map(|(setting, _)| setting.words().join(" "));
-    let broken = report.asked.iter().find(|name| report.decision.is_violated(name));
+    let broken = report.asked.iter().find(|name| report.is_broken(name));
     let cure = broken.and_then(|name| report.cure(name));
     let cure = cure.map(|cure| {
         let recipe = cure.recipe.map(|recipe| recipe.to_string());
@@ -70,7 +70,7 @@ fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
     Some(json!({
         "property": statement.name,
         "sentence": statement.sentence,
-        "answer": is_decided.then(|| report.says(&statement, true)),
+        "answer": is_decided.then(|| report.words.of_design(report.says(&statement, true))),
         "what_happened": null,
         "only_read_modify_write": false,
         "about": report.subject(&statement).name(),
@@ -86,24 +86,27 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let statement = &judged.statement;
     let is_untested = answer.is_vacuous() || answer.is_not_asked();
     let is_open = report.decision.is_open(statement.name) || report.is_withheld(statement.name);
+    let depends = statement.kind != Kind::Witness && report.depends_on_gaps(statement.name);
     let found = match judged.finding {
+        _ if depends => finding(Finding::Undecided),
         Finding::Decided(Verdict::Holds) if is_open => finding(Finding::Undecided),
         Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),
         decided => finding(decided),
     };
-    let is_violated = judged.finding.is_violation();
+    let is_violated = judged.finding.is_violation() && !depends;
     let is_decided = statement.kind.is_promise() && (is_violated || !is_open && !is_untested);
     let what = is_violated.then(|| happened(statement, judged.trace.as_ref()));
+    let said = report.says(statement, !is_violated);
     json!({
         "property": statement.name,
         "sentence": statement.sentence,
-        "answer": is_decided.then(|| report.says(statement, !is_violated)),
+        "answer": is_decided.then(|| if is_violated { said } else { report.words.of_design(said) }),
         "what_happened": what,
         "only_read_modify_write": answer.is_of_modifying,
         "about": report.subject(statement).name(),
         "found": found,
         "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated && !report.unknown.matters()),
         "worlds": answer.found_in,
-        "trace": told(judged.trace.as_ref()),
+        "trace": told(judged.trace.as_ref().filter(|_| !depends)),
     })
 }

@@ -13,8 +13,9 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_products::Promise;
 
 use super::basis::Basis;
+use super::gaps::Gaps;
 use super::options::{Format, Options};
-use super::promise::says;
+use super::promise::{in_family, says};
 use super::words::Words;
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
@@ -37,10 +38,15 @@ pub(super) struct Unknown<'a> {
     pub(super) basis: Option<&'a Basis>,
 }
 
-impl Unknown<'_> {
+impl<'a> Unknown<'a> {
+    /// What files leave open.
+    fn gaps(self) -> Option<&'a Gaps> {
+        self.basis?.gaps.as_ref()
+    }
+
     /// Whether what holds in the model is not decided for the product.
-    const fn matters(self) -> bool {
-        !self.settings.is_empty() && !self.is_accepted
+    fn matters(self) -> bool {
+        !self.settings.is_empty() && !self.is_accepted || self.gaps().is_some()
     }
 }
 
@@ -123,6 +129,9 @@ impl Report<'_> {
             return Status::Panicked;
         }
         let status = |name: &&'static str| {
+            if self.depends_on_gaps(name) {
+                return Status::Truncated;
+            }
             if self.decision.holds(name) {
                 return if self.is_withheld(name) { Status::Truncated } else { Status::Fine };
             }
@@ -135,10 +144,23 @@ impl Report<'_> {
         judged.map(status).max().unwrap_or(Status::Truncated)
     }
 
+    /// Whether the answer about `name` depends on what files leave open. While that about writes does, the others wait for it.
+    fn depends_on_gaps(&self, name: &str) -> bool {
+        let Some(gaps) = self.unknown.gaps() else { return false };
+        let is_open = |name| gaps.certain.iter().all(|it| in_family(it, self.family.name) != name);
+        let kept = Promise::Kept.property(self.family.name);
+        is_open(name) || self.asked.contains(&kept) && is_open(kept)
+    }
+
+    /// Whether the answer about `name` is *no*.
+    fn is_broken(&self, name: &str) -> bool {
+        self.decision.is_violated(name) && !self.depends_on_gaps(name)
+    }
+
     /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too small for.
     fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
-        let is_lost = self.decision.is_violated(Promise::Kept.property(self.family.name));
+        let is_lost = self.is_broken(Promise::Kept.property(self.family.name));
         self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
     }
 

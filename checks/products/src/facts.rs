@@ -1,0 +1,214 @@
+//! Facts that no file shows: servers, disks, and what clients and operators do. A *yes* rests on them, and so does a *no*.
+
+use super::setting::{Setting, TEXT, count, fact};
+use super::{Chosen, Product, Translation};
+
+const ON: &str = "replication";
+const MEMBERS: &str = "members";
+const DISKS: &str = "disks";
+
+/// The facts of every product. One that counts its servers by a setting of its own has no `members`.
+pub(crate) const COMMON: &[Setting] = &[
+    fact(ON, "on", &["on", "off"], "Whether replication is on"),
+    fact(MEMBERS, "3", TEXT, "How many members hold the data and vote").read_as(count),
+    fact(DISKS, "lasting", &["lasting", "ephemeral"], "Whether data outlasts a restart"),
+    fact("overrides", "none", &["none"], "What overrides the files: flags, SET, other files"),
+];
+
+/// Settings that count servers, with the value for a single one.
+const COUNTS: &[(&str, u8)] =
+    &[("standbys", 0), ("replicas", 0), ("number-of-replicas", 0), ("replication-factor", 1)];
+
+/// Settings that clients choose.
+const OF_CLIENTS: &str = "w acks consistency replica-read write-consistency read-consistency lightweight-transactions \
+                          consistent-read global-table conflicts publisher-confirms queue-type";
+
+/// Facts that matter only among several servers.
+const OF_CLUSTERS: &str = "arbiter read-concern read-preference eligible-leader-replicas allow-direct wait waitaof failover \
+                           manual-failover master-use-gtid old-source-rejoins allocate-stale-primary cancelled-waits reads";
+
+/// Settings that wait for other servers, each with the value that does not.
+const WAITS: &[(&str, &str)] = &[
+    ("synchronous-standby-names", ""),
+    ("synchronous-mode", "false"),
+    ("rpl-semi-sync-source-enabled", "OFF"),
+    ("wait", "0"),
+    ("waitaof", "0"),
+];
+
+impl Product {
+    /// The facts that it has beside its [settings](Self::settings).
+    #[doc(hidden)]
+    pub fn common_facts(&self) -> impl Iterator<Item = &'static Setting> {
+        COMMON.iter().filter(|fact| fact.name != MEMBERS || self.count().0 == MEMBERS)
+    }
+
+    /// The setting that counts its servers, with the value for a single one.
+    pub(crate) fn count(&self) -> (&'static str, u8) {
+        let is_own = |(name, _): &&(&str, u8)| self.settings.iter().any(|it| it.name == *name);
+        *COUNTS.iter().find(is_own).unwrap_or(&(MEMBERS, 1))
+    }
+}
+
+#[doc(hidden)]
+impl Chosen<'_> {
+    /// The facts that an answer about these settings depends on, beside the release.
+    #[must_use]
+    pub fn facts(&self) -> Vec<&'static Setting> {
+        let (count, is_on) = (self.product.count().0, self.is_on(ON));
+        let lists = |list: &str, name| list.split_whitespace().any(|it| it == name);
+        // Conditional statements have levels of their own.
+        let has_no_level = |name: &str| {
+            name.ends_with("-consistency") && self.get("lightweight-transactions") == "all"
+        };
+        let own = self.product.settings.iter().filter(|it| {
+            lists(OF_CLIENTS, it.name) && !has_no_level(it.name)
+                || is_on && (it.name == count || lists(OF_CLUSTERS, it.name))
+        });
+        self.product.common_facts().filter(|it| is_on || it.name != MEMBERS).chain(own).collect()
+    }
+
+    /// The protocol that behaves like these settings on the stated servers.
+    ///
+    /// # Errors
+    /// If a value is invalid, or the product has no model of so many members.
+    pub fn translation(&self) -> Result<Translation, String> {
+        let chosen = if self.is_on(ON) { self.clone() } else { self.alone() };
+        let mut translation = (self.product.translate)(&chosen)?;
+        let (usual, members) = (translation.servers(), chosen.count(MEMBERS)?);
+        if chosen.is_said(MEMBERS) && members != usual && usual > 1 {
+            if translation.family == "single-leader" && usual == 3 {
+                translation.lines.iter_mut().for_each(|(_, it)| it.retain(|it| it.0 != "replicas"));
+                translation =
+                    translation.with(self, MEMBERS, &[("replicas", &members.to_string())]);
+            } else if !translation.family.starts_with("multi-leader") || members < 2 {
+                let name = self.product.words.name;
+                return Err(format!("members: {members}: {name} is modelled with {usual}"));
+            }
+        }
+        let all = translation.servers().to_string();
+        let is_lost = self.get(DISKS) != "lasting";
+        Ok(if is_lost { translation.with(self, DISKS, &[("amnesias", &all)]) } else { translation })
+    }
+
+    /// The same settings on a single server.
+    fn alone(&self) -> Self {
+        let (count, one) = self.product.count();
+        let waits = WAITS.iter().copied().filter(|(name, _)| self.has(name));
+        self.set(waits.chain([(ON, "off"), (count, &*one.to_string())]))
+    }
+
+    /// The deployments that differ from this one only in what `is_open`: a single server if that may be, and a cluster.
+    /// Their disks last. What they all can lose does not depend on anything that is open.
+    #[must_use]
+    pub fn possible(&self, is_open: &dyn Fn(&str) -> bool) -> Vec<Self> {
+        let count = self.product.count().0;
+        let usual = [ON, DISKS, count].into_iter().filter(|name| is_open(name));
+        let usual = usual.filter(|name| self.get(name) != self.usual(name));
+        let cluster = self.set(usual.map(|name| (name, self.usual(name))));
+        let waits = WAITS.iter().any(|(name, not)| self.has(name) && self.get(name) != *not);
+        let alone = (is_open(ON) && is_open(count) && !waits).then(|| cluster.alone());
+        alone.into_iter().chain([cluster]).filter(|it| it.translation().is_ok()).collect()
+    }
+
+    /// The same settings after every change of what `is_open` that this release has.
+    #[must_use]
+    pub fn strongest(&self, is_open: &dyn Fn(&str) -> bool) -> Self {
+        let changes = self.product.changes(self).into_iter();
+        let open = changes.filter(|change| change.settings.iter().all(|(name, _)| is_open(name)));
+        open.fold(self.clone(), |chosen, change| {
+            Some(chosen.with(&change))
+                .filter(|it| it.doubts().len() <= self.doubts().len())
+                .unwrap_or(chosen)
+        })
+    }
+
+    /// The same settings, where each fact that `is_open` has the value that `files` suggest. That is a guess, which the user
+    /// has to confirm: `files` is their text in lower case, and they run so many `servers`, if they say that.
+    #[must_use]
+    pub fn likely(&self, files: &str, servers: Option<u8>, is_open: &dyn Fn(&str) -> bool) -> Self {
+        let lines = || files.lines().map(str::trim).filter(|line| !line.starts_with('#'));
+        let with = |words: &[&str]| {
+            lines().filter(|it| words.iter().any(|word| it.contains(word))).count()
+        };
+        let peers = lines().filter(|it| it.replace('_', "-").contains("initial-cluster"));
+        let servers = match self.product.name {
+            "zookeeper" if servers.is_none() => Some(with(&["server."]).max(1)),
+            "etcd" => peers.map(|it| it.matches("=http").count()).max().filter(|it| *it > 0),
+            "mongodb" if with(&["replset", "replicaset"]) == 0 => Some(1),
+            "mariadb" if with(&["log_bin", "log-bin"]) == 0 => Some(1),
+            "mysql" if self.is_before("8") && with(&["log_bin", "log-bin"]) == 0 => Some(1),
+            "drbd" => Some(if self.get("quorum") == "off" { 2 } else { 3 }),
+            _ => None,
+        }
+        .and_then(|it| u8::try_from(it).ok())
+        .or(servers.filter(|_| self.product.count().1 == 0 || self.product.count().0 == MEMBERS));
+        let is_temporary = |line: &str| {
+            line.contains("/tmp/")
+                && ["data", "log.dirs", "dbpath"].iter().any(|it| line.contains(it))
+        };
+        let is_lost = lines().any(is_temporary)
+            || with(&["emptydir", "tmpfs"]) > 0
+            || with(&["image:"]) > 0 && with(&["volume"]) == 0;
+        let (count, one) = self.product.count();
+        let many = servers.filter(|it| *it > 1).map(|it| (it - 1 + one).to_string());
+        let has_arbiter = with(&["arbiteronly:true", "arbiteronly: true", "addarb"]) > 0;
+        let guesses = [
+            (servers == Some(1) && is_open(count)).then_some((ON, "off")),
+            many.as_deref().map(|many| (count, many)),
+            is_lost.then_some((DISKS, "ephemeral")),
+            (has_arbiter && self.has("arbiter")).then_some(("arbiter", "true")),
+        ];
+        let guess = |chosen: Self, (name, value)| {
+            Some(chosen.set([(name, value)]))
+                .filter(|it| is_open(name) && it.translation().is_ok())
+                .unwrap_or(chosen)
+        };
+        let likely = guesses.into_iter().flatten().fold(self.clone(), guess);
+        if likely.has("w") { likely.set([("w", super::mongodb::concern(&likely))]) } else { likely }
+    }
+
+    /// The servers and settings as the subject of a sentence, and whether it is a plural.
+    #[must_use]
+    pub fn design(&self) -> (String, bool) {
+        let crate::Words { name, leader, follower, .. } = self.product.words;
+        let servers = match self.translation().map_or(1, |it| it.servers()) {
+            3 if self.is_said(MEMBERS) => self.count(MEMBERS).unwrap_or(3),
+            servers => servers,
+        };
+        let (all, others) = (in_words(servers), in_words(servers - 1).to_lowercase());
+        let who = match servers {
+            1 => "A single server".to_owned(),
+            _ if leader.is_empty() => format!("{all} {follower}s"),
+            _ if self.promoter().is_none() => format!("{all} voting members"),
+            2 => format!("A {leader} and one {follower}"),
+            _ => format!("A {leader} and {others} {follower}s").replace("arys", "aries"),
+        };
+        let disks = if servers == 1 { "a lasting disk" } else { "lasting disks" };
+        let is_told = |it: &&Setting| {
+            let is_asked = it.name == "w"
+                || self.is_said(it.name) && OF_CLIENTS.split(' ').any(|name| name == it.name);
+            it.name != self.product.count().0
+                && (is_asked || self.get(it.name) != self.usual(it.name))
+        };
+        let with = self.product.settings.iter().filter(is_told);
+        let with: Vec<_> = with.map(|it| self.spelt(&it.written(self.get(it.name)))).collect();
+        let with = if with.is_empty() {
+            String::new()
+        } else {
+            format!(", with {},", with.join(", ")).replace(";,", ",")
+        };
+        let release = self.release();
+        let release = release
+            .strip_prefix("release")
+            .and_then(|it| it.strip_prefix(' ').or(it.strip_prefix("s ")));
+        let release = release.map_or_else(String::new, |it| format!(" {it}"));
+        (format!("{who} of {name}{release} on {disks}{with}"), servers > 1)
+    }
+}
+
+/// A count at the start of a sentence.
+fn in_words(count: u8) -> String {
+    let word = "No One Two Three Four Five Six Seven".split(' ').nth(count.into());
+    word.map_or_else(|| count.to_string(), str::to_owned)
+}
