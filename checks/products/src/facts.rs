@@ -10,7 +10,7 @@ const DISKS: &str = "disks";
 /// The facts of every product. One that counts its servers by a setting of its own has no `members`.
 pub(crate) const COMMON: &[Setting] = &[
     fact(ON, "on", &["on", "off"], "Whether replication is on"),
-    fact(MEMBERS, "3", TEXT, "How many members hold the data and vote").read_as(count),
+    fact(MEMBERS, "3", TEXT, "How many members hold each write, or vote").read_as(count),
     fact(DISKS, "lasting", &["lasting", "ephemeral"], "Whether data outlasts a restart"),
     fact("overrides", "none", &["none"], "What overrides the files: flags, SET, other files"),
 ];
@@ -77,13 +77,15 @@ impl Chosen<'_> {
         let mut translation = (self.product.translate)(&chosen)?;
         let (usual, members) = (translation.servers(), chosen.count(MEMBERS)?);
         if chosen.is_said(MEMBERS) && members != usual && usual > 1 {
-            if translation.family == "single-leader" && usual == 3 {
+            if translation.family == "single-leader" && usual == 3 && (1..=7).contains(&members) {
                 translation.lines.iter_mut().for_each(|(_, it)| it.retain(|it| it.0 != "replicas"));
                 translation =
                     translation.with(self, MEMBERS, &[("replicas", &members.to_string())]);
             } else if !translation.family.starts_with("multi-leader") || members < 2 {
                 let name = self.product.words.name;
-                return Err(format!("members: {members}: {name} is modelled with {usual}"));
+                return Err(format!(
+                    "members: {members}: {name} is modelled with {usual} that hold each write"
+                ));
             }
         }
         let all = translation.servers().to_string();
