@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_check::catalog::{Entry, families, family, find};
-use holdfast_check::explore::{End, Sought};
+use holdfast_check::catalog::{Entry, families, family};
 use holdfast_cluster::Tier;
 use serde_json::Value;
 
 use crate::support::binary::check;
 use crate::support::sample::{is_taken, some};
-use crate::support::supervised::supervised;
+use crate::support::supervised::{assert_agrees_with_stateright, supervised};
 
 const PROPERTY: &str = "steps-are-right";
 
@@ -110,22 +109,8 @@ fn steps_are_right_in_whole_clusters_too() {
 
 #[test]
 fn a_replica_alone_is_explored_as_stateright_explores_it() {
-    let families = families();
-    for name in ["single-leader:alone/votes-in-doubt", "leaderless:alone/stores-in-doubt"] {
-        let (world, sought) = (find(&families, name).expect("it is a world"), Sought::Everything);
-        let reference =
-            supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
-        assert!(reference.states > 10, "{name}: {}", reference.states);
-        for threads in [1, 2] {
-            let found = supervised(|ticket| world.cluster.explore(&sought, threads, ticket));
-            assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
-            assert_eq!(
-                (found.states, &found.traces),
-                (reference.states, &reference.traces),
-                "{name}"
-            );
-        }
-    }
+    assert_agrees_with_stateright("single-leader:alone/votes-in-doubt");
+    assert_agrees_with_stateright("leaderless:alone/stores-in-doubt");
 }
 
 #[test]

@@ -3,12 +3,11 @@
 use std::fs;
 
 use holdfast_check::catalog::{families, family, find};
-use holdfast_check::explore::{End, Sought};
 use holdfast_cluster::Tier;
 use serde_json::Value;
 
 use crate::support::binary::{check, command, ran};
-use crate::support::supervised::supervised;
+use crate::support::supervised::assert_agrees_with_stateright;
 
 #[test]
 fn the_six_protocols_of_nodes_have_worlds_with_all_their_settings() {
@@ -56,22 +55,8 @@ fn a_world_has_the_settings_of_nodes_and_promises_progress() {
 
 #[test]
 fn prepared_worlds_are_explored_as_stateright_explores_them() {
-    let families = families();
-    for name in ["single-leader:replaced+restart-all+failover+lean", "leaderless:lagging+crash"] {
-        let world = find(&families, name).expect("it has those features");
-        let sought = Sought::Everything;
-        let reference =
-            supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
-        for threads in [1, 2] {
-            let found = supervised(|ticket| world.cluster.explore(&sought, threads, ticket));
-            assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
-            assert_eq!(
-                (found.states, &found.traces),
-                (reference.states, &reference.traces),
-                "{name}"
-            );
-        }
-    }
+    assert_agrees_with_stateright("single-leader:replaced+restart-all+failover+lean");
+    assert_agrees_with_stateright("leaderless:lagging+crash");
 }
 
 #[test]

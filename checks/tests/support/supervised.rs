@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_check::catalog::{families, find};
+use holdfast_check::explore::{End, Sought};
 use holdfast_check::explore::{Supervisor, Ticket};
 
 const MEMORY: u64 = 8 << 30;
@@ -12,4 +14,17 @@ const TIME: Duration = Duration::from_mins(5);
 pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
     let supervisor = Supervisor::new(MEMORY);
     explore(&supervisor.watch(TIME))
+}
+
+/// The engine finds the states and traces of Stateright's own checker in the world `name`, with one thread and with two.
+pub(crate) fn assert_agrees_with_stateright(name: &str) {
+    let families = families();
+    let (world, sought) = (find(&families, name).expect("it is a world"), Sought::Everything);
+    let reference = supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
+    assert!(reference.states > 10, "{name}: {}", reference.states);
+    for threads in [1, 2] {
+        let found = supervised(|ticket| world.cluster.explore(&sought, threads, ticket));
+        assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
+        assert_eq!((found.states, &found.traces), (reference.states, &reference.traces), "{name}");
+    }
 }
