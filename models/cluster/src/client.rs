@@ -21,6 +21,16 @@ pub struct Client {
     pub script: &'static [Step],
 }
 
+impl Client {
+    /// The requests that its script names, in order. Those that follow from answers are not among them.
+    pub fn asks(&self) -> impl Iterator<Item = Ask> + use<> {
+        self.script.iter().filter_map(|step| match step {
+            Step::Ask(ask, _) => Some(*ask),
+            Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
+        })
+    }
+}
+
 /// Information that a session passes on from one replica to the next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Session {

@@ -57,8 +57,9 @@ impl Film {
     pub fn of<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Self {
         let mut frames = Vec::new();
         cluster.prepared(|_, before, _| frames.push(Frame::unjudged(cluster, before)));
-        let prepared = frames.len();
-        frames.extend((1..=path.len()).map(|end| Frame::after(cluster, &path[..end], prepared)));
+        let (prepared, real) = (frames.len(), cluster.unreduced(path));
+        let frame = |end| Frame::after_unreduced(cluster, &real[..end], prepared);
+        frames.extend((1..=path.len()).map(frame));
         Self { story: narrate(cluster, path), frames, prepared }
     }
 }
@@ -67,6 +68,10 @@ impl Frame {
     /// The last state of `path`, which has at least one, and begins after so many `prepared` stages.
     #[must_use]
     pub fn after<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, prepared: usize) -> Self {
+        Self::after_unreduced(cluster, &cluster.unreduced(path), prepared)
+    }
+
+    fn after_unreduced<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, prepared: usize) -> Self {
         let (state, _) = &path[path.len() - 1];
         let in_flight = state.network.iter().map(|envelope| Arrow {
             from: envelope.from,
@@ -121,7 +126,10 @@ impl Choice {
         action: &Action<P>,
         after: Option<&State<P>>,
     ) -> Self {
-        let (headline, details) = match after.map(|after| moment(cluster, before, action, after)) {
+        let step =
+            |after: &State<P>| [(before.clone(), Some(action.clone())), (after.clone(), None)];
+        let told = |after| moment(cluster, before, action, &cluster.unreduced(&step(after))[1].0);
+        let (headline, details) = match after.map(told) {
             Some(told) => (told.headline.clone(), told.details().map(str::to_owned).collect()),
             None => (
                 with_titles(cluster, &headline(cluster, action)),

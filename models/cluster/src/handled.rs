@@ -195,6 +195,10 @@ impl<P: Protocol> Cluster<P> {
             return;
         };
         let (protocol, after, input) = (&self.protocol, state.place(me), input.as_ref());
+        // A replica that is lost for good takes no more steps.
+        if after.is_gone {
+            return;
+        }
         let (is_told, is_obliged) = (TOLD.with_borrow(Option::is_some), *is_obliged);
         let step = Handled {
             protocol,

@@ -13,6 +13,7 @@ mod action;
 mod alone;
 mod peers;
 pub mod calm;
+mod cause;
 mod client;
 mod client_step;
 mod common;
@@ -57,6 +58,7 @@ mod table;
 mod titles;
 mod trace;
 mod transition;
+mod unreduced;
 mod view;
 mod violation;
 
@@ -105,6 +107,15 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 
 /// A cluster to explore: configuration, environment, clients and properties.
+///
+/// It is a [`stateright::Model`]: `Cluster::new(scenario).checker().spawn_bfs().join().assert_properties()` panics if a
+/// property is violated, also where the scenario claims that. `models/examples/stateright.rs` is a whole program.
+///
+/// | Property | To Stateright |
+/// |---|---|
+/// | guarantee, invariant, transition | `always` |
+/// | witness | `sometimes`; `always` false if the scenario claims that it is unreachable |
+/// | liveness | `always` true where only faults could change anything. **Cycles are not judged:** only `check` finds those |
 #[derive(Clone, Debug)]
 pub struct Cluster<P: Protocol> {
     /// The replicas' configuration.
@@ -115,7 +126,7 @@ pub struct Cluster<P: Protocol> {
     pub clients: &'static [Client],
     /// The properties that are judged, at most 30 of them.
     pub properties: Vec<Property<P>>,
-    /// Set by the caller to end a search early: see [`Property::STOPPED`].
+    /// Set by the caller to make a search by Stateright fail: see [`Property::STOPPED`].
     pub stop: Arc<AtomicBool>,
 }
 
@@ -123,11 +134,15 @@ impl<P: Protocol> Cluster<P> {
     /// The cluster of a scenario.
     #[must_use]
     pub fn new(scenario: &Scenario<P>) -> Self {
+        let claimed = |(property, verdict): &(Property<P>, Verdict)| match verdict {
+            Verdict::Unreachable => property.never(),
+            Verdict::Holds | Verdict::Violated { .. } | Verdict::Reached => *property,
+        };
         Self {
             protocol: scenario.protocol.clone(),
             environment: scenario.environment,
             clients: scenario.clients,
-            properties: scenario.verdicts.iter().map(|(property, _)| *property).collect(),
+            properties: scenario.verdicts.iter().map(claimed).collect(),
             stop: Arc::default(),
         }
     }

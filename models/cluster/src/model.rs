@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use stateright::{Expectation, Model, Path};
+use stateright::{Model, Path};
 
 use super::state::ACTED_ON_OBSOLETE;
 use super::{Action, Cluster, Narrate, Property, State, narrate};
@@ -39,33 +39,28 @@ impl<P: Narrate> Model for Cluster<P> {
 
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let built_in: [(_, Condition<P>); 3] = [
-            (Property::NO_HANDLER_PANICS, |_, state| state.panicked.is_none()),
+            (Property::<P>::NO_HANDLER_PANICS, |_, state| state.panicked.is_none()),
             (Property::OBSOLETE_MESSAGES_ARE_IGNORED, |_, state| {
                 state.broken & ACTED_ON_OBSOLETE == 0
             }),
-            (Property::STOPPED, |cluster, _| cluster.stop.load(Ordering::Relaxed)),
+            // A search that was told to stop must not pass.
+            (Property::STOPPED, |cluster, _| !cluster.stop.load(Ordering::Relaxed)),
         ];
         assert!(
             self.properties.len() <= MOST_PROPERTIES,
             "a scenario judges at most 30 properties"
         );
-        self.properties
-            .iter()
-            .copied()
-            .zip(conditions())
-            // The end of a path tells nothing about liveness: the engine looks at loops.
-            .filter(|(property, _)| !property.is_liveness())
-            .chain(built_in)
-            .map(|(property, condition)| stateright::Property {
-                expectation: if property.is_witness() {
-                    Expectation::Sometimes
-                } else {
-                    Expectation::Always
-                },
-                name: property.name,
-                condition,
-            })
-            .collect()
+        let own = self.properties.iter().zip(conditions()).map(|(property, condition)| {
+            if property.has_to_occur() {
+                stateright::Property::sometimes(property.name, condition)
+            } else {
+                stateright::Property::always(property.name, condition)
+            }
+        });
+        let always = |(property, condition): (Property<P>, _)| {
+            stateright::Property::always(property.name, condition)
+        };
+        own.chain(built_in.map(always)).collect()
     }
 }
 
@@ -76,18 +71,27 @@ const MOST_PROPERTIES: usize = 30;
 type Condition<P> = fn(&Cluster<P>, &State<P>) -> bool;
 
 impl<P: Protocol> Cluster<P> {
-    fn judge_at<const INDEX: usize>(&self, state: &State<P>) -> bool {
-        // After a panic there is no state to judge.
-        match self.properties.get(INDEX) {
-            Some(_) if state.panicked.is_none() => self.judge(INDEX, state),
-            Some(property) => !property.is_witness(),
-            None => true,
+    /// The condition of the property with number `index`, as Stateright expects it.
+    fn condition(&self, index: usize, state: &State<P>) -> bool {
+        let property = &self.properties[index];
+        if state.panicked.is_some() {
+            // After a panic there is no state to judge.
+            return !property.has_to_occur();
+        }
+        let is_true = self.judge(index, state);
+        if property.is_liveness() {
+            // Stateright's `eventually` knows neither faults nor fairness. A bad state at rest refutes liveness all the same.
+            is_true || !self.is_quiescent(state)
+        } else if property.is_witness() && !property.has_to_occur() {
+            !is_true
+        } else {
+            is_true
         }
     }
 }
 
 macro_rules! conditions {
-    ($($index:literal)*) => { [$(Cluster::judge_at::<$index>),*] };
+    ($($index:literal)*) => { [$(|cluster, state| cluster.condition($index, state)),*] };
 }
 
 fn conditions<P: Protocol>() -> [Condition<P>; MOST_PROPERTIES] {

@@ -98,7 +98,7 @@ pub trait Narrate: Protocol {
     }
 
     /// What happened in the state `view`, which violates the invariant called `property`. Without it, the broken rule
-    /// is cited with the fields of the replicas that the last step has changed.
+    /// is cited with the fields of the replicas that the last step has changed. Of liveness, only `why` is told.
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         let _ = (property, view);
         None

@@ -1,11 +1,14 @@
 //! Properties: guarantees of the clients' history, invariants of replicas, witnesses and liveness.
 
 use super::state::ACTED_ON_OBSOLETE;
-use super::{Cluster, State, View};
+use super::{Cluster, State, View, interned};
 use holdfast_contract::consistency::{
     Guarantee, Specification, is_linearizable_by, is_sequential_by,
 };
 use holdfast_contract::protocol::Protocol;
+
+/// The beginning of the sentence of a witness that must not occur. `Property` and `Judge` are released, and have no room for that.
+const NEVER: &str = "Never reached: ";
 
 /// A claim about states, steps or futures.
 #[derive(Debug)]
@@ -58,7 +61,7 @@ impl<P: Protocol> Property<P> {
         judge: Judge::Invariant(|view| view.broken() & ACTED_ON_OBSOLETE == 0),
     };
 
-    /// The search was told to stop. No claim: this is how a search ends early without passing.
+    /// The search was told to stop. No claim: Stateright reports it as a counterexample, so such a search never passes.
     pub const STOPPED: Self = Self {
         name: "stopped",
         sentence: "The search was told to stop.",
@@ -146,6 +149,16 @@ impl<P: Protocol> Property<P> {
     #[must_use]
     pub const fn is_witness(&self) -> bool {
         matches!(self.judge, Judge::Witness(_))
+    }
+
+    /// The same witness, as one that must not occur.
+    pub(super) fn never(self) -> Self {
+        Self { sentence: interned(&format!("{NEVER}{}", self.sentence)), ..self }
+    }
+
+    /// Whether it is a witness that has to occur.
+    pub(super) fn has_to_occur(&self) -> bool {
+        self.is_witness() && !self.sentence.starts_with(NEVER)
     }
 
     /// Whether it is about the future of a state. Of the state itself the judge only says whether it is a

@@ -13,7 +13,15 @@ const FULL: usize = 8;
 /// The number of states, and whether each property was violated or reached. Nothing if there are too many
 /// states.
 fn findings<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<(usize, Vec<bool>)> {
-    let states = explore(cluster, limit)?;
+    findings_from(cluster, cluster.initial_state(), limit)
+}
+
+fn findings_from<P: Protocol>(
+    cluster: &Cluster<P>,
+    first: State<P>,
+    limit: usize,
+) -> Option<(usize, Vec<bool>)> {
+    let states = explore_from(cluster, first, limit)?;
     let found = |(index, property): (usize, &Property<P>)| {
         !property.is_liveness()
             && states.iter().any(|state| cluster.judge(index, state) == property.is_witness())
@@ -63,12 +71,35 @@ pub fn compare_crashes_inside_steps<P: Protocol>(
     compared
 }
 
+/// Compares scenarios of up to `small` states with and without disks that count as synced once no machine can crash. Returns
+/// how many could be compared.
+#[doc(hidden)]
+pub fn compare_unsynced<P: Protocol>(
+    scenarios: impl Iterator<Item = &'static Scenario<P>>,
+    small: usize,
+) -> usize {
+    let compare = |scenario: &Scenario<P>| {
+        let mut cluster = Cluster::new(scenario);
+        // With failovers, too few are small.
+        cluster.environment.faults.suspicions = 0;
+        let (_, found) = findings(&cluster, small)?;
+        let (plain, first) = (cluster.keeping_unsynced(), cluster.initial_state());
+        assert_eq!(found, findings_from(&plain, first, FULL * small)?.1, "{}", scenario.name);
+        Some(())
+    };
+    scenarios.filter(|it| it.environment.faults.unclean_crashes > 0).filter_map(compare).count()
+}
+
 /// Every reachable state, nearest first. Stops beyond `limit` states.
-pub(crate) fn explore<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<Vec<State<P>>> {
+pub(crate) fn explore_from<P: Protocol>(
+    cluster: &Cluster<P>,
+    first: State<P>,
+    limit: usize,
+) -> Option<Vec<State<P>>> {
     let hash = BuildHasherDefault::<DefaultHasher>::new();
     let mut seen: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     let mut states: Vec<State<P>> = Vec::new();
-    let mut found = vec![cluster.initial_state()];
+    let mut found = vec![first];
     for expanded in 0.. {
         for state in found {
             let alike = seen.entry(hash.hash_one(&state)).or_default();

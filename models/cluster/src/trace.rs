@@ -63,7 +63,7 @@ pub struct Arrow {
 
 /// Narrates a path: states and the actions that follow them, the last without one. The stages of a preparation come first.
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
-    let prepared = prepared(cluster);
+    let (prepared, path) = (prepared(cluster), &cluster.unreduced(path));
     let before = prepared.len();
     let moments = path.windows(2).enumerate().filter_map(|(at, pair)| {
         let action = pair[0].1.as_ref()?;
@@ -127,10 +127,14 @@ pub(super) fn moment<P: Narrate>(
     if let Some(Address::Replica(replica)) = place {
         changes = differences(cluster, before, after, replica);
         changes.extend(refusal(cluster, before, action, after));
-        sends = match cluster.isolation() {
-            Some(_) if after.panicked.is_none() => said_alone(cluster, before, action, replica),
-            Some(_) | None => messages(cluster, before, after, replica),
-        };
+        sends = messages(cluster, before, after, replica);
+        if after.panicked.is_none() {
+            // Nothing that a replica alone sends is in a state, and a search drops what its receiver would ignore.
+            let ending = if cluster.isolation().is_some() { "" } else { " (to no effect)" };
+            let sent = sent_by(cluster, before, action, replica).into_iter();
+            let dropped = sent.filter(|sent| !after.network.iter().any(|it| **it == *sent));
+            sends.extend(dropped.map(|envelope| sending(cluster, &envelope) + ending));
+        }
     }
     if let Some(message) = &after.panicked {
         changes.push(format!("the handler panics: {message}"));
@@ -304,13 +308,13 @@ fn messages<P: Narrate>(
     new.map(|envelope| sending(cluster, envelope)).collect()
 }
 
-/// The same for a replica alone. Its messages are in no state, so it takes the step again.
-fn said_alone<P: Narrate>(
+/// All that a whole step sends from `me`, found by taking it again.
+fn sent_by<P: Narrate>(
     cluster: &Cluster<P>,
     before: &State<P>,
     action: &Action<P>,
     me: ReplicaId,
-) -> Vec<String> {
+) -> Vec<Envelope<P::Message>> {
     let (protocol, place, mut effects) = (&cluster.protocol, before.place(me), Effects::none());
     let written = place.disk.written.as_deref();
     let input = match action {
@@ -332,10 +336,7 @@ fn said_alone<P: Narrate>(
         effects.send.into_iter().map(|(to, it)| (Address::Replica(to), Body::Message(it)));
     let replies = effects.reply.into_iter().map(|(to, it)| (Address::Client(to), Body::Reply(it)));
     let from = Address::Replica(me);
-    messages
-        .chain(replies)
-        .map(|(to, body)| sending(cluster, &Envelope { from, to, body }))
-        .collect()
+    messages.chain(replies).map(|(to, body)| Envelope { from, to, body }).collect()
 }
 
 fn sending<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) -> String {

@@ -1,9 +1,10 @@
 //! Violations in words: what happened, not which rule says that it must not.
 
+use super::cause::Stuck;
 use super::handled::failure_in;
-use super::rows::{called, columns, heard, or_nothing, rows};
+use super::rows::{columns, heard, or_nothing, rows};
 use super::titles::with_titles;
-use super::trace::{label, moment};
+use super::trace::moment;
 use super::{
     Action, Address, Body, Cluster, Judge, Moment, Narrate, Past, Property, Row, State, View,
     Violation, preparation,
@@ -31,7 +32,10 @@ pub fn violation<P: Narrate>(
             // A cycle may pass through good states, too.
             let bad = past.views.iter().rposition(|view| !is_good(view))?;
             let is_cycle = path[..path.len() - 1].iter().any(|(earlier, _)| earlier == state);
-            Some(stuck(cluster, &path[bad].0, is_cycle, causes(cluster, path, past.first)))
+            let deadlock = P::violation_after(property.name, &past).and_then(|it| it.why);
+            let causes = Stuck { cluster, path, is_good, first: past.first }.causes();
+            let cause = deadlock.into_iter().chain(causes).collect::<Vec<_>>().join(", and ");
+            Some(stuck(cluster, &path[bad].0, is_cycle, Some(cause).filter(|it| !it.is_empty())))
         }
         Judge::Guarantee(_) => observed(&state.history).map(|what| Violation {
             what,
@@ -136,30 +140,6 @@ fn stuck<P: Narrate>(
     let stays = open.unwrap_or_else(|| told_replicas(&rows, &differing(&rows)));
     let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
     Violation { what: format!("{when}: {stays}{after}"), why: cause }
-}
-
-/// The faults on `path`, and those that are there from the start, as a clause.
-fn causes<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, first: usize) -> Option<String> {
-    let name = |replica: u8| called(cluster, Address::Replica(ReplicaId(replica)));
-    let down =
-        cluster.environment.down.iter().map(|id| format!("{} is down from the start", name(id.0)));
-    let cut = cluster.environment.cut.pairs().iter();
-    let cut = cut.map(|(from, to)| format!("{} cannot reach {}", name(*from), name(*to)));
-    let faults = path.windows(2).enumerate().filter_map(|(at, pair)| {
-        let action = pair[0].1.as_ref().filter(|action| !cluster.is_due(&pair[0].0, action))?;
-        let told = match action {
-            Action::Lose(lost) => format!("the network loses \"{}\"", label::<P>(lost)),
-            _ => uncapitalised(&moment(cluster, &pair[0].0, action, &pair[1].0).headline),
-        };
-        Some(format!("{} in step {}", with_titles(cluster, &told), first + at + 1))
-    });
-    Some(down.chain(cut).chain(faults).collect::<Vec<_>>().join(", and "))
-        .filter(|it| !it.is_empty())
-}
-
-fn uncapitalised(sentence: &str) -> String {
-    let mut letters = sentence.chars();
-    letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
 }
 
 /// The fields that the last step has changed, at all replicas. If it has changed none, what clients have heard, and the

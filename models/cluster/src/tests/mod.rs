@@ -6,7 +6,7 @@ mod endless;
 mod stability;
 mod world;
 
-use super::reductions::explore;
+use super::reductions::explore_from;
 use super::*;
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Reply, Timestamp, Token};
@@ -120,7 +120,7 @@ pub(super) fn counter(habit: Habit, environment: Environment) -> Cluster<Counter
 }
 
 pub(super) fn all<P: Protocol>(cluster: &Cluster<P>) -> Vec<State<P>> {
-    explore(cluster, 100_000).expect("these clusters are small")
+    explore_from(cluster, cluster.initial_state(), 100_000).expect("these clusters are small")
 }
 
 /// Whether the client's write has been acknowledged.

@@ -60,6 +60,7 @@ impl RequestId {
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
+#[doc(alias("term", "view"))]
 pub struct Epoch(pub u64);
 
 impl Epoch {

@@ -11,6 +11,7 @@ use super::{ClientId, Epoch, LogDifference, Operation, ReplicaSet, RequestId, Se
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
+#[doc(alias("index", "offset", "LSN"))]
 pub struct LogPosition(pub u64);
 
 impl LogPosition {

@@ -66,6 +66,7 @@ pub struct Dot {
 /// No dot is within the vector, nor the next after it: equal sets of updates are equal values.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[doc(alias("version vector", "vector clock"))]
 pub struct Context {
     vector: BTreeMap<ReplicaId, u64>,
     beyond: BTreeSet<Dot>,

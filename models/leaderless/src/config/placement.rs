@@ -33,6 +33,7 @@ impl Leaderless {
 
     /// The homes of `key`.
     #[must_use]
+    #[doc(alias("preference list"))]
     pub fn homes(&self, key: &Key) -> ReplicaSet {
         if self.copies == self.replicas {
             return ReplicaSet::first(self.replicas);

@@ -215,6 +215,7 @@ pub enum TieBreak {
 
 /// Read repair: what a read does about stale homes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
+#[doc(alias("read repair"))]
 pub enum WriteBack {
     /// Nothing.
     Nobody,
@@ -231,6 +232,7 @@ pub enum WriteBack {
 /// Which replicas stand in for homes that do not answer: those after the homes on the ring, with a hint that
 /// names the home (DeCandia et al. 2007, sloppy quorum).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
+#[doc(alias("sloppy quorum", "hinted handoff"))]
 pub enum Fallback {
     /// No replica.
     Nobody,

@@ -10,8 +10,8 @@ use super::properties::{
     NO_ACKNOWLEDGED_UPDATE_IS_LOST, NO_READ_IS_UNDONE, ONE_LEADER_PER_EPOCH,
 };
 use crate::machine::state::{FIRST_EPOCH, FIRST_LEADER};
-use crate::{Replica, SingleLeader};
-use holdfast_cluster::{Past, View, Violation, named};
+use crate::{Replica, Role, SingleLeader};
+use holdfast_cluster::{Past, Property, View, Violation, named};
 use holdfast_contract::consistency::{OperationId, writers_of};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId};
 
@@ -36,9 +36,22 @@ pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
         epochs.sort_unstable();
         let twice = epochs.windows(2).find(|two| two[0] == two[1])?[0];
         Some(Violation { what: format!("Split brain: two replicas lead in {twice}"), why: None })
+    } else if property == Property::<SingleLeader>::EVERY_REQUEST_IS_ANSWERED.name {
+        split_vote(view)
     } else {
         holdfast_cluster::calm::violation(property, view)
     }
+}
+
+/// Several candidates in the latest epoch, and no leader.
+fn split_vote(view: &View<'_, SingleLeader>) -> Option<Violation> {
+    let latest = replicas(view).map(|(_, it)| it.durable.epoch).max()?;
+    let stands =
+        |it: &Replica| it.durable.epoch == latest && matches!(it.role, Role::Candidate(..));
+    let candidates = replicas(view).filter(|(_, it)| stands(it)).count();
+    let why = format!("the vote in {latest} is split");
+    (candidates > 1 && leaders(view).next().is_none())
+        .then(|| Violation { what: "No leader is elected".to_owned(), why: Some(why) })
 }
 
 /// The violation of a property that compares two logs.

@@ -38,6 +38,7 @@ use holdfast_contract::vocabulary::{
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
     /// Leader to follower: these entries follow that mark. Without entries, a heartbeat.
+    #[doc(alias("AppendEntries"))]
     Append {
         /// The leader's epoch.
         epoch: Epoch,
@@ -68,6 +69,7 @@ pub enum Message {
         incarnation: u64,
     },
     /// Leader to follower: everything I have.
+    #[doc(alias("InstallSnapshot"))]
     Snapshot {
         /// The leader's epoch.
         epoch: Epoch,

@@ -110,6 +110,7 @@ pub struct Replica {
     /// The members as of the last entry of the log.
     pub members: ReplicaSet,
     /// Commit index: the highest log position that the replica knows to be acknowledged.
+    #[doc(alias("commit_index", "commitIndex", "high watermark"))]
     pub commit_position: LogPosition,
     /// The store as reads see it.
     pub exposed: StateMachine,
@@ -181,6 +182,7 @@ pub struct Leader {
     pub followers: BTreeMap<ReplicaId, Progress>,
     /// The replicas that [`crate::AckRule::All`] and [`crate::AckRule::InSync`] wait for, the leader
     /// included. While a proposal is under way, the registered set and the proposed one.
+    #[doc(alias("ISR"))]
     pub in_sync: ReplicaSet,
     /// Updates whose clients wait, in the order of the log.
     pub pending: Vec<PendingUpdate>,
@@ -240,10 +242,12 @@ pub struct RegistryView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
     /// The follower has acknowledged the log up to here.
+    #[doc(alias("match_index", "matchIndex"))]
     pub matched: LogPosition,
     /// The follower needs no entries up to here, which is no acknowledgement: it held them in doubt, or keeps no data.
     pub held: LogPosition,
     /// The first position not yet sent.
+    #[doc(alias("next_index", "nextIndex"))]
     pub next: LogPosition,
     /// How often the follower has restarted, as far as the leader knows.
     pub incarnation: u64,

@@ -1,8 +1,8 @@
 //! Which configurations the theorems are about, and which properties follow from them.
 
-use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::majority;
+use holdfast_contract::vocabulary::{majority, quorums_meet};
 use holdfast_prove::theorem::Theorem;
 
 use crate::check::properties::{
@@ -50,7 +50,9 @@ impl SingleLeader {
             return None;
         }
         let is_meant = is_about_logs || is_about_reads && self.reads_as_proved();
-        if !is_meant || requests(clients).any(|ask| matches!(ask, Ask::Custom(_))) {
+        if !is_meant
+            || clients.iter().flat_map(Client::asks).any(|ask| matches!(ask, Ask::Custom(_)))
+        {
             return None;
         }
         let changes = changes(clients);
@@ -166,7 +168,7 @@ impl SingleLeader {
     /// Whether every set of replicas that acknowledges an update has a member in every majority.
     fn quorums_meet(&self) -> bool {
         let members = self.members.len();
-        self.copies().is_some_and(|copies| copies + majority(members) > members)
+        self.copies().is_some_and(|copies| quorums_meet(copies, majority(members), members))
     }
 
     /// How many members hold what is acknowledged, the leader included; `None` if that changes.
@@ -198,16 +200,11 @@ impl SingleLeader {
     }
 }
 
-fn requests(clients: &[Client]) -> impl Iterator<Item = &Ask> {
-    clients.iter().flat_map(|client| client.script).filter_map(|step| match step {
-        Step::Ask(ask, _) => Some(ask),
-        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
-    })
-}
-
 /// How often clients add or remove a replica.
 fn changes(clients: &[Client]) -> usize {
-    requests(clients)
+    clients
+        .iter()
+        .flat_map(Client::asks)
         .filter(|ask| matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)))
         .count()
 }

@@ -43,6 +43,8 @@ mod visibility;
 
 #[cfg(feature = "model-checking")]
 mod exploration;
+#[cfg(feature = "model-checking")]
+mod stateright;
 mod rewriting;
 #[cfg(feature = "model-checking")]
 mod safeguards;

@@ -43,10 +43,6 @@ impl Leaderless {
 }
 
 fn allows(refinement: &Prepared, handled: &Handled<'_, Leaderless>) -> Result<(), String> {
-    // A replica that is lost for good takes no more steps.
-    if handled.after.is_gone {
-        return Ok(());
-    }
     let (refinement, step) = (refinement.as_ref()?, Step::of(handled)?);
     step.keys().iter().try_for_each(|key| {
         let mut things = Things::new(refinement.account(handled.is_told), &step, key);

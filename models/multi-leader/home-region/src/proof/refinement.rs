@@ -84,8 +84,8 @@ impl HomeRegion {
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
         static MADE: OnceLock<Result<Refinement, String>> = OnceLock::new();
         let refinement = MADE.get_or_init(|| Refinement::of(&ONE_HOME, OWN)).as_ref()?;
-        // A region that is lost for good takes no more steps, and one that starts knows of no key.
-        let Some(was) = durable(step.before).filter(|_| !step.after.is_gone) else { return Ok(()) };
+        // A region that starts knows of no key.
+        let Some(was) = durable(step.before) else { return Ok(()) };
         let is = durable(step.after).ok_or("its disk has lost what was synced")?;
         let records = was.records.iter().chain(is.records.iter());
         let mut keys: BTreeSet<_> = records.map(|(key, _)| key).collect();

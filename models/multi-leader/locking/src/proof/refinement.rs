@@ -18,10 +18,6 @@ static REFINEMENT: LazyLock<Result<Refinement, String>> =
 impl Locking {
     /// Whether the theorem allows `step`.
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
-        // A replica that is lost for good takes no more steps.
-        if step.after.is_gone {
-            return Ok(());
-        }
         let is = Machine::of(step.after).ok_or("its disk has lost what was synced")?;
         let was = Machine::of(step.before);
         let account = REFINEMENT.as_ref()?.account(step.is_told);

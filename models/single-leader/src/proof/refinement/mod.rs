@@ -81,10 +81,6 @@ impl Theorem {
 impl SingleLeader {
     /// Whether the theorem about this configuration allows `step`.
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
-        // A replica that is lost for good takes no more steps.
-        if step.after.is_gone {
-            return Ok(());
-        }
         Theorem::of(step).iter().try_for_each(|theorem| Self::theorem_allows(*theorem, step))
     }
 

@@ -8,7 +8,7 @@ use std::fmt;
 
 use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, Log, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet,
-    RequestId, is_majority, majority,
+    RequestId, is_majority, majority, quorums_meet,
 };
 use holdfast_prove::refinement::{Account, Side, Thing};
 
@@ -356,7 +356,7 @@ impl<'a> Things<'a> {
             }
             Theorem::ReplicatedLog => {
                 // The axiom needs that it meets every majority; a write outlasts lost replicas only with all its copies.
-                let meets = counted.len() + majority(members.len()) > members.len();
+                let meets = quorums_meet(counted.len(), majority(members.len()), members.len());
                 kinds.push((
                     meets && Some(counted.len()) >= self.policy.copies(),
                     "acknowledging",

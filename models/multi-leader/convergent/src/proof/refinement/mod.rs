@@ -30,10 +30,6 @@ static REFINEMENT: LazyLock<Result<Refinement, String>> =
 impl Convergent {
     /// Whether the theorem allows `step`.
     pub(crate) fn theorem_allows(step: &Handled<'_, Self>) -> Result<(), String> {
-        // A replica that is lost for good takes no more steps.
-        if step.after.is_gone {
-            return Ok(());
-        }
         let empty = Durable::default();
         let was = step.before.disk.synced.as_deref().unwrap_or(&empty);
         let is = step.after.disk.synced.as_deref().ok_or("its disk has lost what was synced")?;

@@ -1,0 +1,31 @@
+//! Checks a protocol with nothing but Stateright.
+//!
+//! ```console
+//! $ cargo run --example stateright                                    # Raft keeps its promises
+//! $ cargo run --example stateright -- asynchronous-failover           # panics with a counterexample
+//! $ cargo run --example stateright -- asynchronous-failover explore   # Stateright's Explorer
+//! ```
+//!
+//! Of liveness, Stateright finds dead ends and no cycles: see [`Cluster`].
+
+use holdfast_models::cluster::Cluster;
+use holdfast_models::single_leader::scenarios::SECTIONS;
+use stateright::{Checker, Model};
+
+fn main() -> Result<(), String> {
+    let mut words = std::env::args().skip(1);
+    let name = words.next().unwrap_or_else(|| "majority-elects".to_owned());
+    let mut scenarios = SECTIONS.iter().flat_map(|section| section.scenarios);
+    let scenario = scenarios.find(|it| it.name == name);
+    let scenario = scenario.ok_or(format!("the single leader has no scenario called {name}"))?;
+
+    if words.next().is_some_and(|word| word == "explore") {
+        println!("http://127.0.0.1:3000: its verdicts count only after \"Run to completion\"");
+        Cluster::new(scenario).checker().serve("127.0.0.1:3000");
+    } else {
+        let checker = Cluster::new(scenario).checker().spawn_bfs().join();
+        checker.assert_properties();
+        println!("{name}: all properties hold in {} states", checker.unique_state_count());
+    }
+    Ok(())
+}
