@@ -7,11 +7,11 @@ use holdfast_cluster::Verdict;
 
 use crate::catalog::{Entry, Family};
 use crate::explore::{Sought, Supervisor};
-use crate::limits::{Limits, Tiers};
 use crate::partition::Partition;
 use crate::report::Outcome;
 use crate::report::alone::{Isolated, WholeRun};
 use crate::report::differences::{Difference, Gravity};
+use crate::resources::{Limits, Tiers};
 use crate::schedule::on_threads;
 use crate::verdict::{Statement, Status};
 use crate::walks::{Gait, Place, walk};

@@ -7,9 +7,10 @@ use holdfast_cluster::Tier;
 use holdfast_family::generated::{Generated, Plan, SEPARATOR};
 
 use crate::catalog::{Entry, Family};
-use crate::limits::{Limits, explore};
 use crate::partition::Partition;
 use crate::report::{Outcome, Surveyed};
+use crate::resources::Limits;
+use crate::scenarios::explore;
 use crate::schedule::on_threads;
 use crate::verdict::Status;
 

@@ -1,8 +1,20 @@
 //! The program `check`: it explores the scenarios of all protocols, and compares the results with claimed verdicts.
 //!
-//! [`catalog`] has the scenarios, [`explore`] the search, [`verdict`] the results, [`holdfast_ask`] the answers to questions,
-//! and [`command`] the commands. [`report`] and `document` write the results, and `bench` measures the search.
-//! [`main`] does the same for a protocol outside this project.
+//! # The way of `cargo run --bin check`
+//!
+//! | Step | Where |
+//! |---|---|
+//! | `main` hands the command line to [`run()`], which parses it; without a command it is `run` | `main.rs`, `command/mod.rs` |
+//! | `Run::execute` holds all further steps | `command/run.rs` |
+//! | The protocols and their scenarios are listed, and a filter selects some | [`catalog`], `filter.rs` |
+//! | Flags limit time, memory and threads | `resources.rs` |
+//! | Edited protocols go first | `change/order.rs` |
+//! | Each replica is explored alone, then the scenarios, then the generated worlds | `alone.rs`, `scenarios.rs`, [`generated`] |
+//! | Each of these is a job; the search of the package `holdfast-search` visits its states | [`schedule`], [`explore`] |
+//! | Its findings are compared with the claimed verdicts | [`verdict`] |
+//! | Differences are ordered by their gravity, and summed up | `report/differences.rs`, `report/summary.rs` |
+//!
+//! The other commands are in [`command`], each under its name. [`main`] offers them for a protocol outside this project.
 
 mod alone;
 #[cfg(feature = "documents")]
@@ -11,22 +23,43 @@ pub mod atlas;
 pub mod bench;
 pub mod catalog;
 mod change;
-pub mod changed;
 pub mod command;
 pub mod decide;
 pub mod describe;
 mod explorer;
-pub mod faults;
 mod files;
+mod filter;
 pub mod generated;
-pub mod limits;
-pub mod meaning;
-mod partition;
+mod mistakes;
 pub mod mutants;
+mod partition;
 pub mod report;
+mod resources;
+mod scenarios;
 pub mod seeded;
 #[cfg(feature = "documents")]
 pub mod staleness;
+
+/// The lines that differ from a commit.
+pub mod changed {
+    pub use crate::change::Changed;
+}
+
+/// Mistakes that are written by hand, and whether scenarios notice them.
+pub mod faults {
+    pub use crate::mistakes::*;
+}
+
+/// Limits on time, memory and threads, and exploring scenarios within them.
+pub mod limits {
+    pub use crate::resources::{Limits, Tiers};
+    pub use crate::scenarios::explore;
+}
+
+/// The scenarios that a filter selects.
+pub mod meaning {
+    pub use crate::filter::*;
+}
 
 use std::ffi::OsString;
 use std::io::{IsTerminal, Write};

@@ -1,58 +1,89 @@
-//! Faults derived from the sources of a protocol: small edits of single lines, as in mutation testing.
+//! Mistakes in a package of one's own, as edits of its text. `holdfast-mutants` derives them.
 
+use std::collections::BTreeSet;
 use std::fs;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::faults::{Fault, about};
+use holdfast_mutants::Seeding;
 
-/// Text in a line, and its replacement.
-const SWAPS: [(&str, &str); 10] = [
-    ("SyncPolicy::BeforeRelease", "SyncPolicy::Lazy"),
-    (" == ", " != "),
-    (" != ", " == "),
-    (" < ", " <= "),
-    (" <= ", " < "),
-    (" > ", " >= "),
-    (" >= ", " > "),
-    (" && ", " || "),
-    (" || ", " && "),
-    (" + 1", ""),
-];
+use crate::mistakes::{Fault, about};
 
-/// Statements with one of these are left out.
-const ACTIONS: [&str; 7] =
-    [".push(", ".extend(", ".insert(", ".remove(", ".retain(", ".clear(", " += "];
+const SYNCED: &str = "SyncPolicy::BeforeRelease";
 
-/// Lines before an edited one that may be needed to name its place.
-const MOST_CONTEXT: usize = 12;
-
-/// The faults for the sources in `package`, without its scenarios and its `main`.
+/// The mistakes in `package` that exchange an operator, leave out a statement, or sync later.
 ///
 /// # Errors
-/// If a file cannot be read.
+/// If a file cannot be read, or is no Rust.
 #[deprecated = "`holdfast_mutants::Seeding` derives more mistakes, for one build"]
 pub fn derived(package: &Path) -> Result<Vec<Fault>, String> {
-    of_package(package)
-}
-
-/// The faults that sync later. The operators of `holdfast-mutants` know no values of particular types.
-pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
-    let delays = |fault: &Fault| fault.find.replacen(SWAPS[0].0, SWAPS[0].1, 1) == fault.replace;
-    Ok(of_package(package)?.into_iter().filter(delays).collect())
-}
-
-fn of_package(package: &Path) -> Result<Vec<Fault>, String> {
-    let mut faults = Vec::new();
-    for file in sources(&package.join("src"))? {
-        let text = fs::read_to_string(&file).map_err(about(&file))?;
-        let name = file.strip_prefix(package).unwrap_or(&file);
-        faults.extend(of_text(name, &text));
+    let mut faults = delayed_syncs(package)?;
+    for fault in Seeding::new(package, handlers(package)?, Vec::new()).unbuilt()?.faults.values() {
+        let Some((change, code)) = fault.what.split_once(": ") else { continue };
+        let edited = match change.split('`').collect::<Vec<_>>()[..] {
+            ["left out"] if code.ends_with(';') => String::new(),
+            ["", new, " for ", old, ""] => {
+                code.replacen(&format!(" {old} "), &format!(" {new} "), 1)
+            }
+            _ => continue,
+        };
+        let text = read(package, &fault.file)?;
+        let start = text.split_inclusive('\n').take(fault.lines.start() - 1).map(str::len).sum();
+        let Some(at) = text[start..].find(code).filter(|_| edited != code) else { continue };
+        let place = start + at..start + at + code.len();
+        let edit = edit((&fault.file, &text), place, &edited, fault.what.clone());
+        faults.push(Fault { id: fault.id.clone(), ..edit });
     }
     Ok(faults)
 }
 
+/// The mistakes that sync later. The operators of `holdfast-mutants` know no values of particular types.
+pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
+    let mut faults = Vec::new();
+    for file in handlers(package)? {
+        let text = read(package, &file)?;
+        for (at, _) in text.split("#[cfg(test)]").next().unwrap_or_default().match_indices(SYNCED) {
+            let line = text[text[..at].rfind('\n').map_or(0, |end| end + 1)..].lines().next();
+            let line = line.unwrap_or_default().trim();
+            if !line.starts_with("//") && !line.starts_with("use ") {
+                let what = format!("`SyncPolicy::Lazy` for `{SYNCED}`: {line}");
+                faults.push(edit((&file, &text), at..at + SYNCED.len(), "SyncPolicy::Lazy", what));
+            }
+        }
+    }
+    Ok(faults)
+}
+
+/// The mistake that puts `new` at `place`. It names so much of the text before that the place is the only one.
+fn edit((file, text): (&Path, &str), place: Range<usize>, new: &str, what: String) -> Fault {
+    let mut starts = text[..place.start].rmatch_indices('\n').map(|(end, _)| end + 1);
+    let start = starts.find(|start| text.matches(&text[*start..place.end]).count() == 1);
+    let (start, line) = (start.unwrap_or(0), text[..place.start].matches('\n').count() + 1);
+    Fault {
+        id: format!("{}:{line}", file.file_name().unwrap_or_default().display()),
+        what,
+        file: file.to_owned(),
+        find: text[start..place.end].to_owned(),
+        replace: format!("{}{new}", &text[start..place.start]),
+    }
+}
+
+fn read(package: &Path, file: &Path) -> Result<String, String> {
+    fs::read_to_string(package.join(file)).map_err(about(&package.join(file)))
+}
+
+/// The sources of `package` that mistakes are put into, relative to it.
+pub(crate) fn handlers(package: &Path) -> Result<BTreeSet<PathBuf>, String> {
+    let files = sources(&package.join("src"))?;
+    Ok(files
+        .iter()
+        .filter_map(|file| file.strip_prefix(package).ok())
+        .map(Path::to_owned)
+        .collect())
+}
+
 /// The sources in `folder`, without scenarios, tests and `main`.
-pub(crate) fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
+fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).map_err(about(folder))? {
         let path = entry.map_err(about(folder))?.path();
@@ -66,68 +97,24 @@ pub(crate) fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
             found.push(path);
         }
     }
-    found.sort();
     Ok(found)
-}
-
-fn of_text(file: &Path, text: &str) -> Vec<Fault> {
-    let code = text.split("#[cfg(test)]").next().unwrap_or_default();
-    let lines: Vec<_> = code.split_inclusive('\n').collect();
-    let name = file.file_name().unwrap_or_default().display();
-    let mut faults = Vec::new();
-    for (at, line) in lines.iter().enumerate() {
-        for (earlier, (what, edited)) in edits(line).into_iter().enumerate() {
-            // So much before it that the place is the only one.
-            let before = (0..=MOST_CONTEXT.min(at))
-                .map(|context| lines[at - context..at].concat())
-                .find(|before| text.matches(&format!("{before}{line}")).count() == 1);
-            let Some(before) = before else { continue };
-            let variant = if earlier > 0 { format!("-{}", faults.len()) } else { String::new() };
-            let id = format!("{name}:{}{variant}", at + 1);
-            let (find, replace) = (format!("{before}{line}"), format!("{before}{edited}"));
-            faults.push(Fault { id, what, file: file.to_owned(), find, replace });
-        }
-    }
-    faults
-}
-
-/// What may be wrong with a line, in words, and the line then.
-fn edits(line: &str) -> Vec<(String, String)> {
-    let code = line.trim();
-    if code.starts_with("//") || code.starts_with("#[") || code.starts_with("use ") {
-        return Vec::new();
-    }
-    let swaps = SWAPS.iter().filter(|(from, _)| line.contains(from)).map(|(from, to)| {
-        let what = match to.trim() {
-            "" => format!("without `{}`: {code}", from.trim()),
-            to => format!("`{to}` for `{}`: {code}", from.trim()),
-        };
-        (what, line.replacen(from, to, 1))
-    });
-    let is_statement =
-        code.ends_with(';') && !code.starts_with("let ") && !code.starts_with("return");
-    let is_whole = code.matches('(').count() == code.matches(')').count() && !code.starts_with('.');
-    let is_action = is_statement && is_whole && ACTIONS.iter().any(|action| line.contains(action));
-    let left_out = is_action.then(|| (format!("left out: {code}"), "\n".to_owned()));
-    swaps.chain(left_out).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
-    fn each_line_that_decides_or_acts_is_a_place_for_a_mistake() {
-        let text = "use a == b;\nif known < new {\n    store.insert(key, new);\n}\n\
-            if known < new {\n    let x = 1;\n}\n// a == b\n#[cfg(test)]\nmod tests { if a == b {} }\n";
-        let faults = of_text(Path::new("src/protocol.rs"), text);
-        let ids: Vec<_> = faults.iter().map(|fault| &*fault.id).collect();
-        assert_eq!(ids, ["protocol.rs:2", "protocol.rs:3", "protocol.rs:5"]);
-        for fault in &faults {
-            assert_eq!(text.matches(&fault.find).count(), 1, "{fault:?}");
+    #[expect(deprecated, reason = "released programs call it")]
+    fn each_mistake_is_an_edit_of_one_place() {
+        let package = tempfile::tempdir().expect("a temporary folder");
+        let text = "fn a() {\n    if n < m {\n        save(SyncPolicy::BeforeRelease);\n    }\n}\n\
+                    fn b() {\n    if n < m {\n        c();\n    }\n}\n";
+        std::fs::create_dir(package.path().join("src")).expect("a new folder");
+        std::fs::write(package.path().join("src/a.rs"), text).expect("a new file");
+        let faults = super::derived(package.path()).expect("it is Rust");
+        assert!(faults.iter().all(|it| text.matches(&it.find).count() == 1), "{faults:?}");
+        let edited: Vec<_> = faults.iter().map(|it| text.replace(&it.find, &it.replace)).collect();
+        for part in ["save(SyncPolicy::Lazy)", "b() {\n    if n <= m", "m {\n        \n"] {
+            assert!(edited.iter().any(|it| it.contains(part)), "{part}: {edited:?}");
         }
-        let edited = text.replace(&faults[2].find, &faults[2].replace);
-        assert!(edited.contains("}\nif known <= new {\n    let x"), "{edited}");
-        assert!(faults[1].replace.ends_with("{\n\n") || faults[1].replace == "\n", "{faults:?}");
     }
 }

@@ -1,7 +1,10 @@
 //! Tests of `check explain`: the shortest trace as text, as a diagram, and in files.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
+
+use serde_json::Value;
 
 use crate::support::binary::check;
 
@@ -150,13 +153,47 @@ fn the_page_of_a_scenario_answers_its_question_first() {
 #[test]
 fn a_trace_in_the_format_of_apalache_has_all_variables_in_each_state() {
     let told = check(&["explain", FAILOVER, "--format", "itf"]);
-    let trace: serde_json::Value = serde_json::from_str(&told.out).expect("it is JSON");
+    let trace: Value = serde_json::from_str(&told.out).expect("it is JSON");
     let [variables, states] = ["vars", "states"].map(|key| trace[key].as_array().expect("a list"));
     assert_eq!((told.code, states.len()), (0, 5), "the first state, and four steps");
     for name in variables.iter().map(|name| name.as_str().expect("a name")) {
         assert!(states.iter().all(|state| state.get(name).is_some()), "{name}");
     }
     assert!(!states[0].to_string().contains("x = 1") && states[4].to_string().contains("x = 1"));
+}
+
+#[test]
+fn a_field_of_an_itf_trace_has_one_type() {
+    fn shape(value: &Value) -> Value {
+        match value {
+            Value::Object(fields) => fields.iter().map(|(name, it)| (name, shape(it))).collect(),
+            Value::Array(_) => "list".into(),
+            other => other.is_string().into(),
+        }
+    }
+    for scenario in ["old-entries-count", "majority-on-lazy-disks", "new-then-old-of-three"] {
+        let told = check(&["explain", scenario, "--format", "itf"]).out;
+        let trace: Value = serde_json::from_str(&told).expect("it is JSON");
+        let states = trace["states"].as_array().into_iter().flatten();
+        let replicas = states.flat_map(|it| it["replicas"]["#map"].as_array().expect("a map"));
+        let shapes: BTreeSet<_> = replicas.map(|pair| shape(&pair[1]).to_string()).collect();
+        assert_eq!(shapes.len(), 1, "{scenario}: {shapes:?}");
+    }
+}
+
+#[test]
+fn a_spent_bound_is_named_as_the_cause_and_no_fault_that_was_being_overcome() {
+    let told = check(&["explain", "timeouts-interrupt-elections"]).out;
+    let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
+    let cause = "the vote in epoch 2 is split, and the scenario allows no timeout after those of steps 7 and 8";
+    assert!(told.contains(cause) && !told.contains("down from the start"), "{told}");
+    // The search drops this request, since its receiver has voted.
+    assert!(
+        told.contains(
+            "sends replica 1: vote for me in epoch 2 (my last entry: none) (to no effect)"
+        ),
+        "{told}"
+    );
 }
 
 #[test]

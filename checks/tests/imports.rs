@@ -47,12 +47,12 @@ fn mentioned(text: &str, is_top: bool) -> Vec<String> {
         .collect()
 }
 
-/// For each file directly in `folder`, the neighbours that it names after `super::`.
+/// For each module directly in `folder`, the neighbours that it names after `super::`.
 fn neighbours(folder: &Path) -> BTreeMap<String, BTreeSet<String>> {
-    let is_here = |file: &PathBuf| file.parent() == Some(folder);
-    let stem = |file: &Path| file.file_stem()?.to_str().map(str::to_owned);
-    let graph = files(folder, "rs").into_iter().filter(is_here).filter_map(|file| {
-        let of = stem(&file).filter(|stem| !["mod", "lib", "main", "tests"].contains(&&**stem))?;
+    let graph = files(folder, "rs").into_iter().filter_map(|file| {
+        let module = file.to_str()?.trim_end_matches(".rs").trim_end_matches("/mod");
+        let of = Path::new(module).strip_prefix(folder).ok()?.to_str()?.to_owned();
+        (!of.contains('/') && !["", "lib", "main", "tests"].contains(&&*of)).then_some(())?;
         let code = text(&file).replace("super::super::", "").replace("crate::", "");
         let named = mentioned(&code, true).into_iter().filter(|name| *name != of).collect();
         Some((of, named))

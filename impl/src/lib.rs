@@ -42,21 +42,6 @@ pub mod trace;
 pub mod wire;
 
 // Released paths.
-#[doc(hidden)]
-#[deprecated = "use `cli::kv`"]
-pub use cli::kv;
-#[doc(hidden)]
-#[deprecated = "use `cli::node`"]
-pub use cli::node as subcommand;
-#[doc(hidden)]
-#[deprecated = "use `native`"]
-pub use native as client;
-#[doc(hidden)]
-#[deprecated = "use `redis::commands`"]
-pub use redis::commands;
-#[doc(hidden)]
-#[deprecated = "use `redis::resp`"]
-pub use redis::resp;
-#[doc(hidden)]
-#[deprecated = "use `trace`"]
-pub use trace as steps;
+pub use cli::{kv, node as subcommand};
+pub use redis::{commands, resp};
+pub use {native as client, trace as steps};

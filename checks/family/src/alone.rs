@@ -9,6 +9,7 @@ use crate::family::Protocols;
 pub const SECTION: &str = "Replicas alone";
 
 /// What follows the name of a family in a filter for its replicas alone. In the name of a world, `/` and its own name follow.
+#[doc(hidden)]
 pub const ALONE: &str = ":alone";
 
 /// The worlds of a family: all, or the one with the full name `only`.

@@ -11,6 +11,7 @@ use holdfast_prove::theorem::Theorem;
 use crate::ask::{Data, Question, World};
 use crate::explore::AnyCluster;
 use crate::family::Protocols;
+use crate::schedule::cores;
 
 /// A property, and the theorem by which it holds.
 pub type Proved = (&'static str, &'static Theorem);
@@ -49,9 +50,8 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
 /// Whether the prover proves `theorem`. It is asked once in the life of a process.
 fn is_proved(theorem: &Theorem) -> bool {
     static KNOWN: Mutex<BTreeMap<&str, bool>> = Mutex::new(BTreeMap::new());
-    let threads = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    *known.entry(theorem.name).or_insert_with(|| theorem.prove(None, threads).is_complete())
+    *known.entry(theorem.name).or_insert_with(|| theorem.prove(None, cores()).is_complete())
 }
 
 /// The environments that a question stands for: that of its flags, and that of the known ways, in which processes crash

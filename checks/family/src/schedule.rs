@@ -138,6 +138,13 @@ pub fn run_observed(
     })
 }
 
+/// The number of threads that this machine runs at once.
+#[doc(hidden)]
+#[must_use]
+pub fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
 /// The result of `work` for each of `items`, in their order. Each thread takes the next item that is left.
 pub fn on_threads<T: Sync, R: Send>(
     items: &[T],

@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_cluster::Kind;
 
 use crate::explore::{Explorable, Supervisor, Ticket, Trace, Walked, Walking, interrupt};
-use crate::schedule::on_threads;
+use crate::schedule::{cores, on_threads};
 use crate::verdict::Statement;
 
 /// About the number of steps that are taken in one cluster before the next, in the first round. It doubles with each round,
@@ -157,10 +157,9 @@ pub fn walk_each_promised(
     let mut walks = Walks::default();
     let open = |at| (at, Walks::default().open(places, at, &sought, is_promised));
     let open: Vec<_> = (0..places.len()).map(open).collect();
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let walk =
         |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(0..count, longest, open, &ticket);
-    for (at, walked) in on_threads(&open, cores, walk).into_iter().enumerate() {
+    for (at, walked) in on_threads(&open, cores(), walk).into_iter().enumerate() {
         walks.take(places, at, walked, is_promised);
     }
     walks

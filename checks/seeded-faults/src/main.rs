@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use clap::Parser;
 use holdfast_check::faults::about;
+use holdfast_check::schedule::cores;
 use holdfast_check::seeded::Seeded;
 use holdfast_check::units::duration;
 use holdfast_mutants::{Fault, Seeding, Written};
@@ -121,7 +122,6 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let faults = selection.select(&root, &sources)?;
     let scenarios = selection::scenarios(&scope, faults.all());
     let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();
-    let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let threads = command_line.threads.unwrap_or_else(cores);
     let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
     let reached = Reached::of(&program, &scenarios, threads, effort.time)?;

@@ -1,8 +1,5 @@
 //! The machine and the program of a measurement.
 
-use std::num::NonZero;
-use std::thread;
-
 use serde::{Deserialize, Serialize};
 
 use crate::files::{field, size_field};
@@ -29,7 +26,7 @@ impl Machine {
         let unknown = || format!("{} processor of unknown model", std::env::consts::ARCH);
         Self {
             processor: field("/proc/cpuinfo", "model name").unwrap_or_else(unknown),
-            cores: thread::available_parallelism().map_or(1, NonZero::get),
+            cores: crate::schedule::cores(),
             memory: size_field("/proc/meminfo", "MemTotal"),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             debug_assertions: cfg!(debug_assertions),

@@ -12,7 +12,8 @@ use super::measurement::Measurement;
 use crate::catalog::{Entry, Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, Sought, Storage, Supervisor, Ticket};
-use crate::limits::{Limits, explore};
+use crate::resources::Limits;
+use crate::scenarios::explore;
 
 /// A measurement with its limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,6 +2,7 @@
 
 mod accept;
 mod counts;
+mod diff;
 mod order;
 mod reach;
 mod row;
@@ -10,6 +11,7 @@ mod sources;
 
 pub(crate) use accept::accept;
 pub(crate) use counts::Counts;
+pub use diff::Changed;
 pub(crate) use order::Order;
 pub(crate) use since::{compared, results_of};
 pub(crate) use sources::Sources;

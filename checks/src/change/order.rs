@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use super::diff::Changed;
 use super::reach::reaching;
 use super::{Counts, Sources};
 use crate::catalog::{Entry, Family};
-use crate::changed::Changed;
 use crate::explore::{Cause, Storage, Ticket};
-use crate::limits::{Limits, explore_storing};
 use crate::report::Outcome;
 use crate::report::differences::{Difference, Gravity};
+use crate::resources::Limits;
+use crate::scenarios::explore_storing;
 use crate::schedule::Observer;
 use crate::units::thousands;
 use crate::verdict::{Judgement, Status};

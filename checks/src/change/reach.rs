@@ -5,7 +5,7 @@ use std::path::Path;
 
 use holdfast_mutants::Seeding;
 
-use crate::changed::Changed;
+use super::diff::Changed;
 use crate::seeded::RareFunctions;
 
 /// The scenarios that reach one of the rare functions among the `changed` lines below `root`.

@@ -12,12 +12,12 @@ use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::files;
-use crate::limits::nearest;
 use crate::literature::sources;
 use crate::report::{
     Fitted, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to, styled,
     width,
 };
+use crate::scenarios::nearest;
 use crate::units::thousands;
 use crate::verdict::{Judged, Judgement, Status, qualified, words};
 

@@ -10,8 +10,8 @@ use crate::catalog::{families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::explorer::{Explorer, PORT};
-use crate::limits::nearest;
 use crate::report::html::trace::Exhibit;
+use crate::scenarios::nearest;
 use crate::verdict::Status;
 
 /// Options of `check explore`.

@@ -7,7 +7,7 @@ use holdfast_cluster::Tier;
 
 use crate::catalog::families;
 use crate::error::Failure;
-use crate::meaning::search;
+use crate::filter::search;
 use crate::report::{Tone, styled, terminal_width, wrap_whole};
 use crate::verdict::Status;
 

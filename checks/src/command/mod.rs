@@ -39,7 +39,7 @@ use holdfast_family::generated::GENERATED;
 
 use crate::catalog::{entries, families, family, is_own, program};
 use crate::error::Failure;
-pub use crate::limits::{Limits, Tiers};
+pub use crate::resources::{Limits, Tiers};
 use crate::verdict::Status;
 
 const ABOUT: &str = "Explores replication protocols: which guarantee holds under which faults

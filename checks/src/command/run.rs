@@ -21,9 +21,8 @@ use crate::catalog::{Entry, Family, entries, families, family, find, is_own};
 use crate::change::{Counts, Order, Sources, accept, compared, results_of};
 use crate::error::Failure;
 use crate::explore::{Checkpointing, Storage, interrupt};
+use crate::filter::search;
 use crate::generated::survey;
-pub use crate::limits::explore;
-use crate::meaning::search;
 use crate::partition::Partition;
 use crate::report::alone::{self as alone_report, Isolated};
 use crate::report::differences::{Difference, Gravity};
@@ -32,6 +31,7 @@ use crate::report::{
     Format, Outcome, Remarks, Surveyed, coverage, headline, json, site, status, summary_with,
     width, write,
 };
+pub use crate::scenarios::explore;
 use crate::units::duration;
 use crate::verdict::{Judged, Status};
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::io::Write;
-use std::thread;
 use std::time::Duration;
 
 use crate::explore::End;
 use crate::explorer::open;
 use crate::report::html::trace::Exhibit;
+use crate::schedule::cores;
 use crate::verdict::{Finding, Judged};
 use clap::{Args, Command};
 use holdfast_cluster::{Client, Environment};
@@ -89,8 +89,7 @@ impl Simulate {
         interrupt::listen();
         let supervisor = Supervisor::new(u64::MAX);
         let ticket = supervisor.watch(self.time);
-        let cores = thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
-        let threads = self.threads.map_or(cores, u64::from);
+        let threads = self.threads.map_or(cores() as u64, u64::from);
         let places: Vec<_> = worlds.iter().map(Case::place).collect();
         let is_long = worlds.iter().any(|world| world.name.contains(EVERYTHING));
         let steps = self.steps.map_or(if is_long { LONG } else { SHORT }, usize::from);

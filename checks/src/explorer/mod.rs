@@ -25,10 +25,11 @@ use tiny_http::{Header, Method, Request, Response, Server};
 use crate::catalog::{Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::limits::{Limits, nearest};
 use crate::report::html::list;
 use crate::report::html::trace::{Exhibit, Source, film, spelt};
 use crate::report::{known_for, marked};
+use crate::resources::Limits;
+use crate::scenarios::nearest;
 use world::World;
 
 /// The usual port.

@@ -12,8 +12,8 @@ use stateright::Model;
 
 use super::model::{Explored, Paths};
 use crate::explore::{Exploration, Sought, Supervisor, Ticket};
-use crate::limits::Limits;
 use crate::report::html::trace::{Exhibit, spelt};
+use crate::resources::Limits;
 use crate::units::thousands;
 use crate::verdict::Judgement;
 

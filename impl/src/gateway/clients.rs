@@ -35,9 +35,16 @@ pub(super) fn gateway_of(ClientId(id): ClientId) -> Option<ReplicaId> {
 
 /// The latest start of `replica` in the request numbers of a client table.
 pub(crate) fn latest_start(replica: u8, last: impl Fn(ClientId) -> Option<RequestId>) -> u64 {
-    let clients = (0..OWN + NATIVE).map(|place| u64::from(replica) << 32 | u64::from(place));
-    let latest = clients.filter_map(|client| last(ClientId(client))).max();
-    latest.map_or(0, |request| request.0 >> (TURN_BITS + COUNT_BITS))
+    let requests = (0..OWN + NATIVE).filter_map(|place| last(id(ReplicaId(replica), place)));
+    requests.map(start_of).max().unwrap_or(0)
+}
+
+fn id(replica: ReplicaId, place: u32) -> ClientId {
+    ClientId(u64::from(replica.0) << 32 | u64::from(place))
+}
+
+const fn start_of(request: RequestId) -> u64 {
+    request.0 >> (TURN_BITS + COUNT_BITS)
 }
 
 /// The client ids of one replica.
@@ -72,14 +79,13 @@ impl ClientIds {
 
     /// The slot of an id of this gateway.
     pub(super) fn place(&self, client: ClientId) -> Option<usize> {
-        let place = client.0.checked_sub(u64::from(self.replica.0) << 32)?;
+        let place = client.0.checked_sub(id(self.replica, 0).0)?;
         usize::try_from(place).ok().filter(|place| *place < OWN as usize)
     }
 
     /// Whether this replica has issued the request number since its start.
     pub(super) fn has_numbered(&self, client: ClientId, request: RequestId) -> bool {
-        client.0 >> 32 == u64::from(self.replica.0)
-            && request.0 >> (TURN_BITS + COUNT_BITS) == self.boot
+        self.has_named(client) && start_of(request) == self.boot
     }
 
     /// Whether this replica issues the id, now or before a restart.
@@ -103,9 +109,8 @@ impl ClientIds {
         if turn >= MOST_TURNS {
             return None;
         }
-        let client = ClientId(u64::from(self.replica.0) << 32 | u64::from(place));
         let first = self.boot << (TURN_BITS + COUNT_BITS) | turn << COUNT_BITS;
-        Some(Numbers::new(client, RequestId(first), 1 << COUNT_BITS))
+        Some(Numbers::new(id(self.replica, place), RequestId(first), 1 << COUNT_BITS))
     }
 }
 

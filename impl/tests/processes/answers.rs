@@ -6,9 +6,7 @@ use std::net::TcpStream;
 use crate::processes::cluster::{LIMIT, Processes, encode};
 
 fn started(protocol: &str, name: &str, policies: &str) -> Processes {
-    let mut processes = Processes::of(protocol, name, 3, policies);
-    processes.is_traced = false;
-    processes.start_all();
+    let processes = Processes::started(protocol, name, policies);
     assert_eq!(processes.ask_again(0, &["SET", "up", "1"]), "+OK");
     processes
 }

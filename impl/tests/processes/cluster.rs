@@ -135,6 +135,23 @@ impl Processes {
         (0..self.children.len()).for_each(|replica| self.start(replica));
     }
 
+    /// Three running replicas that write no traces.
+    pub(crate) fn started(protocol: &str, name: &str, policies: &str) -> Self {
+        let mut processes = Self::of(protocol, name, 3, policies);
+        processes.is_traced = false;
+        processes.start_all();
+        processes
+    }
+
+    /// Runs `node restore` with `more` arguments for a replica's folder.
+    pub(crate) fn restore(&self, replica: usize, more: &[&Path]) {
+        let mut node = node();
+        node.args(["restore", "--replica", &replica.to_string(), "--cluster"]).arg(self.file());
+        let output =
+            node.args(more).arg(self.data(replica)).output().expect("the binary was built");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    }
+
     /// `kill -9`.
     pub(crate) fn kill(&mut self, replica: usize) {
         let mut child = self.children[replica].take().expect("it runs");

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Instant;
 
-use crate::processes::cluster::{Processes, node};
+use crate::processes::cluster::Processes;
 
 const KEYS: usize = 200;
 
@@ -188,14 +188,6 @@ fn lose(processes: &mut Processes) {
     std::fs::remove_dir_all(processes.data(2)).expect("it is ours");
 }
 
-/// Restores its disk with `node restore`.
-fn restore(processes: &Processes, more: &[&Path]) {
-    let mut node = node();
-    node.args(["restore", "--replica", "2", "--cluster"]).arg(processes.file()).args(more);
-    let output = node.arg(processes.data(2)).output().expect("the binary was built");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-}
-
 fn wait_for_all(processes: &Processes) {
     let answers = |of: &Processes, id| of.ask(id, &["PING"]).is_ok_and(|said| said == "+PONG");
     processes.wait("all answer", |of| (0..3).all(|id| answers(of, id)));
@@ -223,7 +215,7 @@ fn a_leaderless_replica_with_a_lost_disk_returns_empty_and_catches_up() {
     lose(&mut processes);
     (KEYS / 2..KEYS).for_each(|index| write(&processes, index % 2, index));
     processes.wait("the others hold the same", |of| agree(of, &[0, 1]));
-    restore(&processes, &[]);
+    processes.restore(2, &[]);
     processes.start(2);
     processes.wait("all hold the same", |of| agree(of, &[0, 1, 2]));
     processes.kill(0);
@@ -242,7 +234,7 @@ fn a_convergent_replica_with_a_lost_disk_returns_with_the_data_of_another() {
     processes.wait("all hold the same", |of| agree(of, &[0, 1, 2]));
     lose(&mut processes);
     assert!(processes.stop(0));
-    restore(&processes, &[Path::new("--from"), &processes.data(0)]);
+    processes.restore(2, &[Path::new("--from"), &processes.data(0)]);
     processes.start(0);
     processes.start(2);
     wait_for_all(&processes);

@@ -10,19 +10,6 @@ fn succeeds(command: &mut Command) {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-fn restore(processes: &Processes, replica: usize, more: &[&Path]) {
-    let mut node = node();
-    node.args(["restore", "--replica", &replica.to_string(), "--cluster"]).arg(processes.file());
-    succeeds(node.args(more).arg(processes.data(replica)));
-}
-
-fn started(protocol: &str, name: &str, policies: &str) -> Processes {
-    let mut processes = Processes::of(protocol, name, 3, policies);
-    processes.is_traced = false;
-    processes.start_all();
-    processes
-}
-
 fn write(processes: &Processes, replica: usize, key: &str) {
     processes.wait(key, |of| of.ask(replica, &["SET", key, key]).is_ok_and(|said| said == "+OK"));
 }
@@ -46,7 +33,7 @@ fn is_in_doubt_at_its_start(processes: &mut Processes, replica: usize) -> bool {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lost_disks_are_replaced_under_certification_home_regions_and_locking() {
     for protocol in ["certification", "home-region", "locking"] {
-        let mut processes = started(&format!("multi-leader/{protocol}"), "replaced", "");
+        let mut processes = Processes::started(&format!("multi-leader/{protocol}"), "replaced", "");
         let mut keys = Vec::new();
         for (round, lost) in [0, 1, 2, 2].into_iter().enumerate() {
             for key in 0..6 {
@@ -57,7 +44,7 @@ fn lost_disks_are_replaced_under_certification_home_regions_and_locking() {
             (0..3).for_each(|id| keys.iter().for_each(|key| await_value(&processes, id, key)));
             processes.kill(lost);
             std::fs::remove_dir_all(processes.data(lost)).expect("it is ours");
-            restore(&processes, lost, &[]);
+            processes.restore(lost, &[]);
             processes.start(lost);
             processes.wait("it is ready", |of| of.readiness(lost).0.contains("200"));
             keys.iter().for_each(|key| await_value(&processes, lost, key));
@@ -69,7 +56,7 @@ fn lost_disks_are_replaced_under_certification_home_regions_and_locking() {
 
 #[test]
 fn a_backup_is_doubted_although_it_is_written_over_the_files_of_its_original() {
-    let mut processes = started("single-leader", "copied-over", "");
+    let mut processes = Processes::started("single-leader", "copied-over", "");
     write(&processes, 1, "before");
     await_value(&processes, 1, "before");
     let backup = processes.folder.join("backup");
@@ -87,7 +74,7 @@ fn a_backup_is_doubted_although_it_is_written_over_the_files_of_its_original() {
 #[test]
 fn a_log_without_records_is_doubted_and_no_new_replica() {
     for protocol in ["single-leader", "multi-leader/locking"] {
-        let mut processes = started(protocol, "only-head", "");
+        let mut processes = Processes::started(protocol, "only-head", "");
         write(&processes, 0, "before");
         (0..3).for_each(|replica| processes.kill(replica));
         let log = processes.data(0).join("log-0000000000000001");
@@ -117,7 +104,7 @@ fn a_cluster_that_is_restored_twice_within_an_hour_takes_writes() {
         std::fs::rename(processes.data(0), &backup).expect("it is ours");
         let before = std::mem::replace(&mut name, format!("test-{round}"));
         processes.edit(&format!("name = \"{before}\""), &format!("name = \"{name}\""));
-        restore(&processes, 0, &[Path::new("--from"), &backup]);
+        processes.restore(0, &[Path::new("--from"), &backup]);
         std::fs::remove_dir_all(&backup).expect("it is ours");
     }
 }
@@ -125,7 +112,7 @@ fn a_cluster_that_is_restored_twice_within_an_hour_takes_writes() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_new_cluster_begins_with_the_last_folder_once_a_majority_is_lost() {
-    let mut processes = started("single-leader", "majority-lost", "");
+    let mut processes = Processes::started("single-leader", "majority-lost", "");
     write(&processes, 0, "before");
     processes.wait("it has the key", |of| of.ask(2, &["DBSIZE"]).is_ok_and(|size| size == ":1"));
     (0..3).for_each(|replica| processes.kill(replica));
@@ -134,7 +121,7 @@ fn a_new_cluster_begins_with_the_last_folder_once_a_majority_is_lost() {
     processes.edit("name = \"test\"", "name = \"again\"");
     for replica in 0..3 {
         std::fs::remove_dir_all(processes.data(replica)).expect("it is ours");
-        restore(&processes, replica, &[Path::new("--from"), &backup]);
+        processes.restore(replica, &[Path::new("--from"), &backup]);
     }
     processes.start_all();
     (0..3).for_each(|replica| write(&processes, replica, "after"));

@@ -1,4 +1,5 @@
-//! A search in rounds over a question's workloads, small ones first, each round with more time.
+//! The released search over a question's workloads, as a face of the schedule. `check ask` uses `holdfast_ask::Decision`.
+#![allow(deprecated)]
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -6,40 +7,16 @@ use std::time::{Duration, Instant};
 use holdfast_cluster::Verdict;
 
 use super::{Answer, Workload, answers_of};
-use crate::explore::{Cause, End, Exploration, Supervisor, interrupt};
+use crate::explore::{End, Exploration, Supervisor, interrupt};
 use crate::schedule::{self, Allowance, Resources};
 use crate::verdict::{Finding, Judgement, Statement};
 use crate::walks::{Gait, walk};
 
-/// Time for each workload in the first round, the second and so on.
-const ROUNDS: [Duration; 6] = [
-    Duration::from_millis(100),
-    Duration::from_millis(700),
-    Duration::from_secs(4),
-    Duration::from_secs(20),
-    Duration::from_secs(80),
-    Duration::from_mins(30),
-];
+/// The time for each workload in the first round. Each further round has six times as much.
+const FIRST_ROUND: Duration = Duration::from_millis(100);
 
-/// After the first round, the factor of time for workloads made for this configuration, whose faults exercise its
-/// settings.
-const MADE_FOR_IT: u32 = 5;
-
-/// The least number of rounds of every workload that may violate a property, before that property is reported to
-/// hold.
-const ROUNDS_AT_LEAST: usize = 2;
-
-/// Random walks begin once every workload was explored for a few seconds. They take a quarter of the time until then,
-/// within these bounds.
-const ROUNDS_BEFORE_WALKING: usize = 3;
-const SHORTEST_WALK: Duration = Duration::from_secs(2);
-const LONGEST_WALK: Duration = Duration::from_secs(15);
-
-/// The greatest number of steps in a walk: a few for each request and fault.
-const STEPS_OF_A_WALK: usize = 60;
-
-/// Time until the first message to the user: less than 2 s, to leave room for the step under way.
-const FIRST_NEWS: Duration = Duration::from_millis(1_200);
+/// The time for random walks.
+const WALKING: Duration = Duration::from_secs(2);
 
 /// The time limits of a search.
 #[derive(Clone, Copy, Debug)]
@@ -50,26 +27,20 @@ pub struct Patience {
     pub once_violated: Duration,
 }
 
-/// A search for violated properties in several workloads. `Decision` of `holdfast-ask` does that for a question.
+/// A search for violated properties in several workloads.
+#[deprecated = "use `holdfast_ask::Decision`"]
 #[derive(Debug)]
 pub struct Growth<'a> {
-    workloads: &'a [Workload],
-    judgements: Vec<Option<Judgement>>,
-    /// The number of rounds in which each workload was explored.
-    rounds: Vec<usize>,
-    /// The properties found violated, and whether only by clients that read, modify and write.
-    seen: BTreeSet<(&'static str, bool)>,
-    /// The properties to decide; all, if none.
-    wanted: Option<BTreeSet<&'static str>>,
-    /// The time of the latest new violation.
-    last_violation: Option<Duration>,
-    /// Whether the user has got any message.
-    has_told: bool,
-    begun: Instant,
-    patience: Patience,
-    /// The worlds for random walks, and the violations found there.
+    /// Each with its latest result, and after them the mixtures in which a walk has found a violation.
+    workloads: Vec<(&'a Workload, Option<Judgement>)>,
     mixtures: &'a [Workload],
-    met: Vec<(usize, Judgement)>,
+    wanted: Option<BTreeSet<&'static str>>,
+    violated: BTreeSet<&'static str>,
+    patience: Patience,
+    begun: Instant,
+    /// The time limit, from `begun`.
+    limit: Duration,
+    has_told: bool,
     walks: u64,
 }
 
@@ -95,23 +66,13 @@ impl<'a> Growth<'a> {
     /// A search that has not begun.
     #[must_use]
     pub fn new(workloads: &'a [Workload], patience: Patience) -> Self {
-        Self {
-            workloads,
-            judgements: workloads.iter().map(|_| None).collect(),
-            rounds: vec![0; workloads.len()],
-            seen: BTreeSet::new(),
-            wanted: None,
-            last_violation: None,
-            has_told: false,
-            begun: Instant::now(),
-            patience,
-            mixtures: &[],
-            met: Vec::new(),
-            walks: 0,
-        }
+        let workloads = workloads.iter().map(|workload| (workload, None)).collect();
+        let (mixtures, wanted, violated, has_told, walks) = Default::default();
+        let (begun, limit) = (Instant::now(), patience.time);
+        Self { workloads, mixtures, wanted, violated, patience, begun, limit, has_told, walks }
     }
 
-    /// The same, followed by random walks through `mixtures`.
+    /// The same, with random walks through `mixtures`.
     #[must_use]
     pub fn then_walking(self, mixtures: &'a [Workload]) -> Self {
         Self { mixtures, ..self }
@@ -125,18 +86,24 @@ impl<'a> Growth<'a> {
 
     /// Runs the search until every property is decided or the time is used.
     pub fn run(&mut self, resources: &Resources, mut tell: impl FnMut(News)) {
-        for (round, time) in ROUNDS.into_iter().enumerate() {
-            if round == ROUNDS_BEFORE_WALKING {
-                self.walk(resources, &mut tell);
+        for round in 0..7 {
+            if round == 3 {
+                self.walk(resources);
+                self.tell_violations(&mut tell);
             }
-            let open: Vec<_> =
-                (0..self.workloads.len()).filter(|index| self.is_open(*index, round)).collect();
-            for some in open.chunks(resources.threads.max(1)) {
-                self.explore(some, round, time, resources, &mut tell);
-                self.tell_at_last(&mut tell);
-                if self.left().is_zero() || interrupt::is_raised() {
-                    return;
+            for at in 0..self.workloads.len() {
+                let (workload, found) = &self.workloads[at];
+                let is_open = workload.statements.iter().any(|statement| self.is_open(statement));
+                if is_open && !is_exhausted(found) && !self.left().is_zero() {
+                    let time = (FIRST_ROUND * 6_u32.pow(round)).min(self.left());
+                    let jobs = [workload.job(Allowance::Own(time))];
+                    self.workloads[at].1 = schedule::run(&jobs, resources.clone()).pop();
+                    self.tell_violations(&mut tell);
                 }
+            }
+            if round == 1 && !std::mem::replace(&mut self.has_told, true) {
+                let what = What::NothingYet(self.found().count());
+                tell(News { after: self.begun.elapsed(), what });
             }
         }
     }
@@ -147,30 +114,6 @@ impl<'a> Growth<'a> {
         self.walks
     }
 
-    /// Takes random walks, for a quarter of the time that exploring took.
-    fn walk(&mut self, resources: &Resources, tell: &mut impl FnMut(News)) {
-        let time = (self.begun.elapsed() / 4).clamp(SHORTEST_WALK, LONGEST_WALK).min(self.left());
-        let places: Vec<_> = self.mixtures.iter().map(|mixture| mixture.place()).collect();
-        let is_open = |statement: &Statement| {
-            self.is_wanted(statement.name) && !self.seen.contains(&(statement.name, true))
-        };
-        let supervisor = Supervisor::new(resources.memory);
-        let gait = Gait { steps: STEPS_OF_A_WALK, seed: 0, threads: resources.threads as u64 };
-        let walks = walk(&places, gait, is_open, &supervisor.watch(time));
-        self.walks = walks.count;
-        for (name, violation) in walks.found {
-            let workload = &self.mixtures[violation.place];
-            let steps = u16::try_from(violation.trace.steps()).unwrap_or(u16::MAX);
-            self.seen.insert((name, true));
-            self.has_told = true;
-            tell(News { after: self.begun.elapsed(), what: What::Violated(name, steps) });
-            let mut traces = vec![None; workload.statements.len()];
-            traces[violation.property] = Some(violation.trace);
-            let claims = workload.statements.iter().map(|statement| (*statement, None));
-            self.met.push((violation.place, Judgement::new(Exploration::partial(traces), claims)));
-        }
-    }
-
     /// Whether the user has got any intermediate result.
     #[must_use]
     pub const fn has_told(&self) -> bool {
@@ -179,106 +122,62 @@ impl<'a> Growth<'a> {
 
     /// The explored workloads with their results.
     pub fn found(&self) -> impl Iterator<Item = (&'a Workload, &Judgement)> {
-        let found = self.workloads.iter().zip(&self.judgements);
-        let found = found.filter_map(|(workload, judgement)| Some((workload, judgement.as_ref()?)));
-        found.chain(self.met.iter().map(|(at, judgement)| (&self.mixtures[*at], judgement)))
+        self.workloads.iter().filter_map(|(workload, found)| Some((*workload, found.as_ref()?)))
     }
 
     /// One answer for each property.
     #[must_use]
     pub fn answers(&self) -> Vec<Answer<'_>> {
-        let left_out: Vec<_> = (0..self.workloads.len())
-            .filter(|index| self.is_unfinished(*index) && self.rounds[*index] < ROUNDS_AT_LEAST)
-            .map(|index| &self.workloads[index])
-            .collect();
         let mut answers = answers_of(self.found());
         for answer in &mut answers {
-            let name = answer.judged.statement.name;
-            answer.is_open = left_out.iter().any(|workload| workload.judges(name));
+            let mut unexplored = self.workloads.iter().filter(|(_, found)| found.is_none());
+            answer.is_open = unexplored.any(|(it, _)| it.judges(answer.judged.statement.name));
         }
         answers
     }
 
-    /// Sends the first intermediate result if it is due and there was no other.
-    fn tell_at_last(&mut self, tell: &mut impl FnMut(News)) {
-        let after = self.begun.elapsed();
-        if !self.has_told && after >= FIRST_NEWS {
-            self.has_told = true;
-            tell(News { after, what: What::NothingYet(self.found().count()) });
+    fn walk(&mut self, resources: &Resources) {
+        let places: Vec<_> = self.mixtures.iter().map(|mixture| mixture.place()).collect();
+        let supervisor = Supervisor::new(resources.memory);
+        let ticket = supervisor.watch(WALKING.min(self.left()));
+        let gait = Gait { steps: 60, seed: 0, threads: resources.threads as u64 };
+        let walks = walk(&places, gait, |statement| self.is_open(statement), &ticket);
+        self.walks = walks.count;
+        for violation in walks.found.into_values() {
+            let mixture = &self.mixtures[violation.place];
+            let mut traces = vec![None; mixture.statements.len()];
+            traces[violation.property] = Some(violation.trace);
+            let claims = mixture.statements.iter().map(|statement| (*statement, None));
+            self.workloads
+                .push((mixture, Some(Judgement::new(Exploration::partial(traces), claims))));
         }
     }
 
-    /// The remaining time.
-    fn left(&self) -> Duration {
-        let Patience { time, once_violated } = self.patience;
-        let most = self.last_violation.map_or(time, |last| (last + once_violated).min(time));
-        most.saturating_sub(self.begun.elapsed())
-    }
-
-    /// Whether workload `index` gets another round. Workloads that no answer depends on get two.
-    fn is_open(&self, index: usize, round: usize) -> bool {
-        let is_worth_it = self.workloads[index].is_needed || round < ROUNDS_AT_LEAST;
-        self.is_unfinished(index) && is_worth_it && self.matters(index)
-    }
-
-    /// Whether the search of workload `index` ended early.
-    fn is_unfinished(&self, index: usize) -> bool {
-        self.judgements[index].as_ref().is_none_or(|judgement| {
-            matches!(judgement.exploration.end, End::Truncated(Cause::Time | Cause::Violation))
-        })
-    }
-
-    /// Whether workload `index` may still find a new violation.
-    fn matters(&self, index: usize) -> bool {
-        let workload = &self.workloads[index];
-        // A property also counts if the workload is known to violate only a weaker one, since that violates the
-        // stronger one, too.
-        workload.statements.iter().any(|statement| {
-            statement.kind.is_promise()
-                && self.is_wanted(statement.name)
-                && !self.seen.contains(&(statement.name, workload.is_apart(statement)))
-        })
-    }
-
-    fn is_wanted(&self, property: &str) -> bool {
-        self.wanted.as_ref().is_none_or(|wanted| wanted.contains(property))
-    }
-
-    fn explore(
-        &mut self,
-        some: &[usize],
-        round: usize,
-        time: Duration,
-        resources: &Resources,
-        tell: &mut impl FnMut(News),
-    ) {
-        let left = self.left();
-        let job = |index: &usize| {
-            let workload = &self.workloads[*index];
-            let longer = if round > 0 && workload.is_made_for_it() { MADE_FOR_IT } else { 1 };
-            workload.job(Allowance::Own((time * longer).min(left)))
-        };
-        let some: Vec<_> = some.iter().copied().filter(|index| self.matters(*index)).collect();
-        let jobs: Vec<_> = some.iter().map(job).collect();
-        for (index, judgement) in some.iter().zip(schedule::run(&jobs, resources.clone())) {
-            for judged in judgement.told() {
-                let property = judged.statement.name;
-                let is_apart = self.workloads[*index].is_apart(&judged.statement);
-                if let Finding::Decided(Verdict::Violated { steps }) = judged.finding
-                    && self.seen.insert((property, is_apart))
-                {
-                    // A violation by clients that only read and write is one for all clients.
-                    self.seen.insert((property, true));
-                    if self.is_wanted(property) {
-                        self.has_told = true;
-                        let after = self.begun.elapsed();
-                        self.last_violation = Some(after);
-                        tell(News { after, what: What::Violated(property, steps) });
-                    }
-                }
+    fn tell_violations(&mut self, tell: &mut impl FnMut(News)) {
+        for judged in self.workloads.iter().flat_map(|(_, found)| found).flat_map(Judgement::told) {
+            if let Finding::Decided(Verdict::Violated { steps }) = judged.finding
+                && self.is_open(&judged.statement)
+            {
+                let (name, after) = (judged.statement.name, self.begun.elapsed());
+                self.violated.insert(name);
+                self.has_told = true;
+                self.limit = self.patience.time.min(after + self.patience.once_violated);
+                tell(News { after, what: What::Violated(name, steps) });
             }
-            self.judgements[*index] = Some(judgement);
-            self.rounds[*index] += 1;
         }
     }
+
+    fn is_open(&self, Statement { name, kind, .. }: &Statement) -> bool {
+        let is_wanted = self.wanted.as_ref().is_none_or(|wanted| wanted.contains(name));
+        kind.is_promise() && is_wanted && !self.violated.contains(name)
+    }
+
+    fn left(&self) -> Duration {
+        let limit = if interrupt::is_raised() { Duration::ZERO } else { self.limit };
+        limit.saturating_sub(self.begun.elapsed())
+    }
+}
+
+fn is_exhausted(found: &Option<Judgement>) -> bool {
+    found.as_ref().is_some_and(|it| !matches!(it.exploration.end, End::Truncated(_)))
 }

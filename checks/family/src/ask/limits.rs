@@ -1,6 +1,6 @@
 //! The limits on clients and faults, applied to scenarios of the table.
 
-use holdfast_cluster::{Ask, Client, Environment, FaultBudget, Links, NetworkKind, Step};
+use holdfast_cluster::{Ask, Client, Environment, FaultBudget, Links, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::world::{Data, USUAL_SKEW, World};
@@ -89,10 +89,7 @@ fn writes(client: &Client) -> bool {
 
 /// A client's requests, in order.
 pub fn asks(client: &Client) -> impl Iterator<Item = Ask> + use<> {
-    client.script.iter().filter_map(|step| match step {
-        Step::Ask(ask, _) => Some(*ask),
-        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
-    })
+    client.asks()
 }
 
 /// The kind of data that the operation is specific to, if any.

@@ -26,6 +26,7 @@ use crate::explore::AnyCluster;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, answers_of, missed};
+#[allow(deprecated)]
 pub use growth::{Growth, News, Patience, What};
 pub use limits::asks;
 pub use stake::modifies;
@@ -279,11 +280,6 @@ impl Workload {
     /// Whether it judges anything but witnesses.
     fn judges_something(&self) -> bool {
         self.statements.iter().any(|judged| judged.kind.is_promise())
-    }
-
-    /// Whether it was made for this configuration, not taken from a scenario of the table.
-    pub(crate) const fn is_made_for_it(&self) -> bool {
-        self.breaks.is_none()
     }
 
     /// Whether `property` is judged and tested here.

@@ -139,6 +139,7 @@ impl Generated {
 /// For each value of each setting that nodes accept, its name and what so many replicas run with it. Settings without which it
 /// has no effect are chosen, too.
 #[must_use]
+#[doc(hidden)]
 pub fn with_each_setting<P: Protocols>(replicas: u8) -> Vec<(String, P)> {
     let Some(typed) = Typed::<P>::new() else { return Vec::new() };
     let sets: BTreeSet<_> = typed.features().each_setting().into_iter().collect();

@@ -26,12 +26,10 @@ use holdfast_products::{Chosen, Product, Promise, Translation};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
-#[doc(hidden)]
-#[deprecated = "use the package `holdfast-ask`"]
 pub use crate::decide;
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::meaning::search;
+use crate::filter::search;
 use crate::suggest::unknown;
 use crate::verdict::Status;
 use basis::Basis;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use clap::CommandFactory;
 
-use super::delays::delays;
+use super::costs::costs;
 use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
 use super::specification::{declared, specified};
@@ -26,7 +26,7 @@ const NAMES: [&str; 15] = [
     "asked",
     "answers",
     "comparison",
-    "delays",
+    "costs",
     "counterexample",
     "steps",
     MEASURED,
@@ -73,7 +73,7 @@ impl Generator {
                 .ok_or_else(|| Failure::Usage(format!("no product is called {product}"))),
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
             ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
-            ("delays", [_, ..]) => Ok(Self::Table(delays, scenarios()?)),
+            ("costs", [_, ..]) => Ok(Self::Table(costs, scenarios()?)),
             ("counterexample" | "steps", [scenario, property]) => {
                 let entry = find(families, scenario)?;
                 let form = if name == "steps" { steps } else { diagram };

@@ -2,7 +2,7 @@
 //!
 //! State counts, traces and tables stand between markers. Nothing measured is typed by hand.
 
-mod delays;
+mod costs;
 mod generate;
 mod mapped;
 mod markers;
@@ -22,8 +22,9 @@ use crate::catalog::{Entry, Family, entries, families};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
-use crate::limits::{Limits, Tiers, explore};
 use crate::report::{Outcome, status};
+use crate::resources::{Limits, Tiers};
+use crate::scenarios::explore;
 use crate::verdict::Status;
 use generate::Generator;
 pub(crate) use mapped::{Mapped, record_atlases};

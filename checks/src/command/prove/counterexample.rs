@@ -9,8 +9,8 @@ use holdfast_prove::counterexample::{Counterexample, Fact};
 use crate::catalog::Entry;
 use crate::command::Limits;
 use crate::error::Failure;
-use crate::limits::nearest;
 use crate::report::{draw, known_for, marked, steps_to, width};
+use crate::scenarios::nearest;
 
 /// Tells the state before the step, the step, and what it changes. With `all`, everything that holds.
 pub(super) fn tell(found: &Counterexample, all: bool, out: &mut dyn Write) -> Result<(), Failure> {

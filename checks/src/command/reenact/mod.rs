@@ -20,8 +20,8 @@ use crate::catalog::{families, family, find, has_nodes, is_own, program};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
-use crate::limits::nearest;
 use crate::report::{Tone, styled};
+use crate::scenarios::nearest;
 use crate::verdict::{Judged, Status};
 use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};
 

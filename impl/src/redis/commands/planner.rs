@@ -7,8 +7,8 @@ use super::deadline::Expiry;
 use super::failure::failed;
 use super::plan::{Plan, Planned, plan_alone};
 use super::table::Meaning;
+use super::task::Queued;
 use super::task::Task;
-use super::transaction::Queued;
 use crate::native::{Failure, MAX_VALUE};
 use crate::redis::resp::{Arguments, Response};
 

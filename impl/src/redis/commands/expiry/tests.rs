@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{
 
 use super::*;
 use crate::native::Failure;
-use crate::redis::commands::transaction::Watched;
+use crate::redis::commands::Watched;
 use crate::redis::commands::{Answered, Expiry, Plan, Planner, Step, plan, present_time};
 
 /// One replica, which answers at once, and a connection.

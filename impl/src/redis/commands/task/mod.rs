@@ -4,7 +4,12 @@
 //! change: so each key changes atomically. Commands on several keys are one transaction where the store has them, and
 //! otherwise one such operation for each key.
 
+mod transaction;
 mod transactional;
+
+use transaction::Exec;
+pub(super) use transaction::Queued;
+pub use transaction::Watched;
 
 use std::collections::BTreeSet;
 
@@ -18,7 +23,6 @@ use super::edit::{Edit, Edited, length};
 use super::gather::{Gather, MAX_RESPONSE, all, members, unexpected, value};
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
-use super::transaction::Exec;
 use crate::native::{Failure, MAX_KEY, fits, fits_within};
 use crate::redis::resp::Response;
 

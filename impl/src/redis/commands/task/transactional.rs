@@ -2,13 +2,13 @@
 
 use holdfast_models::vocabulary::{Key, LogPosition, Only, Operation, Timed, Until};
 
+use super::transaction::{Exec, Queued, Watched};
 use super::{Form, Task};
 use crate::redis::commands::deadline::Expiry;
 use crate::redis::commands::each::Each;
 use crate::redis::commands::edit::Edited;
 use crate::redis::commands::failure::failed;
 use crate::redis::commands::gather::{Gather, all, unexpected};
-use crate::redis::commands::transaction::{Exec, Queued, Watched};
 use crate::redis::commands::view::View;
 use crate::redis::resp::Response;
 

@@ -1,4 +1,4 @@
-//! Seeded faults: edits that break a protocol, and whether the verdict table notices.
+//! Mistakes that are written by hand: edits that break a protocol, and whether its scenarios notice them.
 
 use std::fs;
 use std::io::{self, Write};

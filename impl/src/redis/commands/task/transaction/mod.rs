@@ -8,18 +8,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_models::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal};
 
-use super::deadline::Expiry;
-use super::failure::failed;
-use super::gather::{MAX_RESPONSE, too_long, unexpected, weight};
-use super::step::{Answered, MOST_OVERTAKEN, Step};
-use super::task::Task;
-use super::view::View;
+use super::Task;
 use crate::native::{Failure, MAX_VALUE, fits_answer};
+use crate::redis::commands::deadline::Expiry;
+use crate::redis::commands::failure::failed;
+use crate::redis::commands::gather::{MAX_RESPONSE, too_long, unexpected, weight};
+use crate::redis::commands::step::{Answered, MOST_OVERTAKEN, Step};
+use crate::redis::commands::view::View;
 use crate::redis::resp::Response;
 
 /// A command between `MULTI` and `EXEC`.
 #[derive(Clone, Debug)]
-pub(super) enum Queued {
+pub(in crate::redis::commands) enum Queued {
     /// Answered already.
     Answer(Response),
     /// A command about keys.
@@ -28,7 +28,7 @@ pub(super) enum Queued {
 
 impl Queued {
     /// The number of its keys.
-    pub(super) const fn keys(&self) -> usize {
+    pub(in crate::redis::commands) const fn keys(&self) -> usize {
         match self {
             Self::Answer(_) => 0,
             Self::Task(task) => task.keys(),

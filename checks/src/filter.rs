@@ -1,5 +1,5 @@
-//! Search terms: names, terms of the field and databases, with the scenarios that they mean. `check list`, `check run`
-//! and the search in reports use them.
+//! The scenarios that a filter selects: a name, a term of the field, or a database. `check list`, `check run` and the search
+//! in reports use it.
 
 use std::collections::BTreeMap;
 

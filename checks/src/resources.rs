@@ -1,17 +1,14 @@
-//! Limits on time, memory and threads.
+//! The time, memory and threads that a run may use, and the flags that limit them.
 
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
 
-use crate::catalog::{Entry, is_own};
-use crate::explore::{Sought, Storage, Supervisor};
+use crate::explore::Storage;
 use crate::files::size_field;
-use crate::report::Outcome;
-use crate::schedule::{self, Allowance, Job, Observer, Resources};
+use crate::schedule::{Resources, cores};
 use crate::units::{duration, size};
-use crate::verdict::Judgement;
 
 /// A selection of scenarios, by how long they take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -70,7 +67,6 @@ impl Limits {
 
     /// With `usual` bytes of memory, if the machine has them and no flag says otherwise.
     fn resources_of(&self, usual: u64, fail_fast: bool) -> Resources {
-        let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
         Resources {
             threads: self.threads.unwrap_or_else(cores),
             memory: self.memory.unwrap_or_else(|| usual.min(most_of_the_machine())),
@@ -100,50 +96,4 @@ fn threads(text: &str) -> Result<usize, String> {
         Ok(count @ 1..=256) => Ok(count),
         Ok(_) | Err(_) => Err(format!("\"{text}\" is not a number from 1 to 256")),
     }
-}
-
-/// Explores scenarios within `limits`.
-pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
-    explore_storing(entries, limits, fail_fast, Storage::PLAIN, &mut ())
-}
-
-/// The same with another storage of states, and an observer.
-pub(crate) fn explore_storing<'a>(
-    entries: Vec<&'a Entry>,
-    limits: &Limits,
-    fail_fast: bool,
-    storage: Storage,
-    observer: &mut dyn Observer,
-) -> Vec<Outcome<'a>> {
-    let jobs: Vec<_> = entries
-        .iter()
-        .map(|entry| Job {
-            name: entry.name,
-            cluster: &*entry.cluster,
-            claims: entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect(),
-            time: Allowance::Own(limits.time(entry.tier)),
-            ends_early: is_own(),
-        })
-        .collect();
-    let tiers = entries.iter().map(|entry| entry.tier);
-    let resources = Resources { storage, ..limits.resources(tiers, fail_fast) };
-    let judgements = schedule::run_observed(&jobs, resources, observer);
-    entries
-        .into_iter()
-        .zip(judgements)
-        .map(|(entry, judgement)| Outcome { entry, judgement })
-        .collect()
-}
-
-/// Searches for the shortest trace to a violation or witness of `property`.
-pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
-    let resources = limits.resources(std::iter::once(entry.tier), false);
-    let supervisor = Supervisor::new(resources.memory);
-    let ticket = supervisor.watch(limits.time(entry.tier));
-    let (sought, threads) = (Sought::Nearest(vec![property]), resources.threads);
-    entry.judgement(if resources.whole {
-        entry.cluster.explore_whole(&sought, threads, &ticket)
-    } else {
-        entry.cluster.explore(&sought, threads, &ticket)
-    })
 }

@@ -11,10 +11,10 @@ use clap::Args;
 use holdfast_mutants::{Fault, Seeding, Written};
 
 use crate::catalog::{self, program};
-use crate::changed::Changed;
+use crate::change::Changed;
 use crate::error::Failure;
-use crate::faults::{Fate, explore, explore_by, listed, selected, tell_named};
-use crate::mutants::{delayed_syncs, sources};
+use crate::mistakes::{Fate, explore, explore_by, listed, selected, tell_named};
+use crate::mutants::{delayed_syncs, handlers};
 use crate::units::duration;
 use crate::verdict::Status;
 
@@ -100,11 +100,7 @@ impl Faults {
     fn seeding(&self, folder: &Path) -> Result<Seeding, String> {
         let (handlers, written) = match &self.file {
             Some(file) => (BTreeSet::new(), selected(listed(file)?, &self.names)?),
-            None => {
-                let files = sources(&folder.join("src"))?;
-                let handlers = files.iter().filter_map(|file| file.strip_prefix(folder).ok());
-                (handlers.map(Path::to_owned).collect(), delayed_syncs(folder)?)
-            }
+            None => (handlers(folder)?, delayed_syncs(folder)?),
         };
         Ok(Seeding::new(folder, handlers, written.iter().map(Written::from).collect()))
     }

@@ -7,10 +7,10 @@ use holdfast_models::vocabulary::{
     Token,
 };
 
-use super::super::step::{Answered, MOST_OVERTAKEN, Step};
-use super::super::{Expiry, Plan, Planner};
 use super::Watched;
 use crate::native::Failure;
+use crate::redis::commands::step::{Answered, MOST_OVERTAKEN, Step};
+use crate::redis::commands::{Expiry, Plan, Planner};
 use crate::redis::resp::Response;
 
 /// One replica, which answers at once.
