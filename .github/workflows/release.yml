@@ -15,7 +15,8 @@ jobs:
     needs: draft
     strategy:
       matrix:
-        machine: [ubuntu-latest, ubuntu-24.04-arm]
+        # A program needs the C library that it was built with, or a later one.
+        machine: [ubuntu-22.04, ubuntu-22.04-arm]
     runs-on: ${{ matrix.machine }}
     steps:
       - uses: actions/checkout@v4
