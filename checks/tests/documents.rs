@@ -106,6 +106,11 @@ fn every_rule_of_a_handler_is_in_its_specification() {
         let page =
             format!("spec-docs/specification/{}.md", protocol.trim_start_matches("multi-leader/"));
         let page = text(&root().join(page));
+        let others = text(&root().join("spec-docs/specification/other-settings.md"));
+        let link = format!("(../../models/{protocol}/");
+        let page: Vec<_> =
+            page.lines().chain(others.lines()).filter(|it| it.contains(&link)).collect();
+        let page = page.join("\n");
         let handlers = files(&root().join(format!("models/{protocol}/src/machine")), "rs");
         let handlers: String = handlers.iter().map(|file| text(file)).collect();
         let rules = handlers.split("/// # Rule ").skip(1).filter_map(|rule| rule.split(':').next());

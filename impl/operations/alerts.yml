@@ -1,4 +1,4 @@
-# Alerts for Prometheus, about a job called "holdfast". spec-docs/running.md explains them.
+# Alerts for Prometheus, about a job called "holdfast". spec-docs/runbook.md explains them.
 groups:
   - name: holdfast
     rules:

@@ -12,11 +12,13 @@ mod process;
 mod protocols;
 mod reached;
 mod report;
+mod rules;
 mod selection;
 mod trial;
 mod unit_tests;
 mod worker;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -77,6 +79,9 @@ struct CommandLine {
     /// Lists the faults instead of trying them.
     #[arg(long)]
     list: bool,
+    /// Tries no faults: tests that the scenario of each rule of the specifications reaches its handler.
+    #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults"])]
+    rules: bool,
     /// Prints only the faults that survived, and the summary.
     #[arg(long)]
     survivors: bool,
@@ -112,7 +117,16 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let mut handlers = handlers::handlers(&root)?;
     handlers.retain(|file| scope.includes(file));
     let written = listed.iter().filter(|fault| scope.includes(&fault.file)).map(Written::from);
+    let threads = command_line.threads.unwrap_or_else(cores);
+    let rules = command_line.rules.then(|| rules::read(&root, &handlers)).transpose()?;
     let seeding = Seeding::new(&root, handlers, written.collect());
+    if let Some(rules) = rules {
+        let (sources, program) = copy::build(&root, &seeding, &scope)?;
+        let named = Vec::from_iter(BTreeSet::from_iter(rules.iter().map(|rule| &*rule.scenario)));
+        let reached = Reached::of(&program, &named, threads, command_line.time)?;
+        let told = rules::tell(&rules, &reached, &sources.faults, &mut io::stdout().lock());
+        return told.map_err(|error| error.to_string());
+    }
     let unbuilt = seeding.unbuilt()?;
     let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
     if command_line.list || faults.is_empty() {
@@ -122,7 +136,6 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let faults = selection.select(&root, &sources)?;
     let scenarios = selection::scenarios(&scope, faults.all());
     let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();
-    let threads = command_line.threads.unwrap_or_else(cores);
     let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
     let reached = Reached::of(&program, &scenarios, threads, effort.time)?;
     if command_line.record {

@@ -83,7 +83,7 @@ impl fmt::Display for DiskError {
             Self::Empty => write!(
                 f,
                 "no replica was ever started here. One that has lost its disk has forgotten what it \
-                 promised, and must not come back under its id, unless spec-docs/running.md says under \
+                 promised, and must not come back under its id, unless spec-docs/runbook.md says under \
                  \"A disk is lost\" that it may. If it never ran, say so with --new"
             ),
             Self::NotNew => write!(f, "a replica was started here before, so it is not --new"),

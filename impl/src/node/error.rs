@@ -92,7 +92,7 @@ impl fmt::Display for StartError {
             Self::NotNew { me } => write!(
                 f,
                 "{me} is not --new: others have heard of it. If its data folder is lost, its votes and acknowledged \
-                 updates are, too, and it must not come back as if it had none: see \"A disk is lost\" in running.md. To begin \
+                 updates are, too, and it must not come back as if it had none: see \"A disk is lost\" in runbook.md. To begin \
                  anew, remove the folders of all replicas"
             ),
             Self::Unfound { me: ReplicaId(me), what } => write!(

@@ -50,7 +50,7 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         (Some(evidence), None) => tracing::error!(
             %evidence,
             "this disk has forgotten something, and the replica takes part all the same: what was acknowledged may \
-             be lost with the next failover. See `rejoin` in spec-docs/running.md"
+             be lost with the next failover. See `rejoin` in spec-docs/runbook.md"
         ),
         (None, Some(_)) => tracing::info!(
             "the replica neither votes nor acknowledges until the others have committed an entry without it"

@@ -1,4 +1,4 @@
-//! Tests of the procedures for a lost disk in `spec-docs/running.md`.
+//! Tests of the procedures for a lost disk in `spec-docs/runbook.md`.
 
 use std::path::Path;
 use std::time::Instant;

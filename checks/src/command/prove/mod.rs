@@ -36,7 +36,7 @@ pub struct Prove {
     /// Writes the obligations of each theorem to a file of SMT-LIB 2 in this folder, for another solver.
     #[arg(long, value_name = "DIR", conflicts_with = "theorem")]
     smtlib: Option<PathBuf>,
-    /// Tells everything that holds in a counterexample, not only what matters.
+    /// Prints the theorem's formulas. With --without: everything that holds in a counterexample, not only what matters.
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -106,6 +106,9 @@ impl Prove {
         let Some(safeguard) = &self.without else {
             let tried =
                 if self.tries { trial::try_it(&families, theorem, out)? } else { Status::Fine };
+            if self.all {
+                writeln!(out, "{}", theorem.notation())?;
+            }
             let proved = explain(theorem, threads, out)?;
             return Ok(if tried == Status::Fine { proved } else { tried });
         };
@@ -209,6 +212,7 @@ fn explain(
     for safeguard in theorem.safeguards() {
         writeln!(out, "  {} prove {} --without {safeguard}", program(), theorem.name)?;
     }
+    writeln!(out, "\nIts formulas:\n  {} prove {} --all", program(), theorem.name)?;
     if !theorem.left_out().is_empty() {
         writeln!(out, "\nIt leaves out: {}.", theorem.left_out().join("; "))?;
     }

@@ -16,13 +16,14 @@ impl Turn<'_> {
     /// Handles a client's request, as its coordinator.
     ///
     /// # Rule 2.1: On request
-    /// 1. In doubt, refuse with `Behind`. Drop a request that is in `pending`, or older than the client's in
-    ///    `answered`; repeat the answer to that one. Each answer, also a refusal, is kept there unless that of a later
-    ///    request is.
+    /// 1. Drop a request that is in `pending`, or older than the client's in `answered`; repeat the answer to that one.
+    ///    Every answer is kept there, unless a later one is.
     /// 2. Refuse an operation that does not concern exactly one register: `ChangeImpossible` for a change of members,
     ///    otherwise `Unsupported`.
-    /// 3. Add it to `pending` as `Asking`, with its own register as an answer if it is a home. Send `Ask` to the other
-    ///    homes, arm `Resend` and `Deadline`, and go on with 2.3.
+    /// 3. Add it to `pending` as `Asking`. Send `Ask` to the other homes, and arm `Resend` and `Deadline`. A home
+    ///    counts its own register as an `Answer`.
+    ///
+    /// Taken in `query-and-write-back`.
     ///
     /// # Other settings
     /// - `n N`, `replicas N`: the homes of a key are the first n replicas of its preference list.
@@ -192,6 +193,8 @@ impl Turn<'_> {
     /// # Rule 2.7: On timer `Resend`
     /// 1. Repeat the message of each request, and of a recovery, to the replicas that have not answered. Arm the timer
     ///    while any waits.
+    ///
+    /// Taken in `timer-of-another-request`.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -244,8 +247,10 @@ impl Turn<'_> {
     /// Deadline: too few homes have answered in time. Homes that have stored the update keep it.
     ///
     /// # Rule 2.8: On timer `Deadline`
-    /// 1. Answer each overdue request: an update that it is storing or proposing with `Indeterminate`, any other with
-    ///    `Unavailable`. Arm the timer while any waits.
+    /// 1. Answer each overdue request: an update that it is storing, or proposing for agreement, with `Indeterminate`,
+    ///    any other with `Unavailable`. Arm the timer while any waits.
+    ///
+    /// Taken in `read-with-two-of-three-down`.
     ///
     /// # Other settings
     /// - `partial failed`: 2.8 answers such an update with `Unavailable`, too.

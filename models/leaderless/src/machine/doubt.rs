@@ -28,7 +28,7 @@ impl Turn<'_> {
 
     /// Asks the replicas that have not answered, if this one is in doubt.
     ///
-    /// # Rule 3.1: Recover
+    /// # Rule 3.1: *Recover*
     /// 1. Send `Disregard` to all other replicas. Once all have answered, send them `Recover`, for one range of keys
     ///    after another. Arm `Resend`.
     pub(crate) fn recover(&mut self) {
@@ -72,7 +72,7 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender, and go on with 3.1.
+    /// 1. Count the sender, and go on to *recover*.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -101,8 +101,8 @@ impl Turn<'_> {
     /// Another replica has sent what it holds in a range of keys. Once all have, the next range follows.
     ///
     /// # Rule 3.5: On message `Recovered`, with its nonce and range
-    /// 1. Raise `promised` to the sender's ballots, and persist. Once all others have answered, hold their registers
-    ///    (1.2) up to the least `last`, where it is a home.
+    /// 1. Raise `promised` to the sender's ballots, and persist. Once all others have answered, *hold* their registers
+    ///    up to the least `last`, where it is a home.
     /// 2. Go on after that key. If there is none, clear `doubt`, and persist.
     pub(crate) fn on_recovered(
         &mut self,

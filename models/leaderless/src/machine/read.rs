@@ -33,8 +33,10 @@ impl Turn<'_> {
 
     /// Handles a coordinator's question.
     ///
-    /// # Rule 2.2: On message `Ask`, unless it is in doubt
+    /// # Rule 2.2: On message `Ask`
     /// 1. Send `Answer` with the key's register, which may be empty.
+    ///
+    /// Taken in `query-and-write-back`.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -46,11 +48,15 @@ impl Turn<'_> {
     /// Handles a home's answer.
     ///
     /// # Rule 2.3: On message `Answer`, while the request is `Asking`
-    /// 1. Keep the first answer of each home. With r of them, let found be the one with the highest version.
-    /// 2. A read has found's value as its outcome. Answer at once if found is empty; otherwise store found (2.4).
-    /// 3. If found is the result of this very update, store it again with the same outcome; `Indeterminate` for `Take`.
-    /// 4. Otherwise execute the update on found's value. Answer at once if it writes nothing. Else store its value, or
-    ///    a tombstone, with the version (found's `time` + 1, `incarnation`, the request, this replica).
+    /// 1. Keep the first answer of each home. With r of them, the one with the highest version is *found*.
+    /// 2. A read returns the found value: at once if the register is empty, otherwise after it has *stored* it
+    ///    (write-back).
+    /// 3. If this very update wrote what is found, *store* that again, with the same outcome; `Indeterminate` for
+    ///    `Take`.
+    /// 4. Otherwise execute the update on the found value. Answer at once if it writes nothing. Else *store* its value,
+    ///    or a tombstone, with the version (the found `time` + 1, `incarnation`, the request, this replica).
+    ///
+    /// Taken in `query-and-write-back`.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: enough others were faster.

@@ -103,8 +103,10 @@ impl Turn<'_> {
 
     /// Merges `register` into what this home holds.
     ///
-    /// # Rule 1.2: Hold a register
-    /// 1. Of its cell and the one in `registers`, keep that of the higher version. Persist if that is a change.
+    /// # Rule 1.2: *Hold* a register
+    /// 1. Of it and the one in `registers`, keep that of the higher version. Persist a change.
+    ///
+    /// Taken in `query-and-write-back`.
     ///
     /// # Other settings
     /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins, or the one

@@ -30,10 +30,15 @@ impl Protocol for Leaderless {
     }
 
     /// # Rule 1.1: On start
-    /// 1. If something is missing that was synced, and there are other replicas: set `doubt` = a new nonce, and
+    /// 1. After a crash, add 1 to `incarnation`. Persist.
+    /// 2. Arm the timers of hints, tombstones and anti-entropy, where the settings have them.
+    ///
+    /// Taken in `query-and-write-back`.
+    ///
+    /// # Rule 3.6: Doubt the disk, at a start
+    /// 1. If something is missing that was synced, and there are other replicas: first set `doubt` = a new nonce, and
     ///    `incarnation` = max(`incarnation` + 1, the nonce). `doubt` stays through restarts.
-    /// 2. After a crash, add 1 to `incarnation`. Persist.
-    /// 3. Arm the timers of hints, tombstones and anti-entropy, where the settings have them. In doubt, recover (3.1).
+    /// 2. In doubt, *recover*. Refuse requests with `Behind`, and drop `Ask`.
     fn start(
         &self,
         me: ReplicaId,

@@ -45,9 +45,11 @@ impl Turn<'_> {
 
     /// Sends `register` to its homes, and tells the client `outcome` once enough homes have stored it.
     ///
-    /// # Rule 2.4: Store a register
-    /// 1. The request is `Storing`. Hold the register (1.2) if this replica is a home, and count that. Send `Store` to
-    ///    the other homes, arm `Resend` and `Deadline`, and go on with 2.6.
+    /// # Rule 2.4: *Store* a register
+    /// 1. The request is `Storing`. Send `Store` to the other homes, and arm `Resend` and `Deadline`. A home *holds*
+    ///    the register, and counts that as a `Stored`.
+    ///
+    /// Taken in `query-and-write-back`.
     pub(crate) fn store(
         &mut self,
         author: Author,
@@ -80,7 +82,9 @@ impl Turn<'_> {
     /// Handles a coordinator's write.
     ///
     /// # Rule 2.5: On message `Store`, at a home
-    /// 1. Hold the register (1.2), and answer `Stored` with the versions of the message.
+    /// 1. *Hold* the register, and answer `Stored` with the versions of the message.
+    ///
+    /// Taken in `query-and-write-back`.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         if !self.is_current(from, tag) {
             return;
@@ -97,6 +101,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.6: On message `Stored`, while the request is `Storing` these versions
     /// 1. Count the sender. With w homes, answer the client, and move the request from `pending` to `answered`.
+    ///
+    /// Taken in `query-and-write-back`.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Storing { register, holders, .. })

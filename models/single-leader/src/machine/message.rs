@@ -49,8 +49,7 @@ pub enum Message {
         /// The highest position that the follower may show to readers.
         commit: LogPosition,
     },
-    /// Follower to leader: my log agrees with yours up to `position`, as safely as
-    /// [`crate::AckMeans`] says.
+    /// Follower to leader: my log agrees with yours up to `position`. [`crate::AckMeans`] says how safely.
     Appended {
         /// The leader's epoch.
         epoch: Epoch,
@@ -129,8 +128,8 @@ pub enum Message {
     },
     /// Controller to replica: what the registry holds now.
     Announce(Registry),
-    /// Follower to leader: my log agrees with yours up to `position`. It counts for nothing, since my disk may have
-    /// forgotten part of what was synced.
+    /// Follower to leader: as `Appended`, but it counts for nothing, since my disk may have forgotten part of what was
+    /// synced.
     ///
     /// With the nonce 0, leader to follower, a reminder: you have acknowledged `position` in `incarnation`.
     AppendedInDoubt {
@@ -143,7 +142,7 @@ pub enum Message {
         /// Tells its return from all others: the log has to say it.
         nonce: u64,
     },
-    /// Follower to member: I miss the leader. Would you vote for me?
+    /// Follower to member: would you vote for me? I miss the leader.
     PreVote {
         /// The epoch that both are in, or the sender alone.
         epoch: Epoch,
@@ -155,7 +154,7 @@ pub enum Message {
         /// The epoch of the question.
         epoch: Epoch,
     },
-    /// Leader to follower: I am leaving. Stand for election at once.
+    /// Leader to follower: stand for election at once, since I am leaving.
     TakeOver {
         /// The leader's epoch.
         epoch: Epoch,

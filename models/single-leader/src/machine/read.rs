@@ -9,7 +9,7 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Handles a client's read at a follower or candidate.
+    /// Handles a client's read at a follower or candidate. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         if self.policy.reads_anywhere() && !self.keeps_no_data() {
             self.read_locally(client, request);
@@ -21,7 +21,7 @@ impl Turn<'_> {
     /// The leader asks this member whether it still leads.
     ///
     /// # Rule 4.2: On message `Confirm`
-    /// 1. Follow the sender (1.4). Unless it is in doubt, answer `Confirmed` with the same fields.
+    /// 1. *Follow* the sender, and answer `Confirmed` with the same fields.
     pub(crate) fn on_confirm(
         &mut self,
         from: ReplicaId,
@@ -67,7 +67,7 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// Handles a client's read at the leader.
+    /// Handles a client's read at the leader. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: Request) {
         if self.policy.reads_anywhere() {
             self.read_locally(client, &request);
@@ -83,9 +83,9 @@ impl Leading<'_> {
     /// client first asked. It starts no new round: duplicates may arrive without end.
     ///
     /// # Rule 4.1: On request to read
-    /// 1. A replica that does not lead refuses with `NotLeader`. A leader first settles TTLs (5.5).
+    /// 1. A replica that does not lead refuses with `NotLeader`.
     /// 2. Repeat the answer if this request is in `served`; drop it if it is older, or waits. Otherwise add it to
-    ///    `reads` for `round` + 1, and serve reads (4.4).
+    ///    `reads` for `round` + 1, and *serve reads*.
     ///
     /// # Other settings
     /// - `read follower`: every replica answers at once from `exposed`.
@@ -135,7 +135,7 @@ impl Leading<'_> {
     /// A member confirms that we lead.
     ///
     /// # Rule 4.3: On message `Confirmed`, at a leader
-    /// 1. Observe (1.3), add the sender to `heard`, raise its `round` to `m.round`, and serve reads (4.4).
+    /// 1. Add the sender to `heard`, raise its `round` to `m.round`, and *serve reads*.
     pub(crate) fn on_confirmed(&mut self, from: ReplicaId, round: u64, asked_at: Timestamp) {
         let Some(progress) = self.leader.followers.get_mut(&from) else { return };
         progress.round = progress.round.max(round);
@@ -148,10 +148,11 @@ impl Leading<'_> {
     /// A new leader may hold acknowledged entries without knowing that they are. So it answers no read
     /// before an entry of its own epoch is acknowledged (Ongaro, *Consensus*, 2014, §6.4).
     ///
-    /// # Rule 4.4: Serve reads
+    /// # Rule 4.4: *Serve reads*, also after each *commit*
     /// 1. If `commit_position` ≥ `epoch_start`: answer from `exposed` each read whose round a majority has confirmed,
     ///    itself included. Keep the answer in `served`.
     /// 2. If reads wait, all of them for `round` + 1: add 1 to `round`, and send `Confirm` to the other members.
+    /// 3. While reads wait, `Heartbeat` repeats `Confirm` with `round`.
     ///
     /// # Other settings
     /// - `read leader`: 4.4 waits for no confirmation, and sends none.

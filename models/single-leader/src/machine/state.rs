@@ -83,8 +83,8 @@ pub struct Durable {
     pub log: Log,
     /// The commit index when it last persisted. Kept for [`crate::Truncation::HighWatermark`] alone.
     pub checkpoint: LogPosition,
-    /// How often it has restarted, counted where that matters: where leaders are appointed, or where
-    /// a restart may lose what was acknowledged.
+    /// How often it has returned in doubt, or a higher number. It counts every restart where leaders are appointed, or
+    /// where a restart may lose what was acknowledged.
     pub incarnation: u64,
 }
 
@@ -109,7 +109,7 @@ pub struct Replica {
     pub durable: Durable,
     /// The members as of the last entry of the log.
     pub members: ReplicaSet,
-    /// Commit index: the highest log position that the replica knows to be acknowledged.
+    /// Commit index: the highest position known to be committed.
     #[doc(alias("commit_index", "commitIndex", "high watermark"))]
     pub commit_position: LogPosition,
     /// The store as reads see it.
@@ -120,7 +120,7 @@ pub struct Replica {
     pub compacts_to: Option<StateMachine>,
     /// The replica that it last recognised as the leader. Another one may have replaced it since.
     pub leader: Option<ReplicaId>,
-    /// What it hears of the leader of its epoch. Kept for [`crate::Election::PreVote`] alone.
+    /// Whether it has `Heard` or `Missed` the leader of its epoch. Kept for [`crate::Election::PreVote`] alone.
     pub contact: Contact,
     /// When it last promised the leader to elect no other. Kept for leases alone.
     pub promised_at: Timestamp,
@@ -169,14 +169,12 @@ pub struct Candidate {
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leader {
-    /// Position of its first entry since it began to lead; if it has led its epoch before, of the last
-    /// entry from then. Once that is acknowledged, the leader knows every entry that was acknowledged
-    /// earlier.
+    /// The position of its first entry. If it has led its epoch before, that of the last entry from then. Once that is
+    /// acknowledged, the leader knows every entry that was acknowledged earlier.
     pub epoch_start: LogPosition,
     /// The store after the last entry of the log: the results of updates before they are acknowledged.
     pub tip: StateMachine,
-    /// The position up to which its own disk has acknowledged the log, if it waits for that:
-    /// [`crate::Persistence::InParallel`].
+    /// The position up to which its own disk has synced the log. Kept for [`crate::Persistence::InParallel`] alone.
     pub synced: LogPosition,
     /// The progress of each follower.
     pub followers: BTreeMap<ReplicaId, Progress>,
@@ -186,8 +184,8 @@ pub struct Leader {
     pub in_sync: ReplicaSet,
     /// Updates whose clients wait, in the order of the log.
     pub pending: Vec<PendingUpdate>,
-    /// The followers that have answered since the last check of the quorum with [`crate::Election::PreVote`], or else since
-    /// the last heartbeat with [`crate::Joining::AsLearner`]. Empty with other policies.
+    /// The followers that have answered since the last check of the quorum. Without [`crate::Election::PreVote`], since
+    /// the last heartbeat with [`crate::Joining::AsLearner`], and else empty.
     pub heard: ReplicaSet,
     /// Learners: replicas that copy the log before they become members. The next leader knows none of them.
     pub learners: ReplicaSet,

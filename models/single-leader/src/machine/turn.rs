@@ -61,10 +61,12 @@ impl<'a> Turn<'a> {
     ///
     /// A newer epoch is persisted before any message in it is sent.
     ///
-    /// # Rule 1.3: Observe `m.epoch`
-    /// 1. If it is above `epoch`: take it, clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A
-    ///    former leader clears `leader`.
-    /// 2. If it is below `epoch`, drop the message without an answer.
+    /// # Rule 1.3: Before the rule of any message
+    /// 1. Drop a message of an earlier epoch, without an answer.
+    /// 2. Take a later epoch: clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A former
+    ///    leader clears `leader`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
         if epoch > self.replica.durable.epoch {
             self.replica.durable.epoch = epoch;
@@ -83,10 +85,11 @@ impl<'a> Turn<'a> {
 
     /// Recognises `leader` as the leader of `epoch`. Returns whether that is possible.
     ///
-    /// # Rule 1.4: Follow the sender
-    /// 1. Observe (1.3). A leader drops the message. A candidate becomes a follower, sets `vote` = the sender, and
-    ///    persists.
-    /// 2. `leader` = the sender, `contact` = `Heard`. Arm `Suspect`.
+    /// # Rule 1.4: *Follow* the sender
+    /// 1. A leader drops the message. A candidate becomes a follower, and persists the sender as its `vote`.
+    /// 2. The sender is `leader`, and `contact` is `Heard`. Arm `Suspect`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
         if !self.observe_epoch(epoch) {
             return false;
@@ -192,7 +195,7 @@ impl<L> Turn<'_, L> {
 }
 
 impl Turn<'_> {
-    /// Handles a follower's answer in `epoch`, if this replica leads that epoch.
+    /// Handles a follower's answer in `epoch`, if this replica leads that epoch. Part of rule 3.10.
     pub(crate) fn on_answer(
         &mut self,
         from: ReplicaId,

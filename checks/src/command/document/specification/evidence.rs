@@ -1,14 +1,12 @@
 //! What is known of a protocol's promises and safeguards: by theorems, and by the claims of the table, which `check`
 //! compares with its searches.
 
-use std::collections::BTreeMap;
-
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;
 
 use super::sources::Sources;
 use crate::catalog::{Entry, Family};
-use crate::describe::{configuration, faults};
+use crate::describe::faults;
 use crate::report::{cell, markdown_table};
 
 /// The faults under which a theorem is cited for nodes. It holds for any number of each.
@@ -41,15 +39,15 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
 
 fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<String> {
     if let Some(theorem) = nodes.theorem(property, &FAULTS, &[]) {
-        return Some(format!("**Proved** for the settings of nodes: `{}`.", theorem.name));
+        return Some(format!("**Proved** for nodes: `{}`.", theorem.name));
     }
     family.entries().find_map(|entry| {
         let (_, theorem) = entry.proved.iter().find(|(name, _)| *name == property)?;
-        Some(format!("Proved for the settings and faults of `{}`: `{}`.", entry.name, theorem.name))
+        Some(format!("Proved as in `{}`: `{}`.", entry.name, theorem.name))
     })
 }
 
-/// The quick scenarios in which `property` holds, and the bounds of one: with few other settings, and many faults.
+/// The quick scenarios in which `property` holds, and the name of one: with few other settings, and many faults.
 fn explored(family: &Family, property: &str) -> Option<String> {
     let holds = |entry: &&Entry| {
         let mut claims = entry.claims.iter();
@@ -60,17 +58,11 @@ fn explored(family: &Family, property: &str) -> Option<String> {
     let holding: Vec<_> = family.entries().filter(holds).collect();
     let kinds = |entry: &Entry| faults(&entry.environment).matches(", ").count();
     let entry = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)))?;
-    let steps: usize = entry.clients.iter().map(|client| client.script.len()).sum();
     let others = match holding.len() - 1 {
         0 => String::new(),
         more => format!(", and {more} more"),
     };
-    Some(format!(
-        "Explored in `{}` ({}; faults: {}; steps of clients: {steps}){others}.",
-        entry.name,
-        configuration(&entry.settings),
-        faults(&entry.environment),
-    ))
+    Some(format!("Explored in `{}`{others}.", entry.name))
 }
 
 /// A table of the safeguards: where each is, and a counterexample without it.
@@ -92,41 +84,4 @@ pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Sources) -> St
         [format!("`{name}`"), cell(about.trim()) + &place, counterexample]
     });
     markdown_table(&["safeguard", "what it does", "without it"], 0..0, rows)
-}
-
-/// The theorems in logical notation. What two of them share is printed once.
-pub(super) fn theorems(family: &Family) -> String {
-    let mut printed = BTreeMap::new();
-    let theorems = family.theorems.iter().map(|theorem| {
-        let (name, sentence, notation) = (theorem.name, theorem.sentence, theorem.notation());
-        let left_out = match theorem.left_out() {
-            [] => String::new(),
-            some => format!(" It leaves out: {}.", some.join("; ")),
-        };
-        let parts = parts(&notation).into_iter().map(|part| {
-            let first = *printed.entry(part.clone()).or_insert(name);
-            let heading = part.lines().next().unwrap_or_default();
-            let heading = heading.split("  --").next().unwrap_or_default();
-            let is_named = part.starts_with("action ") || part.starts_with("statement ");
-            if is_named && first != name { format!("{heading}  -- as in {first}\n") } else { part }
-        });
-        format!(
-            "### `{name}`\n\n{sentence}{left_out}\n\n```text\n{}```\n",
-            parts.collect::<String>()
-        )
-    });
-    let text = theorems.collect::<Vec<_>>().join("\n");
-    if text.is_empty() { "This protocol has no theorem of its own.\n".to_owned() } else { text }
-}
-
-/// The parts of a notation: each line that is not indented, with the indented and empty ones after it.
-fn parts(notation: &str) -> Vec<String> {
-    let mut parts: Vec<String> = Vec::new();
-    for line in notation.split_inclusive('\n') {
-        match parts.last_mut().filter(|_| line.starts_with(char::is_whitespace)) {
-            Some(part) => part.push_str(line),
-            None => parts.push(line.to_owned()),
-        }
-    }
-    parts
 }

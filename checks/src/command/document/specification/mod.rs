@@ -4,6 +4,7 @@
 mod evidence;
 mod rules;
 mod sources;
+mod theorems;
 mod types;
 
 use std::path::Path;
@@ -61,7 +62,8 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
     let deployment = P::deployment().expect("nodes run it");
     let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
     match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {
-        Some(("rules", sections)) => Ok(Rules::of(&sources)?.list(sections)),
+        Some(("page", [])) => Rules::of(&sources)?.first_page(),
+        Some(("rules", wanted)) => Ok(Rules::of(&sources)?.others(wanted)),
         Some(("defaults", [])) => {
             let settings = deployment.settings().iter();
             let chosen =
@@ -71,9 +73,9 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
         Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(&nodes)),
         Some(("promises", [])) => Ok(evidence::promises(&nodes, &Family::of::<P>())),
         Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(&Family::of::<P>(), &sources)),
-        Some(("theorems", [])) => Ok(evidence::theorems(&Family::of::<P>())),
+        Some(("theorems", chosen)) => theorems::presented(&Family::of::<P>(), chosen),
         Some(_) | None => Err(Failure::Usage(
-            "a specification has rules, defaults, settings, promises, safeguards and theorems"
+            "a specification has a page, rules, defaults, settings, promises, safeguards and theorems"
                 .to_owned(),
         )),
     }

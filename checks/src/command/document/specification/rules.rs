@@ -2,16 +2,23 @@
 //!
 //! ```text
 //! # Rule 2.5: On message `RequestVote`, unless it is in doubt
-//! 1. A step, which may name another rule (1.3).
+//! 1. A step, which may *name* another rule, or give its number (1.3).
+//!
+//! Taken in `a-scenario`.
 //!
 //! # Other settings
 //! - `election fenced`: the difference to the rules.
 //! ```
+//!
+//! The rules with a scenario are the first page. `seed-faults --rules` tests that each scenario reaches its handler.
 
 use std::collections::BTreeMap;
 
 use super::sources::{Function, Sources};
 use crate::error::Failure;
+
+/// Handlers that only pass an input on.
+const DISPATCHERS: [&str; 3] = ["on_message", "on_timeout", "on_request"];
 
 /// The rules by section and number, and the differences that other settings make.
 pub(super) struct Rules<'a> {
@@ -23,20 +30,25 @@ struct Rule<'a> {
     title: &'a str,
     steps: Vec<String>,
     handler: &'a Function,
+    scenario: Option<&'a str>,
 }
 
 impl<'a> Rules<'a> {
-    /// Collects the rules. Each input has to have one, and each rule that is named has to exist.
+    /// Collects the rules. Each input and each handler has to have one, and each rule that is named has to exist.
     pub(super) fn of(sources: &'a Sources) -> Result<Self, Failure> {
         let mut all = Self { rules: BTreeMap::new(), differences: Vec::new() };
         for handler in &sources.functions {
-            for section in handler.comment.split(String::is_empty) {
+            let sections: Vec<_> = handler.comment.split(String::is_empty).collect();
+            for (at, section) in sections.iter().enumerate() {
                 let Some((heading, lines)) = section.split_first() else { continue };
                 if heading == "# Other settings" {
                     all.differences.extend(items(lines).into_iter().map(|item| (item, handler)));
                 } else if let Some(heading) = heading.strip_prefix("# Rule ") {
                     let (name, title) = heading.split_once(": ").unwrap_or_default();
-                    let rule = Rule { title, steps: items(lines), handler };
+                    let next = sections.get(at + 1).and_then(|next| next.first());
+                    let scenario =
+                        next.and_then(|it| it.strip_prefix("Taken in `")?.strip_suffix("`."));
+                    let rule = Rule { title, steps: items(lines), handler, scenario };
                     let number = number(name).filter(|_| !rule.steps.is_empty());
                     if number.is_none_or(|number| all.rules.insert(number, rule).is_some()) {
                         let file = handler.file.display();
@@ -49,6 +61,7 @@ impl<'a> Rules<'a> {
         }
         all.check_inputs(sources)?;
         all.check_references()?;
+        check_handlers(sources)?;
         Ok(all)
     }
 
@@ -70,8 +83,7 @@ impl<'a> Rules<'a> {
     fn check_references(&self) -> Result<(), Failure> {
         let steps = self.rules.values().flat_map(|rule| &rule.steps);
         let texts = steps.chain(self.differences.iter().map(|(text, _)| text));
-        let words = texts.flat_map(|text| text.split(|c: char| !c.is_ascii_digit() && c != '.'));
-        let mut named = words.filter_map(|word| number(word.trim_end_matches('.')));
+        let mut named = texts.flat_map(|text| numbers(text));
         match named.find(|named| !self.rules.contains_key(named)) {
             Some((section, rule)) => {
                 Err(Failure::Usage(format!("there is no rule {section}.{rule}")))
@@ -80,14 +92,33 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// The rules of these sections, as a list.
-    pub(super) fn list(&self, sections: &[String]) -> String {
-        let mut text = String::new();
-        for ((section, number), Rule { title, steps, handler }) in &self.rules {
-            if sections.contains(&section.to_string()) {
-                text += &format!("- **{section}.{number}** {title} ({})\n", handler.link());
-                text.extend(steps.iter().map(|step| format!("  {step}\n")));
+    /// The rules of the first page, as a list. They name other rules, and give no numbers.
+    pub(super) fn first_page(&self) -> Result<String, Failure> {
+        let mut steps =
+            self.rules.values().filter(|it| it.scenario.is_some()).flat_map(|it| &it.steps);
+        match steps.find(|step| numbers(step).next().is_some()) {
+            Some(step) => {
+                Err(Failure::Usage(format!("a rule of the first page has a number: {step}")))
             }
+            None => Ok(self.list(|_, rule| rule.scenario.is_some())),
+        }
+    }
+
+    /// The other rules with these numbers, or of these sections.
+    pub(super) fn others(&self, wanted: &[String]) -> String {
+        self.list(|(section, number), rule| {
+            let names = [section.to_string(), format!("{section}.{number}")];
+            rule.scenario.is_none() && names.iter().any(|name| wanted.contains(name))
+        })
+    }
+
+    fn list(&self, is_wanted: impl Fn((u8, u8), &Rule<'_>) -> bool) -> String {
+        let mut text = String::new();
+        for ((section, number), rule) in self.rules.iter().filter(|(at, it)| is_wanted(**at, it)) {
+            let scenario = rule.scenario.map(|name| format!(", `{name}`")).unwrap_or_default();
+            let (title, handler) = (rule.title, rule.handler.link());
+            text += &format!("- **{section}.{number}** {title} ({handler}{scenario})\n");
+            text.extend(rule.steps.iter().map(|step| format!("  {step}\n")));
         }
         text
     }
@@ -109,6 +140,30 @@ impl<'a> Rules<'a> {
         lines.sort();
         Ok(lines.concat())
     }
+}
+
+/// A function whose name says that it handles an input has a rule, is part of one, or belongs to other settings.
+fn check_handlers(sources: &Sources) -> Result<(), Failure> {
+    let is_handler =
+        |it: &&Function| it.name.starts_with("on_") && !DISPATCHERS.contains(&&*it.name);
+    let has_rule = |it: &Function| {
+        ["# Rule ", "Part of rule ", "# Other settings"]
+            .iter()
+            .any(|sign| it.comment.join(" ").contains(sign))
+    };
+    match sources.functions.iter().filter(is_handler).find(|it| !has_rule(it)) {
+        Some(Function { name, file, .. }) => Err(Failure::Usage(format!(
+            "{}: `{name}` has no rule: write \"# Rule N.M: …\" or \"Part of rule N.M.\" into its comment",
+            file.display()
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// The numbers of rules in a text.
+fn numbers(text: &str) -> impl Iterator<Item = (u8, u8)> {
+    let words = text.split(|c: char| !c.is_ascii_digit() && c != '.');
+    words.filter_map(|word| number(word.trim_end_matches('.')))
 }
 
 fn number(name: &str) -> Option<(u8, u8)> {
@@ -138,7 +193,8 @@ mod tests {
         sources.add(Path::new("a.rs"), text).expect("it is Rust");
         let rules = Rules::of(&sources).map_err(|failure| failure.to_string())?;
         rules.differences(&[setting.to_owned()]).map_err(|failure| failure.to_string())?;
-        Ok(rules.list(&["1".to_owned()]))
+        Ok(rules.first_page().map_err(|failure| failure.to_string())?
+            + &rules.others(&["1".to_owned()]))
     }
 
     #[test]
@@ -154,6 +210,13 @@ mod tests {
             ("Timer {}", "Timer { Ping }", "echo off", "On timer `Ping`"),
             ("As 1.10", "As 1.3", "echo off", "there is no rule 1.3"),
             ("Rule 1.2", "Rule 1.1", "echo off", "a number of its own"),
+            (
+                "fn start() {}",
+                "fn start() {}\nfn on_pong() {}",
+                "echo off",
+                "`on_pong` has no rule",
+            ),
+            ("As 1.10.", "As 1.10.\n///\n/// Taken in `a`.", "echo off", "has a number"),
             ("", "", "echo loud", "`echo loud`"),
         ];
         for (from, to, setting, said) in wrong {

@@ -9,7 +9,7 @@ use crate::report::{cell, markdown_table};
 /// Types that the page on formats describes in words.
 const PRIMITIVE: [&str; 4] = ["Bytes", "Map", "Sequence", "Entries"];
 
-/// A row for each field or variant. `Type:a,b` selects only these, and `Type!a,b` all others.
+/// A row for each field or variant. `Type:a,b` selects only these, with the first sentence of each, and `Type!a,b` all others.
 pub(super) fn fields(sources: &Sources, selections: &[String]) -> Result<String, Failure> {
     let mut rows = Vec::new();
     for selection in selections {
@@ -25,7 +25,10 @@ pub(super) fn fields(sources: &Sources, selections: &[String]) -> Result<String,
             |member: &Member| named.contains(&member.name.as_str()) == selection.contains(':');
         for (number, member) in of.members.iter().enumerate().filter(|(_, of)| is_selected(of)) {
             let owner = if of.is_enum { format!("{name} {number}") } else { name.to_owned() };
-            rows.push([owner, code(&member.name), code(&member.content), cell(&member.about)]);
+            let first =
+                member.about.split_inclusive(". ").next().filter(|_| selection.contains(':'));
+            let about = first.unwrap_or(&member.about).trim_end();
+            rows.push([owner, code(&member.name), code(&member.content), cell(about)]);
         }
     }
     Ok(markdown_table(&["of", "name", "content", "meaning"], 0..0, rows))

@@ -13,13 +13,15 @@ impl Turn<'_> {
     /// Executes a transaction. If it may change something, it is submitted to the log even if it changes
     /// nothing on this replica: on another one it might.
     ///
-    /// # Rule 2.3: Execute
+    /// # Rule 2.3: *Execute*
     /// 1. Execute the operation on `exposed`, whose position is the snapshot. TTLs are settled as a single leader does,
     ///    by this replica's clock.
     /// 2. Answer at once, with the snapshot as the token, if it is a read that finds no expired key, or a condition of
     ///    it has failed with `Conflict`.
     /// 3. Otherwise add it to `pending`, and send `Submit` to the known leader: the snapshot, its conditions, its
     ///    writes, its outcome, and the written keys as `compared`.
+    ///
+    /// Taken in `leader-crashes-and-comes-back`.
     ///
     /// # Other settings
     /// - `certificate reads-and-writes`: `compared` has every key that the operation names.

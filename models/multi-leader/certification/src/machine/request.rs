@@ -20,6 +20,8 @@ impl Turn<'_> {
     ///    from both.
     /// 3. Add it to `asked`, with its token as `seen`.
     ///
+    /// Taken in `leader-crashes-and-comes-back`.
+    ///
     /// # Other settings
     /// - `snapshot barrier`: 2.1 also sends `End` to the leader, and 2.2 executes a request only once `exposed` has
     ///   reached its `end`.
@@ -113,7 +115,9 @@ impl Turn<'_> {
     /// # Rule 2.2: After every input
     /// 1. If the client table of `exposed` has a waiting request, and its entry is committed: answer with the recorded
     ///    outcome. If it has a later one, drop the request.
-    /// 2. Execute each other request in `asked` (2.3) once `exposed` has reached its `seen`.
+    /// 2. *Execute* each other request in `asked` once `exposed` has reached its `seen`.
+    ///
+    /// Taken in `leader-crashes-and-comes-back`.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;

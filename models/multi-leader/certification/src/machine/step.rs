@@ -27,6 +27,8 @@ impl Protocol for Certification {
 
     /// # Rule 1.1: On start
     /// 1. Start the log, by the single leader's rules. Arm `Repeat`.
+    ///
+    /// Taken in `leader-crashes-and-comes-back`.
     fn start(
         &self,
         me: ReplicaId,
@@ -133,11 +135,15 @@ impl<'a> Turn<'a> {
     /// Gives an input to the log's protocol.
     ///
     /// # Rule 1.2: On message `Log`
-    /// 1. Give it to the log. Its effects are this replica's, except for its replies (2.5). A replica that does not
-    ///    lead clears `ends`.
+    /// 1. Give it to the log. Its effects are this replica's, except for its replies. A replica that does not lead
+    ///    clears `ends`.
+    ///
+    /// Taken in `leader-crashes-and-comes-back`.
     ///
     /// # Rule 1.3: On timer `Log`
-    /// 1. As 1.2.
+    /// 1. Give it to the log, as a message is.
+    ///
+    /// Taken in `leader-crashes-and-comes-back`.
     ///
     /// # Other settings
     /// - `replicas N`: the replicas of the log.

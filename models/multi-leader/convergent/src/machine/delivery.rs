@@ -20,8 +20,10 @@ impl Turn<'_> {
     /// # Rule 2.1: On message `Events`
     /// 1. Skip each event that is in `delivered`. Keep in `waiting`, up to 4,096, each that is not its maker's next, or
     ///    whose past is not within `delivered`.
-    /// 2. Apply the others (2.2), and each waiting event as soon as it is due.
+    /// 2. *Apply* the others, and each waiting event as soon as it is due.
     /// 3. If any was applied, persist, and answer a message of `batch` events with `Have`.
+    ///
+    /// Taken in `all-versions-are-kept`.
     ///
     /// # Other settings
     /// - `delivery fifo`, `delivery any`: an event waits only for its maker's earlier ones, or for none.
@@ -90,10 +92,12 @@ impl Turn<'_> {
 
     /// Applies an update and records that.
     ///
-    /// # Rule 2.2: Apply an event
+    /// # Rule 2.2: *Apply* an event
     /// 1. Add its dot to `delivered`, and its dot and past to `seen`. An insertion raises `time` to its own.
-    /// 2. Change the key's cell, by 3.1 to 3.4. Record its request in `answered`, unless a later one is there, and keep
-    ///    it in `events`.
+    /// 2. Change the key's cell, by the rule of its data type. Record its request in `answered`, unless a later one is
+    ///    there, and keep it in `events`.
+    ///
+    /// Taken in `all-versions-are-kept`.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
         let keeps = self.policy.propagation == Propagation::Events
@@ -138,7 +142,7 @@ impl Turn<'_> {
 
     /// Merges the complete state of another replica. Returns whether that changes anything.
     ///
-    /// # Rule 4.4: Merge a state
+    /// # Rule 4.4: *Merge* a state
     /// 1. Apply each version of its registers (3.1), each sum (3.2) and gift, and each insertion and erasure in the
     ///    order of stamps (3.4).
     /// 2. An addition to a set stays unless one side has it in `delivered`, as before the merge, and not in the set.

@@ -6,8 +6,9 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. In doubt, repeat the message of 4.1. Send `Have` with `delivered` to the replicas that send to this one, and
-    ///    arm the timer.
+    /// 1. Send `Have` with `delivered` to the replicas that send to this one, and arm the timer.
+    ///
+    /// Taken in `crashed-replica-catches-up`.
     ///
     /// # Other settings
     /// - `propagation states`: 1.3 and 2.3 send `State` (5.1) in place of `Events` and `Have`, which are dropped. No
@@ -45,6 +46,8 @@ impl Turn<'_> {
     /// 1. Add it to the sender's `known`. Answer `Events` with up to `batch` kept events that it lacks, and whose pasts
     ///    it has or gets with them, if there are any.
     /// 2. Drop the events that every receiver of this replica is known to have, and persist that.
+    ///
+    /// Taken in `crashed-replica-catches-up`.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: it receives updates from other replicas.

@@ -83,6 +83,8 @@ impl Register {
     /// 2. A version knows the dots in its past that are not in `beside`. To apply one: skip it if a sibling is it or
     ///    knows it. Otherwise drop the siblings that it knows, and add it.
     ///
+    /// Taken in `all-versions-are-kept`.
+    ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: one version is kept, that with the
     ///   highest (stamp, dot). An event's time is the clock, `time` + 1, or the greater of the two; with the last two,

@@ -24,7 +24,9 @@ impl Protocol for Convergent {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state. Arm `Gossip`. If something is missing that was synced, recover (4.1).
+    /// 1. Persist the first state, and arm `Gossip`.
+    ///
+    /// Taken in `all-versions-are-kept`.
     fn start(
         &self,
         me: ReplicaId,

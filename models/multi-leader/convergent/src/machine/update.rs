@@ -22,10 +22,12 @@ impl Turn<'_> {
     /// Handles a client's read of what this replica has applied.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. In doubt, refuse with `Behind`. `Transact` is `Unsupported`. Answer from the key's cell: its counter if that
-    ///    is used, else its text, else its set, else its register.
+    /// 1. `Transact` is `Unsupported`. Answer from the key's cell: its counter if that is used, else its text, else its
+    ///    set, else its register.
     /// 2. A register shows the value of the sibling with the highest dot that is no deletion. A client that sends a
     ///    context gets all siblings, and for a register or text the context `delivered`.
+    ///
+    /// Taken in `one-client-one-replica`.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -41,18 +43,19 @@ impl Turn<'_> {
     /// Handles a client's update: applies it, persists it, answers, and sends it to the others.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. In doubt, refuse with `Behind`. Drop a request that is older than the client's in `answered`; repeat the
-    ///    answer to that one.
-    /// 2. Refuse with `Behind` if the client's context is not within `seen`, and with `AnotherKind` if the key shows
-    ///    another type of data. `Clear`, `Transact`, `Certify` and `Custom` are `Unsupported`, a change of members
-    ///    `ChangeImpossible`. These refusals are persisted in `answered`, except `Unsupported`.
-    /// 3. Decide the change and the outcome, by 3.1 to 3.4. If nothing changes, persist the outcome in `answered`,
-    ///    answer, and stop.
-    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or
-    ///    `time` + 1 for an insertion.
-    /// 5. Apply it (2.2), persist, send it to all others as `Events`, and answer.
+    /// 1. Drop a request that is older than the client's in `answered`; repeat the answer to that one.
+    /// 2. Refuse with `Behind` if the client's context is not within `seen`, with `AnotherKind` if the key shows
+    ///    another type of data, and a change of members with `ChangeImpossible`; persist these in `answered`. `Clear`,
+    ///    `Transact`, `Certify` and `Custom` are `Unsupported`.
+    /// 3. Decide the change and the outcome, by the rule of the data type. If nothing changes, persist the outcome in
+    ///    `answered`, answer, and stop.
+    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or `time`
+    ///    + 1 for an insertion.
+    /// 5. *Apply* it, persist, send it to all others as `Events`, and answer.
     /// 6. For a register or text, the client's context gains the dot, and becomes `delivered` if it covers the whole
     ///    key. Otherwise that of a register keeps only the dots of siblings.
+    ///
+    /// Taken in `all-versions-are-kept`.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&client)
@@ -102,7 +105,7 @@ impl Turn<'_> {
 
     /// Handles an update that changes nothing, or is refused. Its client takes the reply as final, so
     /// duplicates get the same one. An operation that this protocol does not support is refused again
-    /// without being remembered.
+    /// without being remembered. Part of rule 1.3.
     fn on_nothing_to_change(&mut self, client: ClientId, request: Request, outcome: Outcome) {
         let Request { id, terms, .. } = request;
         let may_differ = outcome != Outcome::Refused(Refusal::Unsupported);

@@ -22,9 +22,10 @@ impl Turn<'_> {
     /// Asks the regions that have not answered, if this one is in doubt.
     ///
     /// # Rule 3.1: Recover
-    /// 1. At the start, persist `doubt` = a new nonce, if there are other regions. It stays through restarts: every
-    ///    start in doubt takes step 2.
+    /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
+    ///    regions. It stays through restarts: every start in doubt takes step 2.
     /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
+    /// 3. In doubt, refuse requests with `Behind`. `Gossip` also repeats the message of step 2.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -37,8 +38,8 @@ impl Turn<'_> {
     /// Another region is in doubt.
     ///
     /// # Rule 3.2: On message `Recover`
-    /// 1. Merge its state (3.4), if it has one. Answer `Recovered`, with the own state if the message has none, or is
-    ///    no relay and lacks entries of the sender.
+    /// 1. *Merge* its state, if it has one. Answer `Recovered`, with the own state if the message has none, or is no
+    ///    relay and lacks entries of the sender.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
@@ -53,8 +54,8 @@ impl Turn<'_> {
     /// Another region has answered.
     ///
     /// # Rule 3.3: On message `Recovered`, with its nonce
-    /// 1. Merge its state (3.4), if it has one. Count the sender if it answers the present phase. Once all have
-    ///    answered the second phase, clear `doubt`, and persist.
+    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase. Once all have answered
+    ///    the second phase, clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: this region is not in that doubt.
@@ -84,10 +85,10 @@ impl Turn<'_> {
     /// Merges the state of region `from`. Each consists of the first entries of every region, so the result does,
     /// too. Returns whether that changes anything.
     ///
-    /// # Rule 3.4: Merge a state
+    /// # Rule 3.4: *Merge* a state
     /// 1. Take the greater `time`, `applied`, `closed`, request of each client, and (`epoch`, `home`) of each key. The
     ///    sender's `closed` rises to its `time`.
-    /// 2. Add its versions, as 2.2 does. Persist if anything has changed.
+    /// 2. Add its versions, as those of an entry are added. Persist if anything has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;

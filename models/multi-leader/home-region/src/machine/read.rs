@@ -9,10 +9,12 @@ impl Turn<'_> {
     /// Handles a client's read, sent here or forwarded by another region.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. In doubt, refuse with `Behind`. `Transact` is `Unsupported`.
+    /// 1. `Transact` is `Unsupported`.
     /// 2. Unless this region is the key's home, refuse with `Behind` if the token is above the stable time: the least
     ///    of `time` and the others' `closed`.
     /// 3. Answer with the key's latest version, and its time as the token.
+    ///
+    /// Taken in `red-packet-at-its-home`.
     ///
     /// # Other settings
     /// - `read home`: a read is routed as an update is, without a takeover, and only the home answers.

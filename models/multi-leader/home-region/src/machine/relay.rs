@@ -15,7 +15,7 @@ impl HomeRegion {
 }
 
 impl Turn<'_> {
-    /// # Rule 4.2: Ask for a relay, with three regions or more
+    /// # Rule 4.2: *Ask for a relay*, with three regions or more
     /// 1. Send the other regions `Recovered` with the nonce 0, and a state that has only the silent region's count in
     ///    `applied`. Arm `Silence` again.
     pub(crate) fn ask_for_relay(&mut self, silent: ReplicaId) {

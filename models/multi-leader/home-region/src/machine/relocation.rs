@@ -65,7 +65,7 @@ impl Turn<'_> {
         Change::Move { to, latest, answered: self.replica.durable.answered.clone() }
     }
 
-    /// Handles an entry that arrived before its predecessors.
+    /// Handles an entry that arrived before its predecessors. Part of rule 2.1: it is dropped.
     pub(crate) fn on_early_entry(&mut self, entry: &Entry) {
         if let Change::Move { to, latest: _, answered } = &entry.change
             && *to == self.me
@@ -84,7 +84,7 @@ impl Turn<'_> {
     ///
     /// # Rule 4.1: On timer `Silence`
     /// 1. With three regions or more, the start arms it for each other region, and each `Have` of that region arms it
-    ///    again. When it fires, ask for a relay (4.2).
+    ///    again. When it fires, *ask for a relay*.
     ///
     /// # Other settings
     /// - `disaster take-over`: it is armed with two regions, too, and adds its region to `suspected`. Each message of
@@ -102,6 +102,7 @@ impl Turn<'_> {
         }
     }
 
+    /// With take-over, any message ends the suspicion of its sender. Part of rule 4.1.
     pub(crate) fn on_sign_of_life(&mut self, region: ReplicaId) {
         if self.policy.disaster == Disaster::TakeOver {
             self.replica.suspected = self.replica.suspected.without(region);

@@ -28,12 +28,14 @@ impl Turn<'_> {
         }
     }
 
-    /// # Rule 2.2: Apply an entry
+    /// # Rule 2.2: *Apply* an entry
     /// 1. Count it in `applied`. Raise `time`, and another maker's `closed`, to its time.
     /// 2. `Put` adds a version with the stamp (epoch, time, maker); `Move` adds the one that it carries. Only the
     ///    latest version is kept.
     /// 3. Raise the key's (`epoch`, `home`) to (the entry's epoch, the maker of a `Put` or the target of a `Move`).
     ///    Record its requests in `answered`, unless later ones are there.
+    ///
+    /// Taken in `homes-crash`.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -82,8 +84,10 @@ impl Turn<'_> {
     /// Handles entries of another region.
     ///
     /// # Rule 2.1: On message `Entries`
-    /// 1. Apply each entry (2.2) that is the next of the sender's log, and drop the others.
+    /// 1. *Apply* each entry that is the next of the sender's log, and drop the others.
     /// 2. If any was applied, persist, and answer a message of `batch` entries with `Have`.
+    ///
+    /// Taken in `homes-crash`.
     ///
     /// # Other settings
     /// - `batch N`: the most entries in one message.
@@ -111,7 +115,9 @@ impl Turn<'_> {
     }
 
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. In doubt, repeat the message of 3.1. Send each other region `Have`, and arm the timer.
+    /// 1. Send each other region `Have`, and arm the timer.
+    ///
+    /// Taken in `slow-region-gets-what-it-lacks`.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
@@ -130,9 +136,11 @@ impl Turn<'_> {
     ///
     /// # Rule 2.4: On message `Have`
     /// 1. If it has applied `m.made` entries of the sender, raise its `closed` to `m.time`. Raise its `known` to
-    ///    `m.applied`. With three regions or more, arm its `Silence`.
+    ///    `m.applied`.
     /// 2. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
     /// 3. Answer `Entries` with up to `batch` own entries after `m.applied`, if there are any.
+    ///
+    /// Taken in `slow-region-gets-what-it-lacks`.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));

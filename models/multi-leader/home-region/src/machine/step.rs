@@ -27,7 +27,9 @@ impl Protocol for HomeRegion {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state. Arm `Gossip`. If something is missing that was synced, recover (3.1).
+    /// 1. Persist the first state, and arm `Gossip`.
+    ///
+    /// Taken in `homes-crash`.
     fn start(
         &self,
         me: ReplicaId,
@@ -116,10 +118,14 @@ impl Turn<'_> {
     }
 
     /// # Rule 1.5: On message `Forward`
-    /// 1. Handle it as a request (1.2, 1.3).
+    /// 1. Handle it as a client's request.
+    ///
+    /// Taken in `homes-crash`.
     ///
     /// # Rule 1.6: On message `Answer`
     /// 1. Give the reply to the client.
+    ///
+    /// Taken in `homes-crash`.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
             // ignored: there is no such other region.

@@ -14,11 +14,13 @@ impl Turn<'_> {
     /// Handles a client's update, sent here or forwarded by another region.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. In doubt, refuse with `Behind`. Refuse an operation that does not concern exactly one register.
+    /// 1. Refuse an operation that does not concern exactly one register.
     /// 2. Drop a request that is older than the client's in `answered`; repeat the answer to that one. Refuse with
     ///    `Behind` a token more than 2³² above `time`.
-    /// 3. The key's home decides (1.4). Another region refuses with `Unavailable` if the request was forwarded for a
-    ///    later epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch.
+    /// 3. The key's home *decides*. Another region refuses with `Unavailable` if the request was forwarded for a later
+    ///    epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch.
+    ///
+    /// Taken in `homes-crash`.
     ///
     /// # Other settings
     /// - `disaster take-over`: a region that suspects the home (4.1) makes an entry `Move` to itself, in the key's next
@@ -57,11 +59,13 @@ impl Turn<'_> {
 
     /// Decides an update as the home: the result is persisted, replicated and answered.
     ///
-    /// # Rule 1.4: Decide
+    /// # Rule 1.4: *Decide*
     /// 1. Execute the operation on the latest version. Make the next entry of the own log: `Put` if it writes, else
     ///    `Keep`, at the time max(`time`, the token) + 1.
-    /// 2. Apply it (2.2), keep it in `entries`, persist, and send it to all others as `Entries`.
+    /// 2. *Apply* it, keep it in `entries`, persist, and send it to all others as `Entries`.
     /// 3. Answer with its time as the token. Every answer to a forwarded request goes as `Answer` to the region `by`.
+    ///
+    /// Taken in `homes-crash`.
     ///
     /// # Other settings
     /// - `homing follows-writers`: after a forwarded update, 1.4 also makes an entry `Move` to the region `by`, in the

@@ -12,12 +12,14 @@ impl Turn<'_> {
     /// Handles a client's update, as its coordinator.
     ///
     /// # Rule 2.1: On request to update
-    /// 1. In doubt, refuse with `Behind`. Drop a request that is older than the client's in `answered`, and repeat the
-    ///    answer to that one. Drop it if it or a later one is in `pending`.
-    /// 2. Refuse an operation that does not concern exactly one register. Abort the client's earlier transactions
-    ///    (2.5), without an answer.
+    /// 1. Drop a request that is older than the client's in `answered`, and repeat the answer to that one. Drop it if
+    ///    it or a later one is in `pending`.
+    /// 2. Refuse an operation that does not concern exactly one register. *Abort* the client's earlier transactions,
+    ///    without an answer.
     /// 3. Add 1 to `time`, and persist. Add the transaction (`time`, this replica) to `pending`, and send `Lock` to
     ///    this replica alone.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if let Some(outcome) = self.known_outcome(client, request.id) {
             if let Some(outcome) = outcome {
@@ -94,9 +96,11 @@ impl Turn<'_> {
     /// # Rule 2.2: On message `Granted`, for a pending transaction without a change
     /// 1. Keep the sender's highest grant. After its own grant, send `Lock` to the replicas that have not granted. Go
     ///    on once all have.
-    /// 2. If `answered` has the request by now, abort (2.5) with that answer. If the own lock is gone, abort with
+    /// 2. If `answered` has the request by now, *abort* with that answer. If the own lock is gone, *abort* with
     ///    `Locked`.
     /// 3. Execute the operation on the own value: that is the change. Send each replica `Prepare`, with its grant.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         if pending.change.is_some() {
@@ -157,6 +161,8 @@ impl Turn<'_> {
     /// # Rule 2.3: On message `Prepared`, for a pending transaction
     /// 1. Count the sender. Once all are prepared, move the transaction to `decided`, persist, answer the client, and
     ///    send all `Decided` with `commit`.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_prepared(&mut self, from: ReplicaId, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         pending.prepared = pending.prepared.with(from);
@@ -178,7 +184,9 @@ impl Turn<'_> {
     /// Handles the refusal of a replica to lock the key, or to prepare.
     ///
     /// # Rule 2.4: On message `Refused`, for a pending transaction
-    /// 1. Abort (2.5) with `Locked`.
+    /// 1. *Abort* with `Locked`.
+    ///
+    /// Taken in `whoever-finds-a-lock-dies`.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
         self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
     }
@@ -186,9 +194,11 @@ impl Turn<'_> {
     /// Aborts a transaction. This needs no disk: a transaction without a record of its commit was aborted
     /// (presumed abort).
     ///
-    /// # Rule 2.5: Abort
+    /// # Rule 2.5: *Abort*
     /// 1. Drop the transaction from `pending`, answer its client, and send all `Decided` without `commit`. Nothing is
     ///    persisted.
+    ///
+    /// Taken in `whoever-finds-a-lock-dies`.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {
         let Some(pending) = self.replica.pending.remove(&transaction) else { return };
         if let Some(outcome) = outcome {

@@ -29,9 +29,11 @@ impl Turn<'_> {
     /// Asks the replicas that have not answered, if this one is in doubt.
     ///
     /// # Rule 4.1: Recover
-    /// 1. At the start, persist `doubt` = a new nonce, if there are other replicas. It stays through restarts: every
-    ///    start in doubt takes step 2.
+    /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
+    ///    replicas. It stays through restarts: every start in doubt takes step 2.
     /// 2. Send `Disregard` to all others. Once all have answered, send them `Recover`.
+    /// 3. In doubt, refuse requests with `Behind`, and drop all messages but the four of recovery. `Repeat` only
+    ///    repeats the message of step 2.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -49,8 +51,8 @@ impl Turn<'_> {
     /// Another replica may have forgotten that it is prepared, and what it has applied.
     ///
     /// # Rule 4.2: On message `Disregard`
-    /// 1. Abort every pending transaction (2.5): with `Indeterminate` if it has a change, else with `Locked`. Remove
-    ///    the sender from `heard`, and answer `Disregarded`.
+    /// 1. *Abort* every pending transaction: with `Indeterminate` if it has a change, else with `Locked`. Remove the
+    ///    sender from `heard`, and answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
             // All others may be prepared. If this disk forgets the abort, too, the transaction is committed.
@@ -67,7 +69,7 @@ impl Turn<'_> {
     }
 
     /// # Rule 4.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender, and go on with 4.1.
+    /// 1. Count the sender, and go on to recover.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;

@@ -12,8 +12,10 @@ impl Turn<'_> {
     /// 1. Raise `time` to the transaction's. If it holds the lock, repeat `Granted`; if it is prepared, drop the
     ///    message. Stop in both cases.
     /// 2. Answer `Refused` if the key was granted to it or to a younger transaction of its coordinator, and stop.
-    /// 3. If the key is neither locked nor prepared, add the transaction to `waiting`, and pass the key on (3.2).
+    /// 3. If the key is neither locked nor prepared, add the transaction to `waiting`, and *pass the key on*.
     /// 4. Otherwise it waits if it is older than the holder, and gets `Refused` if not.
+    ///
+    /// Taken in `locks-on-datagrams`.
     ///
     /// # Other settings
     /// - `conflict wait`, `conflict die`: in 3.1 and 3.2 a transaction always waits, or never.
@@ -92,11 +94,13 @@ impl Turn<'_> {
     /// Grants a free key to the oldest transaction that waits for it. The others wait for that one, if
     /// they may.
     ///
-    /// # Rule 3.2: Pass a key on
+    /// # Rule 3.2: *Pass a key on*
     /// 1. Take the oldest waiting transaction, if there is one. Add 1 to the cell's `grants`, record the transaction in
     ///    `granted`, and persist.
     /// 2. Lock the key for it, and send `Granted` with `grants`. All other waiting transactions are younger, and get
     ///    `Refused`.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn pass_on(&mut self, key: &Key) {
         let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
         let Some(next) = waiting.pop_first() else { return };

@@ -12,6 +12,8 @@ impl Turn<'_> {
     /// 1. If the key is prepared, answer `Prepared` for the same transaction, and `Refused` for another. Stop.
     /// 2. Answer `Refused` unless the transaction holds the lock by `m.grant`. Otherwise replace the lock by an entry
     ///    in `prepared`, persist, and answer `Prepared`.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_prepare(
         &mut self,
         transaction: Transaction,
@@ -43,9 +45,11 @@ impl Turn<'_> {
     ///
     /// # Rule 3.4: On message `Decided`
     /// 1. If the transaction is prepared: with `m.commit`, write its value and record its request in `answered`. Drop
-    ///    it from `prepared`, persist, and pass the key on (3.2).
-    /// 2. Otherwise release it: it waits no longer, and a lock of it is passed on.
+    ///    it from `prepared`, persist, and *pass the key on*.
+    /// 2. Otherwise *release* it: it waits no longer, and a lock of it is passed on.
     /// 3. With `m.commit`, answer `Applied`.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_decided(&mut self, transaction: Transaction, key: &Key, commit: bool) {
         let durable = &mut self.replica.durable;
         let is_prepared = durable.is_prepared(transaction, key);

@@ -7,9 +7,11 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// # Rule 3.5: On timer `Repeat`
-    /// 1. Arm the timer. In doubt, only repeat the message of 4.1.
+    /// 1. Arm the timer.
     /// 2. Repeat `Lock`, `Prepare` and committed `Decided` to the replicas that have not answered. Send `Inquire` for
     ///    each transaction that is prepared, holds a lock, or waits here.
+    ///
+    /// Taken in `blocked-until-the-coordinator-is-back`.
     pub(crate) fn on_repeat(&mut self) {
         let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
         for (transaction, pending) in pending {
@@ -51,6 +53,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
     /// 1. Answer `Decided`, with `commit` exactly if it is in `decided`.
+    ///
+    /// Taken in `blocked-until-the-coordinator-is-back`.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
             // ignored: it is not decided.
@@ -65,6 +69,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
     /// 1. Count the sender in `heard`. Once all have applied it, drop it, and persist.
+    ///
+    /// Taken in `locks-on-datagrams`.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
             // ignored: all have.
@@ -88,7 +94,9 @@ impl Turn<'_> {
     /// prepared replica does not know whether the others have applied the change.
     ///
     /// # Rule 3.6: On timer `Silence`
-    /// 1. Arm the timer. Release each transaction of the silent coordinator, as 3.4 does, unless it is prepared.
+    /// 1. Arm the timer. *Release* each transaction of the silent coordinator, unless it is prepared.
+    ///
+    /// Taken in `silence-is-noticed-each-time`.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
         self.effects.arm.push(Timer::Silence(silent));
         for (transaction, key) in self.involved() {

@@ -27,8 +27,9 @@ impl Protocol for Locking {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state. Arm `Repeat`, and `Silence` for each other replica. If something is missing that was
-    ///    synced, recover (4.1).
+    /// 1. Persist the first state. Arm `Repeat`, and `Silence` for each other replica.
+    ///
+    /// Taken in `locks-on-datagrams`.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas. All take part in every update.
@@ -130,9 +131,11 @@ impl<'a> Turn<'a> {
     }
 
     /// # Rule 1.2: Before every message
-    /// 1. Arm the sender's `Silence`. In doubt, drop all messages but those of 4.2 to 4.5.
+    /// 1. Arm the sender's `Silence`.
     /// 2. Drop a message about a transaction unless it comes from its coordinator (`Lock`, `Prepare`, `Decided`) or
     ///    arrives there (all others).
+    ///
+    /// Taken in `locks-on-datagrams`.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -185,8 +188,10 @@ impl<'a> Turn<'a> {
     /// Handles a client's read of the local value, unless the key is prepared to change.
     ///
     /// # Rule 1.3: On request to read
-    /// 1. In doubt, refuse with `Behind`. `Transact` is `Unsupported`. Refuse with `Locked` if the key is in
-    ///    `prepared`. Otherwise answer with its value.
+    /// 1. `Transact` is `Unsupported`. Refuse with `Locked` if the key is in `prepared`. Otherwise answer with its
+    ///    value.
+    ///
+    /// Taken in `reads-keep-away-from-promises`.
     ///
     /// # Other settings
     /// - `read heedless`: 1.3 answers although the key is prepared.

@@ -37,9 +37,10 @@ impl Turn<'_> {
     /// epoch would refuse each other for ever. A replica whose own elections begin without a pre-vote agrees whether it
     /// hears the leader or not, so that the two policies work together.
     ///
-    /// # Rule 2.2: On message `PreVote`, unless it is in doubt
-    /// 1. Tell the epoch (2.9). Observe (1.3). If it does not lead, `contact` is not `Heard`, and `m.last` ≥ its last mark: answer
-    ///    `PreVoted`.
+    /// # Rule 2.2: On message `PreVote`
+    /// 1. Answer `PreVoted`, unless it leads, `contact` is `Heard`, or its last mark is above `m.last`.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         self.tell_epoch(from, epoch);
         if !self.policy.elects_by_majority()
@@ -61,7 +62,9 @@ impl Turn<'_> {
     /// Handles the answer of a member that misses the leader, too.
     ///
     /// # Rule 2.3: On message `PreVoted`
-    /// 1. Observe (1.3). If `contact` is `Missed`, add the sender. Once that is a majority, stand (2.4).
+    /// 1. While `contact` is `Missed`, count the sender. With a majority, itself included, *stand*.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
         if !self.observe_epoch(epoch) {
             return;
@@ -90,8 +93,10 @@ impl Leading<'_> {
     /// A leader that no majority has answered since the last time steps down. Its followers then miss it.
     ///
     /// # Rule 2.8: On timer `CheckQuorum`, at a leader
-    /// 1. If `heard` and itself are a majority, clear `heard` and arm the timer. Otherwise clear `leader`, become a
-    ///    follower, and arm `Suspect`.
+    /// 1. If `heard` and itself are a majority, clear `heard` and arm the timer. Otherwise become a follower of no
+    ///    leader, and arm `Suspect`.
+    ///
+    /// Taken in `unheard-leader-leaves`.
     pub(crate) fn on_check_quorum(&mut self) {
         let heard = std::mem::replace(&mut self.leader.heard, ReplicaSet::EMPTY).with(self.me);
         if self.can_decide(heard) || !self.policy.has(Safeguard::UnheardLeaderLeaves) {

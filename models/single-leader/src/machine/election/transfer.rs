@@ -48,7 +48,7 @@ impl Turn<'_> {
     /// The leader asks this replica to take over.
     ///
     /// # Rule 6.6: On message `TakeOver`
-    /// 1. Observe (1.3). A follower that is no outsider, is not in doubt, and whose last mark ≥ `m.last` stands (2.4).
+    /// 1. A follower that is no outsider, is not in doubt, and whose last mark ≥ `m.last` *stands*.
     pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
         if !self.policy.elects_by_majority() || !self.observe_epoch(epoch) {
             return;

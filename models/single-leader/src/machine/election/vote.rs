@@ -15,9 +15,10 @@ impl Turn<'_> {
     /// Election timeout: a follower has not heard from its leader, or a candidate from enough voters.
     ///
     /// # Rule 2.1: On timer `Suspect`, unless it leads
-    /// 1. An outsider (5.4) clears `contact`, and stops. A replica in doubt arms `Suspect`, and stops.
-    /// 2. Become a follower with `contact` = `Missed` by itself. Send `PreVote` to the other members, and arm
-    ///    `Suspect`. If it alone is a majority, stand (2.4).
+    /// 1. Become a follower whose `contact` is `Missed`. Send `PreVote`, in the present epoch, to the other members,
+    ///    and arm `Suspect`. An only member *stands*.
+    ///
+    /// Taken in `pre-vote-elects`.
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed.
@@ -76,10 +77,11 @@ impl Turn<'_> {
         }
     }
 
-    /// # Rule 2.4: Stand for election
-    /// 1. Add 1 to `epoch`, set `vote` = itself, clear `contact`, become a candidate that has its own vote, and
-    ///    persist.
-    /// 2. Send `RequestVote` to the other members, and arm `Suspect`. If it alone is a majority, it has won (2.6).
+    /// # Rule 2.4: *Stand* for election
+    /// 1. Add 1 to `epoch`, vote for itself, clear `contact`, become a candidate, and persist.
+    /// 2. Send `RequestVote` to the other members, and arm `Suspect`. An only member has won.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.become_candidate(electorate);
         let epoch = self.replica.durable.epoch;
@@ -116,10 +118,11 @@ impl Turn<'_> {
 
     /// Handles a candidate's request for a vote.
     ///
-    /// # Rule 2.5: On message `RequestVote`, unless it is in doubt
-    /// 1. Drop the request of a replica that is no member by this log, if `m.last` < its last mark. Tell the epoch (2.9).
-    /// 2. Observe (1.3). If it is a follower, `vote` is empty or the sender, and `m.last` ≥ its last mark: set `vote` =
-    ///    the sender, persist, and answer `Vote` with `granted`. A refusal is not sent.
+    /// # Rule 2.5: On message `RequestVote`
+    /// 1. A follower persists the sender as its `vote` and answers `Vote`, unless it has voted for another, or its last
+    ///    mark is above `m.last`. A refusal is not sent.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.has_left(from, last) {
             // ignored: it would depose the leader again and again.
@@ -161,9 +164,10 @@ impl Turn<'_> {
     /// A candidate of an earlier epoch learns this one from the voter's own requests, unless the voter has missed that one
     /// of the two has joined. Then it has to be told.
     ///
-    /// # Rule 2.9: Tell the epoch
-    /// 1. In a cluster with replicas that can join: if `m.epoch` is below `epoch`, and this replica is an outsider (5.4) or
-    ///    the sender is no member by its log, answer `Vote` in `epoch`, not `granted`.
+    /// # Rule 2.9: Candidates that are no members, before 1.3
+    /// 1. Drop the `RequestVote` of a replica that is no member by this log, if `m.last` is below the last mark.
+    /// 2. In a cluster with replicas that can join: answer a `PreVote` or `RequestVote` of an earlier epoch with
+    ///    `Vote`, not `granted`, if this replica is an outsider (5.4) or the sender is no member by its log.
     pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
@@ -207,9 +211,10 @@ impl Turn<'_> {
     /// Handles a member's answer to this replica's candidacy.
     ///
     /// # Rule 2.6: On message `Vote`
-    /// 1. Observe (1.3). A candidate counts the sender if `m.granted`. With a majority it has won:
-    /// 2. Lead (2.7) with `epoch_start` = its last position + 1. Append `NewEpoch` (3.2), commit (3.7), and replicate
-    ///    (3.3).
+    /// 1. A candidate counts the sender if `m.granted`. With a majority it has won: it *leads*, with `epoch_start` =
+    ///    its last position + 1, and *appends* `NewEpoch`.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
         if !self.observe_epoch(epoch) {
             return;
@@ -279,9 +284,11 @@ impl Turn<'_> {
     ///
     /// The leader does not know yet what followers hold, and tries to continue where its own log ends.
     ///
-    /// # Rule 2.7: Lead
-    /// 1. `leader` = itself, `tip` = the store after the whole log, `synced` = the last position. For each other
-    ///    member, `next` = the last position + 1. Arm `Heartbeat` and `CheckQuorum`.
+    /// # Rule 2.7: *Lead*
+    /// 1. Become `leader`. `tip` is the store after the whole log, `synced` the last position, and each `next` the one
+    ///    after. Arm `Heartbeat` and `CheckQuorum`.
+    ///
+    /// Taken in `pre-vote-elects`.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
         let last = self.replica.durable.log.last_position();
         let exposed = &self.replica.exposed;

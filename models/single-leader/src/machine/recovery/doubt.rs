@@ -44,7 +44,7 @@ impl SingleLeader {
 
     /// See [`holdfast_contract::protocol::Protocol::doubting`].
     ///
-    /// # Rule 6.1: Doubt the disk
+    /// # Rule 6.1: *Doubt* the disk, at a start
     /// 1. If something is missing that was synced, and there are three replicas or more: set `doubt` = a nonce above
     ///    all earlier ones, and `incarnation` = max(`incarnation` + 1, the nonce). Persist both.
     /// 2. A replica stays in doubt through restarts. It is never in doubt as one of fewer than three members of a
@@ -83,8 +83,8 @@ impl Turn<'_> {
     /// The leader says that this replica has acknowledged its log up to `position`.
     ///
     /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0
-    /// 1. If `m.epoch` = `epoch`, and (`incarnation`, the last position) is below (`m.incarnation`, `m.position`):
-    ///    doubt the disk (6.1), with the nonce `m.incarnation` + 1.
+    /// 1. It takes no later epoch. If `m.epoch` = `epoch`, and (`incarnation`, the last position) is below
+    ///    (`m.incarnation`, `m.position`): *doubt* the disk, with the nonce `m.incarnation` + 1.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
         if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
         {
@@ -112,10 +112,14 @@ impl Turn<'_> {
     /// Ends the doubt once the entry that tells of this return is known to be committed. With an entry of its epoch, the
     /// replica refuses all candidates of that epoch: it may have voted there.
     ///
-    /// # Rule 6.2: Answer in doubt
+    /// # Rule 6.2: Answer an `Append` or `Snapshot` in doubt
     /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the log is
     ///    committed up to there and into `epoch`: clear `doubt`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt` with the nonce.
+    ///
+    /// # Rule 6.7: Keep back in doubt
+    /// 1. On `Suspect`, only arm it again. Answer no `Confirm`. Drop `PreVote` and `RequestVote` without taking their
+    ///    epoch.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -135,7 +139,7 @@ impl Turn<'_> {
 impl Leading<'_> {
     /// Reminds a follower whose log ends at `position` in `incarnation`, if it has acknowledged more.
     ///
-    /// # Rule 6.4: Remind a follower
+    /// # Rule 6.4: Remind a follower, on `NotAppended`, before its `incarnation` is compared
     /// 1. If (`m.incarnation`, `m.resume`) is below its known (`incarnation`, `matched`), send these as
     ///    `AppendedInDoubt` with the nonce 0.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
@@ -156,7 +160,7 @@ impl Leading<'_> {
     /// record the follower's return.
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce, at a leader
-    /// 1. Hear the sender (3.10). Go on as 3.6 does, with `held` in place of `matched`, and without committing.
+    /// 1. Go on as for `Appended`, with `held` in place of `matched`, and without committing.
     /// 2. Unless `tip` has the nonce as the request of client 2⁶³ + the sender: append an empty `Transact` as that
     ///    request, commit, and replicate.
     pub(crate) fn on_appended_in_doubt(

@@ -8,8 +8,10 @@ use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
 impl Turn<'_> {
     /// # Rule 1.1: On start, the first time
-    /// 1. `epoch` = 1, `vote` = `leader` = replica 0, and `snapshot` is empty with the first members. Persist.
-    /// 2. Replica 0 leads (2.7) with `epoch_start` = 0. The others follow, set `contact` = `Heard`, and arm `Suspect`.
+    /// 1. Persist epoch 1, with replica 0 as `vote`, and an empty `snapshot` with the first members.
+    /// 2. Replica 0 *leads*, with `epoch_start` = 0. The others *follow* it.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -26,8 +28,10 @@ impl Turn<'_> {
     /// notice that the leader is gone either. There it leads again.
     ///
     /// # Rule 1.2: On start, after a crash
-    /// 1. Apply 6.1. `exposed` = `snapshot`, `commit_position` = the log's base. Follow no known leader, and arm
-    ///    `Suspect`.
+    /// 1. Begin as a follower of no known leader, with `snapshot` as `exposed` and its position as `commit_position`.
+    ///    Arm `Suspect`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     ///
     /// # Other settings
     /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`,

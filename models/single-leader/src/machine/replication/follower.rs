@@ -10,13 +10,14 @@ impl Turn<'_> {
     /// Handles entries from the leader: appends them if they continue this log.
     ///
     /// # Rule 3.4: On message `Append`
-    /// 1. Follow the sender (1.4). If `m.previous` is before the log's base, see 5.6.
-    /// 2. If the log has no entry with the mark `m.previous`, reject (3.5), and stop.
-    /// 3. For each entry: keep one of the same epoch at its position; otherwise truncate from there, and append it.
-    ///    Persist if the log has changed.
-    /// 4. Let p = `m.previous`'s position + the number of entries. Raise `commit_position` to min(`m.commit`, p), apply
-    ///    the log up to there to `exposed`, and compact (5.1).
-    /// 5. Answer `Appended` with p; in doubt, by 6.2.
+    /// 1. *Follow* the sender. If the log lacks the mark `m.previous`, *reject*, and stop.
+    /// 2. Keep each entry that the log has with the same epoch. At the first other one, truncate the log and append the
+    ///    rest. Persist a change.
+    /// 3. Let p be the position of `m.previous` plus the number of entries. Raise `commit_position` to min(`m.commit`,
+    ///    p), and apply the log up to there to `exposed`.
+    /// 4. Answer `Appended` with p.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_append(
         &mut self,
         from: ReplicaId,
@@ -76,13 +77,13 @@ impl Turn<'_> {
     /// Whether `entries` that end before the base of this log equal those that were compacted here;
     /// `None` if that cannot be told. Entries that reach the base are compared there.
     ///
-    /// # Rule 5.6: Compare with a compacted log
+    /// # Rule 5.6: Compare an `Append` with a compacted log, if `m.previous` is before the base
     /// 1. A mark before the base matches if it is (0, 0) or has the base's epoch, and conflicts if it has a later
     ///    epoch.
     /// 2. Unless the base is of `m.epoch`, or the entries reach the base: if the message's last mark does not match,
     ///    answer `NotAppended`, and stop. `resume` is empty after a conflict, and otherwise the base.
     /// 3. If `m.previous` or the entry at the base conflicts, answer `NotAppended` without `resume`, and stop.
-    ///    Otherwise 3.4 goes on with step 3, and skips the entries before the base.
+    ///    Otherwise the `Append` matches; skip the entries before the base.
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,
@@ -177,9 +178,11 @@ impl Turn<'_> {
 
     /// Log mismatch: tells the leader from which earlier position the logs can agree.
     ///
-    /// # Rule 3.5: Reject
-    /// 1. Answer `NotAppended`. `resume` is the log's last position before `m.previous` whose epoch is at most that of
-    ///    `m.previous`, or the base. It is empty if `m.previous` is at the base.
+    /// # Rule 3.5: *Reject*
+    /// 1. Answer `NotAppended`. `resume` is the last position before `m.previous` whose epoch is at most that of
+    ///    `m.previous`, or else the base; empty if `m.previous` is at the base.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     ///
     /// # Other settings
     /// - `truncation high-watermark`: unless its log is too short, 3.5 truncates after `commit_position`, and resumes

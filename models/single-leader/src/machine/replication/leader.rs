@@ -19,13 +19,13 @@ impl Leading<'_> {
     /// Handles a client's request. A read that finds an expired key becomes an update: it is answered once the deletion
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
     ///
-    /// # Rule 5.5: Settle TTLs
+    /// # Rule 5.5: Settle TTLs, at a leader, before each request
     /// 1. The leader may move a condition on an absent key forward, if its log shows that no entry since has written
     ///    that key.
     /// 2. If the operation meets or sets a TTL, decide it on `tip`, by the leader's clock: delete the expired keys that
     ///    it names, then execute it.
-    /// 3. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on in 3.1 with `Certify` of
-    ///    the resulting writes and outcome, also for a read.
+    /// 3. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on as for an update, with
+    ///    `Certify` of the resulting writes and outcome, also for a read.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
@@ -59,11 +59,12 @@ impl Leading<'_> {
     /// satisfied.
     ///
     /// # Rule 3.1: On request to update
-    /// 1. A replica that does not lead refuses with `NotLeader`. A leader first settles TTLs (5.5).
-    /// 2. If `tip` has a later request of the client, drop this one. If it has this one, answer with the recorded
-    ///    outcome once that is committed, and stop.
-    /// 3. Refuse `Edit` and `Custom` as `Unsupported`, and a change of members by 5.3.
-    /// 4. Append `Update` (3.2), add the client to `pending`, commit (3.7), and replicate (3.3).
+    /// 1. Refuse with `NotLeader` unless it leads, and refuse `Edit` and `Custom` as `Unsupported`.
+    /// 2. If `tip` has a later request of the client, drop this one. If it has this one, repeat its outcome once that
+    ///    is committed.
+    /// 3. Otherwise add the client to `pending`, and *append* `Update`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         let known = self.leader.tip.answered(client).filter(|last| last.request >= request.id);
         if let Some(last) = known
@@ -85,7 +86,7 @@ impl Leading<'_> {
         self.replicate();
     }
 
-    /// The log holds the request already: answer from the client table, now or when acknowledged.
+    /// The log holds the request already: answer from the client table, now or when acknowledged. Part of rule 3.1.
     fn on_duplicate(&mut self, client: ClientId, request: RequestId, last: Answered) {
         if last.request > request {
             // ignored: the client has gone on since, so it has its answer.
@@ -143,9 +144,12 @@ impl Leading<'_> {
 
     /// Appends an entry of the leader's own epoch and keeps it.
     ///
-    /// # Rule 3.2: Append a command
-    /// 1. Add an entry of `epoch` to the log, apply it to `tip`, and persist lazily: the disk answers by 3.6. If this
-    ///    input has persisted before, the entry is synced with that, and `synced` = its position.
+    /// # Rule 3.2: *Append* a command
+    /// 1. Add an entry of `epoch` to the log, and apply it to `tip`. Persist lazily, unless this input syncs anyway:
+    ///    then raise `synced`.
+    /// 2. *Commit*, and *replicate* to all others.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     ///
     /// # Other settings
     /// - `persistence before-ack`: 3.2 syncs before anything is sent, and the leader counts its whole log in 3.7.
@@ -204,10 +208,11 @@ impl Leading<'_> {
 
     /// Sends `follower` the next entries, as many as one message carries; none is a heartbeat.
     ///
-    /// # Rule 3.3: Replicate, to each other member and learner
-    /// 1. A new follower begins with `next` = the last position + 1.
-    /// 2. If `next` − 1 is before the log's base, send a snapshot (5.2). Otherwise send `Append` with the mark at
-    ///    `next` − 1, up to `batch` entries from `next` on, and `commit_position`; move `next` behind them.
+    /// # Rule 3.3: *Replicate* to a follower
+    /// 1. Send `Append` with the mark before `next`, up to `batch` entries from `next` on, and `commit_position`. Move
+    ///    `next` past them.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     ///
     /// # Other settings
     /// - `batch N`: the most entries in one `Append`.
@@ -239,10 +244,12 @@ impl Leading<'_> {
     /// Handles a follower's acknowledgement: its log matches this one up to `position`.
     ///
     /// # Rule 3.6: On message `Appended`, at a leader
-    /// 1. From its own disk: if `m.epoch` = `epoch`, raise `synced` to `m.position`, and commit (3.7); stop in any
-    ///    case. From a follower: hear it (3.10).
-    /// 2. Raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If `matched` has
-    ///    grown and entries are unsent, replicate to it. Commit (3.7).
+    /// 1. From its own disk, in this epoch: raise `synced` to `m.position`.
+    /// 2. From a follower: raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If
+    ///    `matched` has grown and entries are unsent, *replicate* to it.
+    /// 3. *Commit*.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
         let last = self.replica.durable.log.last_position();
         let Some(progress) = self.heard_from(from, incarnation) else { return };
@@ -259,6 +266,7 @@ impl Leading<'_> {
     }
 
     /// Handles the acknowledgement of this replica's own disk: it holds the log up to `position`.
+    /// Part of rule 3.6.
     pub(crate) fn on_synced(&mut self, epoch: Epoch, position: LogPosition) {
         if epoch != self.replica.durable.epoch || position <= self.leader.synced {
             // ignored: the disk tells nothing new about the log of this epoch.
@@ -284,11 +292,12 @@ impl Leading<'_> {
     /// Advances the commit index as far as the rule allows, answers the clients that waited for it, and
     /// exposes what readers may see.
     ///
-    /// # Rule 3.7: Commit
-    /// 1. Let p be the highest position that a majority of the members holds, by `matched` and its own `synced`. If p ≥
-    ///    `epoch_start`, raise `commit_position` to p.
-    /// 2. Apply the log up to there to `exposed`, compact (5.1), answer committed updates in `pending` from `tip`,
-    ///    serve reads (4.4), and leave if it is removed (5.4).
+    /// # Rule 3.7: *Commit*
+    /// 1. Take the highest position that a majority holds, by `matched` and `synced`. If it is at least `epoch_start`,
+    ///    raise `commit_position` to it.
+    /// 2. Apply the log up to there to `exposed`, and answer the committed updates in `pending`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     ///
     /// # Other settings
     /// - `visibility appended`: `exposed` follows the whole log, at leaders and followers.
@@ -346,8 +355,9 @@ impl Leading<'_> {
     /// leader.
     ///
     /// # Rule 3.9: On timer `Heartbeat`, at a leader
-    /// 1. For each follower, `next` = max(`matched`, `held`) + 1. Arm the timer, and replicate. If reads wait, repeat
-    ///    `Confirm` with `round`. The only member compacts (5.1), as others do on answers.
+    /// 1. Set each `next` back to `matched` + 1, *replicate* to all others, and arm the timer.
+    ///
+    /// Taken in `deaf-leader`.
     ///
     /// # Other settings
     /// - `election appointed`: 3.9 also sends `Propose` with the open proposal, or else with `in_sync`.
@@ -372,10 +382,10 @@ impl Leading<'_> {
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Observe (1.3), remind the sender (6.4), and hear it (3.10). Without `m.resume`, send a snapshot (5.2), and
-    ///    stop.
-    /// 2. Unless `m.resume` is below `matched`: set `next` = min(`m.resume`, the last position) + 1, and replicate to
-    ///    it.
+    /// 1. Unless `m.resume` is below `matched`, set `next` = min(`m.resume`, the last position) + 1, and *replicate*.
+    ///    Without `m.resume`, send a snapshot.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_not_appended(
         &mut self,
         from: ReplicaId,
@@ -399,10 +409,15 @@ impl Leading<'_> {
     /// The progress of a follower that answers, unless the answer is from before its last restart: what it held then
     /// may be gone (Kafka, KIP-903).
     ///
-    /// # Rule 3.10: Hear a follower
-    /// 1. Observe (1.3). A replica that does not lead does so, too, before it ignores a follower's answer.
-    /// 2. Add the sender to `heard`. Drop the message if the sender has no `Progress`, or `m.incarnation` is below the
-    ///    known one. If it is above, take it, and set `matched` = `held` = 0.
+    /// # Rule 3.10: Before the rule of a follower's answer
+    /// 1. Add the sender to `heard`. Drop the answer if the sender has no `Progress`.
+    ///
+    /// Taken in `leader-awaits-its-own-disk`.
+    ///
+    /// # Rule 6.8: Notice a follower's return, at a leader
+    /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` whose `incarnation` is below the known one. Take a
+    ///    higher one, and set `matched` = `held` = 0.
+    /// 2. `Heartbeat` sets `next` back to `held` + 1, if `held` is above `matched`.
     pub(crate) fn heard_from(
         &mut self,
         follower: ReplicaId,

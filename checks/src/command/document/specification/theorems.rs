@@ -1,0 +1,61 @@
+//! Theorems as a person would present them: promise, assumptions, actions, and the statements that carry the proof.
+
+use std::collections::BTreeSet;
+
+use holdfast_prove::theorem::Theorem;
+
+use crate::catalog::Family;
+use crate::error::Failure;
+
+/// All theorems of `family`, in the order of `chosen`. Each needs a word `NAME:PART,PART` there, with a part of each statement to show, and dashes
+/// for spaces.
+pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Failure> {
+    let (mut text, mut told) = (Vec::new(), BTreeSet::new());
+    let place = |name| chosen.iter().position(|word| word.split(':').next() == Some(name));
+    let mut theorems = family.theorems.to_vec();
+    theorems.sort_by_key(|theorem| place(theorem.name));
+    for theorem in theorems {
+        let (name, all) = (theorem.name, theorem.statements());
+        let parts = place(name).and_then(|at| Some(chosen[at].split_once(':')?.1));
+        let statement = |part: &str| {
+            let found = all.iter().find(|statement| statement.replace(' ', "-").contains(part));
+            found.map(|statement| format!("  - {statement};\n"))
+        };
+        let shown =
+            parts.and_then(|parts| parts.split(',').map(statement).collect::<Option<String>>());
+        let said = || Failure::Usage(format!("name statements of {name}, as {name}:PART,PART"));
+        let shown = shown.ok_or_else(said)?;
+        let needs = theorem.safeguards().join("; ").replace('-', " ");
+        let lines = [
+            ("Assumes these safeguards", needs),
+            ("Leaves out", theorem.left_out().join("; ")),
+            ("Actions", actions(theorem, &mut told)),
+        ];
+        let lines = lines.iter().filter(|(_, said)| !said.is_empty());
+        let lines: String = lines.map(|(what, said)| format!("- **{what}:** {said}.\n")).collect();
+        text.push(format!(
+            "### `{name}`\n\n{}\n\n{lines}- **Every action keeps** {} statements. These carry the proof:\n{}.\n",
+            theorem.sentence,
+            all.len(),
+            shown.trim_end_matches([';', '\n'])
+        ));
+    }
+    Ok(text.join("\n"))
+}
+
+/// The actions in words. Those that were `told` before have their names only.
+fn actions(theorem: &Theorem, told: &mut BTreeSet<String>) -> String {
+    let (notation, mut new, mut known) = (theorem.notation(), Vec::new(), Vec::new());
+    let headings = notation.lines().map(|line| line.trim_start_matches("obliged "));
+    for heading in headings.filter_map(|line| line.strip_prefix("action ")) {
+        let name = heading.split('(').next().unwrap_or_default();
+        match heading.split_once("-- ").filter(|_| told.insert(name.to_owned())) {
+            Some((_, words)) => new.push(format!("*{name}* ({words})")),
+            None => known.push(name),
+        }
+    }
+    new.extend(
+        (!known.is_empty()).then(|| format!("as above, in their own terms: {}", known.join(", "))),
+    );
+    new.join("; ")
+}
