@@ -94,6 +94,10 @@ fn generated_sections_are_up_to_date() {
     });
     let sections: Vec<_> = sections.collect();
     assert!(sections.is_empty(), "\n{}\nto mend it: {REWRITE}", sections.join("\n"));
+    let lacking = documents().into_iter().filter(|file| text(file).contains(" has no such trace."));
+    assert_none(
+        &lacking.map(|file| format!("{}: a trace is missing", name(&file))).collect::<Vec<_>>(),
+    );
 }
 
 /// `check document` refuses an input without a rule. This finds a section of rules that no page asks for.
