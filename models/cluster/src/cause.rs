@@ -3,7 +3,9 @@
 use super::rows::called;
 use super::titles::with_titles;
 use super::trace::{label, moment};
-use super::{Action, Address, Cluster, FaultBudget, Links, Narrate, State, View, possible};
+use super::{
+    Action, Address, Cluster, Environment, FaultBudget, Links, Narrate, State, View, possible,
+};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// A run in which every due action has had so many turns does not come to rest.
@@ -49,6 +51,9 @@ impl<P: Narrate> Stuck<'_, P> {
         let steps: Vec<_> = steps.map(|at| (self.first + at + 1).to_string()).collect();
         let none = format!("the scenario allows no {event}");
         match &steps[..] {
+            [] if *left(&mut { self.path[0].0.budget }) > 0 => {
+                [self.faults(), vec![format!("{none} once faults have ended")]].concat()
+            }
             [] => [self.faults(), vec![none]].concat(),
             // The protocol was getting over the faults.
             [one] => vec![format!("{none} after that of step {one}")],
@@ -60,13 +65,21 @@ impl<P: Narrate> Stuck<'_, P> {
     fn faults(&self) -> Vec<String> {
         let (cluster, path) = (self.cluster, self.path);
         let name = |replica: u8| called(cluster, Address::Replica(ReplicaId(replica)));
-        let (mut all_up, mut connected) = (cluster.clone(), cluster.clone());
-        (all_up.environment.down, connected.environment.cut) = (ReplicaSet::EMPTY, Links::NONE);
-        let down = cluster.environment.down.iter().filter(|_| self.ends_well(&all_up, None));
-        let down = down.map(|id| format!("{} is down from the start", name(id.0)));
-        let cut = cluster.environment.cut.pairs().iter();
-        let cut = cut.filter(|_| self.ends_well(&connected, None));
-        let cut = cut.map(|(from, to)| format!("{} cannot reach {}", name(*from), name(*to)));
+        let Environment { down, cut, .. } = cluster.environment;
+        let helps = |environment| self.ends_well(&Cluster { environment, ..cluster.clone() }, None);
+        let helps_up = |down| helps(Environment { down, ..cluster.environment });
+        let mut needed: ReplicaSet = down.iter().filter(|id| helps_up(down.without(*id))).collect();
+        if needed == ReplicaSet::EMPTY && down != needed && helps_up(ReplicaSet::EMPTY) {
+            // Several have to return.
+            needed = down;
+        }
+        let down = needed.iter().map(|id| format!("{} is down from the start", name(id.0)));
+        // A connection needs several links, so they are one cause: the partition.
+        let links =
+            cut.pairs().iter().map(|(from, to)| format!("{} to {}", name(*from), name(*to)));
+        let cut = (cut != Links::NONE
+            && helps(Environment { cut: Links::NONE, ..cluster.environment }))
+        .then(|| format!("the network is split ({})", links.collect::<Vec<_>>().join(", ")));
         let faults = path.windows(2).enumerate().filter_map(|(at, pair)| {
             let action = pair[0].1.as_ref().filter(|action| !cluster.is_due(&pair[0].0, action))?;
             self.ends_well(cluster, Some(at)).then_some(())?;

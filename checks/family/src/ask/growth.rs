@@ -35,7 +35,8 @@ pub struct Growth<'a> {
     workloads: Vec<(&'a Workload, Option<Judgement>)>,
     mixtures: &'a [Workload],
     wanted: Option<BTreeSet<&'static str>>,
-    violated: BTreeSet<&'static str>,
+    /// Each with whether only clients that read, modify and write violate it.
+    violated: BTreeSet<(&'static str, bool)>,
     patience: Patience,
     begun: Instant,
     /// The time limit, from `begun`.
@@ -86,18 +87,23 @@ impl<'a> Growth<'a> {
 
     /// Runs the search until every property is decided or the time is used.
     pub fn run(&mut self, resources: &Resources, mut tell: impl FnMut(News)) {
+        let own = self.workloads.len();
         for round in 0..7 {
             if round == 3 {
                 self.walk(resources);
                 self.tell_violations(&mut tell);
             }
-            for at in 0..self.workloads.len() {
+            for at in 0..own {
                 let (workload, found) = &self.workloads[at];
-                let is_open = workload.statements.iter().any(|statement| self.is_open(statement));
+                let is_open =
+                    workload.statements.iter().any(|it| self.is_open(it, workload.is_apart(it)));
                 if is_open && !is_exhausted(found) && !self.left().is_zero() {
                     let time = (FIRST_ROUND * 6_u32.pow(round)).min(self.left());
                     let jobs = [workload.job(Allowance::Own(time))];
-                    self.workloads[at].1 = schedule::run(&jobs, resources.clone()).pop();
+                    // The last turn may be shorter than an earlier one.
+                    let both = self.workloads[at].1.take().into_iter();
+                    let both = both.chain(schedule::run(&jobs, resources.clone()));
+                    self.workloads[at].1 = both.max_by_key(|it| it.exploration.states);
                     self.tell_violations(&mut tell);
                 }
             }
@@ -130,8 +136,8 @@ impl<'a> Growth<'a> {
     pub fn answers(&self) -> Vec<Answer<'_>> {
         let mut answers = answers_of(self.found());
         for answer in &mut answers {
-            let mut unexplored = self.workloads.iter().filter(|(_, found)| found.is_none());
-            answer.is_open = unexplored.any(|(it, _)| it.judges(answer.judged.statement.name));
+            let mut unfinished = self.workloads.iter().filter(|(_, found)| !is_exhausted(found));
+            answer.is_open = unfinished.any(|(it, _)| it.judges(answer.judged.statement.name));
         }
         answers
     }
@@ -141,7 +147,7 @@ impl<'a> Growth<'a> {
         let supervisor = Supervisor::new(resources.memory);
         let ticket = supervisor.watch(WALKING.min(self.left()));
         let gait = Gait { steps: 60, seed: 0, threads: resources.threads as u64 };
-        let walks = walk(&places, gait, |statement| self.is_open(statement), &ticket);
+        let walks = walk(&places, gait, |statement| self.is_open(statement, true), &ticket);
         self.walks = walks.count;
         for violation in walks.found.into_values() {
             let mixture = &self.mixtures[violation.place];
@@ -154,12 +160,17 @@ impl<'a> Growth<'a> {
     }
 
     fn tell_violations(&mut self, tell: &mut impl FnMut(News)) {
-        for judged in self.workloads.iter().flat_map(|(_, found)| found).flat_map(Judgement::told) {
+        let found = self.workloads.iter().filter_map(|(it, found)| Some((it, found.as_ref()?)));
+        for (workload, judged) in
+            found.flat_map(|(it, found)| found.told().map(move |one| (it, one)))
+        {
+            let is_apart = workload.is_apart(&judged.statement);
             if let Finding::Decided(Verdict::Violated { steps }) = judged.finding
-                && self.is_open(&judged.statement)
+                && self.is_open(&judged.statement, is_apart)
             {
                 let (name, after) = (judged.statement.name, self.begun.elapsed());
-                self.violated.insert(name);
+                // A violation by clients that only read and write is one for all clients.
+                self.violated.extend([(name, is_apart), (name, true)]);
                 self.has_told = true;
                 self.limit = self.patience.time.min(after + self.patience.once_violated);
                 tell(News { after, what: What::Violated(name, steps) });
@@ -167,9 +178,9 @@ impl<'a> Growth<'a> {
         }
     }
 
-    fn is_open(&self, Statement { name, kind, .. }: &Statement) -> bool {
+    fn is_open(&self, Statement { name, kind, .. }: &Statement, is_apart: bool) -> bool {
         let is_wanted = self.wanted.as_ref().is_none_or(|wanted| wanted.contains(name));
-        kind.is_promise() && is_wanted && !self.violated.contains(name)
+        kind.is_promise() && is_wanted && !self.violated.contains(&(name, is_apart))
     }
 
     fn left(&self) -> Duration {

@@ -49,8 +49,8 @@ impl Turn<'_> {
     ///    `Transact`, `Certify` and `Custom` are `Unsupported`.
     /// 3. Decide the change and the outcome, by the rule of the data type. If nothing changes, persist the outcome in
     ///    `answered`, answer, and stop.
-    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or `time`
-    ///    + 1 for an insertion.
+    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or for an
+    ///    insertion 1 above `time`.
     /// 5. *Apply* it, persist, send it to all others as `Events`, and answer.
     /// 6. For a register or text, the client's context gains the dot, and becomes `delivered` if it covers the whole
     ///    key. Otherwise that of a register keeps only the dots of siblings.

@@ -119,8 +119,8 @@ impl Turn<'_> {
     /// Handles a candidate's request for a vote.
     ///
     /// # Rule 2.5: On message `RequestVote`
-    /// 1. A follower persists the sender as its `vote` and answers `Vote`, unless it has voted for another, or its last
-    ///    mark is above `m.last`. A refusal is not sent.
+    /// 1. A follower persists the sender as its `vote` and answers `Vote` with `granted`, unless it has voted for
+    ///    another, or its last mark is above `m.last`. A refusal is not sent.
     ///
     /// Taken in `pre-vote-elects`.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {

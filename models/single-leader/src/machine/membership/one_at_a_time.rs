@@ -32,8 +32,9 @@ impl Leading<'_> {
     /// # Rule 5.3: Check a change of members, before it is appended
     /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, no member would be left, or
     ///    the settings need more members.
-    /// 2. A replica to add that is no member becomes a learner, and is replicated to. Refuse with `ChangeUnderWay` at
-    ///    that request, and until its `matched` is nine tenths of `commit_position`, rounded up.
+    /// 2. A replica to add that is no member becomes a learner: from then on it is among the others that are
+    ///    *replicated* to. Refuse with `ChangeUnderWay` at that request, and until its `matched` is nine tenths of
+    ///    `commit_position`, rounded up.
     /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
     /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
     ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.

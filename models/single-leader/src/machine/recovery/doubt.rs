@@ -112,7 +112,7 @@ impl Turn<'_> {
     /// Ends the doubt once the entry that tells of this return is known to be committed. With an entry of its epoch, the
     /// replica refuses all candidates of that epoch: it may have voted there.
     ///
-    /// # Rule 6.2: Answer an `Append` or `Snapshot` in doubt
+    /// # Rule 6.2: In doubt, in place of answering `Appended`
     /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the log is
     ///    committed up to there and into `epoch`: clear `doubt`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt` with the nonce.

@@ -59,10 +59,11 @@ impl Leading<'_> {
     /// satisfied.
     ///
     /// # Rule 3.1: On request to update
-    /// 1. Refuse with `NotLeader` unless it leads, and refuse `Edit` and `Custom` as `Unsupported`.
+    /// 1. Refuse with `NotLeader` unless it leads.
     /// 2. If `tip` has a later request of the client, drop this one. If it has this one, repeat its outcome once that
     ///    is committed.
-    /// 3. Otherwise add the client to `pending`, and *append* `Update`.
+    /// 3. Otherwise refuse `Edit` and `Custom` as `Unsupported`. Else add the client to `pending`, and *append*
+    ///    `Update`.
     ///
     /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -382,8 +383,8 @@ impl Leading<'_> {
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Unless `m.resume` is below `matched`, set `next` = min(`m.resume`, the last position) + 1, and *replicate*.
-    ///    Without `m.resume`, send a snapshot.
+    /// 1. Without `m.resume`, send the follower a snapshot. Otherwise, unless that is below `matched`, set `next` =
+    ///    min(`m.resume`, the last position) + 1, and *replicate* to it.
     ///
     /// Taken in `leader-awaits-its-own-disk`.
     pub(crate) fn on_not_appended(
