@@ -1,91 +1,142 @@
-//! Exploring each replica alone, and looking for a run of a whole cluster behind what that finds.
+//! The single-replica check, and the search for a run of a whole cluster that confirms what it finds.
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
-use holdfast_cluster::Verdict;
+use holdfast_cluster::{Tier, Verdict};
 
 use crate::catalog::{Entry, Family};
-use crate::explore::{Sought, Supervisor};
+use crate::explore::{Sought, Supervisor, Trace};
 use crate::partition::Partition;
 use crate::report::Outcome;
 use crate::report::alone::{Isolated, WholeRun};
-use crate::report::differences::{Difference, Gravity};
+use crate::report::differences::{Difference, Gravity, has_harm};
+use crate::report::gaps::Stage;
 use crate::resources::{Limits, Tiers};
+use crate::scenarios::Exploring;
 use crate::schedule::on_threads;
-use crate::verdict::{Statement, Status};
+use crate::verdict::{Judgement, Statement, Status};
 use crate::walks::{Gait, Place, walk};
 
 /// How long walks look for a run of a whole cluster, and the most steps of one.
 const WALKING: Duration = Duration::from_secs(5);
 const LONGEST_WALK: usize = 600;
+/// The number of runs that the walks look for. The shortest is kept.
+const RUNS: u64 = 6;
+/// How long an exhaustive search then looks for a shorter one.
+const SHORTENING: Duration = Duration::from_secs(3);
 
-/// Explores the worlds of `family` in their order, up to the first that fails. `None` if it has none in these tiers.
+/// Explores the worlds of `family` in their order, up to the first that shows harm or ends early. `None` if it has none in
+/// these tiers.
 pub(crate) fn explore(
     family: &Family,
     tiers: Tiers,
     partition: Option<Partition>,
-    limits: &Limits,
+    Exploring { limits, deliveries, .. }: &Exploring<'_>,
 ) -> Option<Isolated> {
     let mut worlds = family.alone();
     worlds.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
     let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
-    let (supervisor, first_failed) =
-        (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
+    let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
+    let traffic = deliveries.traffic(family.name, Stage::SingleReplica);
+    let search = |world: &Entry| {
+        let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
+        let (sought, ticket) =
+            (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
+        let traffic = traffic.filter(|_| world.tier == Tier::Quick);
+        world.judgement(world.cluster.explore_recording((&sought, false), 1, &ticket, traffic))
+    };
     let numbered: Vec<_> = worlds.iter().enumerate().collect();
-    let judgements = on_threads(&numbered, resources.threads, |(at, world)| {
-        (*at < first_failed.load(Relaxed)).then(|| {
-            let holding =
-                (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
-            let ticket = supervisor.watch(limits.time(world.tier));
-            let judgement =
-                world.judgement(world.cluster.explore(&Sought::Any(holding.collect()), 1, &ticket));
-            if judgement.status() != Status::Fine {
-                first_failed.fetch_min(*at, Relaxed);
+    let explored = on_threads(&numbered, resources.threads, |(at, world)| {
+        (*at < last.load(Relaxed)).then(|| {
+            let explored = explore_one(world, search);
+            if explored.iter().any(|(world, it)| it.truncated().is_some() || has_harm(world, it)) {
+                last.fetch_min(*at, Relaxed);
             }
-            judgement
+            explored
         })
     });
     let mut isolated = Isolated::of(family.name, worlds.len());
-    for (world, judgement) in worlds.into_iter().zip(judgements) {
-        let Some(judgement) = judgement.filter(|_| isolated.failed.is_none()) else { break };
-        isolated.states += judgement.exploration.states;
-        isolated.time += judgement.exploration.time;
-        if judgement.status() == Status::Fine {
-            isolated.right += 1;
-        } else {
-            // Leaked: the process reports it, and ends.
-            isolated.failed = Some(Outcome { entry: Box::leak(Box::new(world)), judgement });
+    // Another thread may have explored worlds beyond the last.
+    for explored in explored.into_iter().take(last.into_inner().saturating_add(1)).flatten() {
+        isolated.explored += 1;
+        isolated.right += usize::from(explored.iter().all(|(_, it)| it.status() == Status::Fine));
+        for (world, judgement) in explored {
+            isolated.states += judgement.exploration.states;
+            isolated.time += judgement.exploration.time;
+            if judgement.status() != Status::Fine {
+                // Leaked: the process reports it, and ends.
+                isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+            }
         }
     }
     (isolated.worlds > 0).then_some(isolated)
 }
 
-/// Walks through whole clusters until one has the same violation or panic as `failed`. `None` if that has neither.
+/// Explores `world`. A search ends at its first violation, so if that is only changed behaviour, the relaxed world follows.
+fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entry, Judgement)> {
+    let judgement = search(world);
+    let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
+    let relaxed = (gravity == Some(Gravity::Behaviour)).then(|| world.relaxed()).flatten();
+    let relaxed = relaxed.map(|relaxed| {
+        let judgement = search(&relaxed);
+        (relaxed, judgement)
+    });
+    [(world.clone(), judgement)].into_iter().chain(relaxed).collect()
+}
+
+/// Looks for a short run of a whole cluster in which the property of `difference` fails, or in which a handler panics.
 pub(crate) fn in_a_whole_cluster(
     family: &Family,
-    failed: &Outcome<'_>,
+    difference: &Difference<'_>,
     limits: &Limits,
-) -> Option<WholeRun> {
-    let differences = Difference::all(failed.entry, &failed.judgement);
-    let difference = differences.iter().find(|it| it.gravity <= Gravity::Rule)?;
+) -> WholeRun {
     // A panic is looked for on the way to any other violation.
-    let property = difference.judged.map_or(failed.entry.claims[0].0.name, |it| it.statement.name);
-    let holds = |entry: &&Entry| {
+    let property =
+        difference.judged.map_or(difference.entry.claims[0].0.name, |it| it.statement.name);
+    let holds = |entry: &Entry| {
         entry.claims.iter().any(|(what, claim)| (what.name, *claim) == (property, Verdict::Holds))
     };
     let long = family.generated().map(|it| it.walked_judging(property)).unwrap_or_default();
+    // A failed postcondition would confirm no step that leaves the proof.
+    let to_walk = |entry: &Entry| match difference.gravity {
+        Gravity::Proof => entry.relaxed().map(|it| it.case()),
+        _ => Some(entry.case()),
+    };
     let cases: Vec<_> =
-        long.iter().chain(family.entries()).filter(holds).map(Entry::case).collect();
+        long.iter().chain(family.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
     let places: Vec<Place<'_>> = cases.iter().map(|case| case.place()).collect();
     let resources = limits.of_a_question();
     let supervisor = Supervisor::new(resources.memory);
-    let gait = Gait { steps: LONGEST_WALK, seed: 0, threads: resources.threads as u64 };
-    let is_it = |statement: &Statement| statement.name == property;
-    let mut walks = walk(&places, gait, is_it, &supervisor.watch(WALKING));
-    let found = match difference.judged {
-        Some(_) => walks.found.remove(property).map(|it| (it.place, it.trace)),
-        None => walks.panicked.map(|(place, _, trace)| (place, trace)),
-    };
-    Some(WholeRun { walks: walks.count, found: found.map(|(at, trace)| (cases[at].name, trace)) })
+    let (ticket, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());
+    for round in (0..RUNS).take_while(|_| !ticket.is_stopped()) {
+        let gait =
+            Gait { steps: LONGEST_WALK, seed: round << 32, threads: resources.threads as u64 };
+        let mut walks = walk(&places, gait, |it: &Statement| it.name == property, &ticket);
+        count += walks.count;
+        runs.extend(match difference.judged {
+            Some(_) => {
+                walks.found.remove(property).map(|it| (it.place, Some(it.property), it.trace))
+            }
+            None => walks.panicked.map(|(place, _, trace)| (place, None, trace)),
+        });
+    }
+    let found =
+        runs.into_iter().min_by_key(|(.., trace)| trace.steps()).map(|(at, property, trace)| {
+            let shorter = property.and_then(|it| shortest(places[at], it, &trace, &supervisor));
+            (cases[at].name, shorter.filter(|it| it.steps() < trace.steps()).unwrap_or(trace))
+        });
+    WholeRun { failed: difference.entry.name, walks: count, found }
+}
+
+/// The shortest trace to a violation of `property` with only the requests and faults that `trace` uses, if it is found in time.
+fn shortest(
+    place: Place<'_>,
+    property: usize,
+    trace: &Trace,
+    supervisor: &Supervisor,
+) -> Option<Trace> {
+    let shrunk = place.cluster.shrunk(&trace.path)?;
+    let (sought, ticket) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
+    shrunk.cluster.explore(&sought, 1, &ticket).traces.swap_remove(property)
 }

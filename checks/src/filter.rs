@@ -53,8 +53,8 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
 const TELLING: [&str; 8] =
     ["ack", "election", "register", "versions", "agreement", "snapshot", "certificate", "without"];
 
-/// The scenarios whose names match `filter`; else those that the term means; else those whose texts have all its
-/// words; else those that decide what a paper, manual or report of this name shows.
+/// The scenarios whose names match `filter`; else those that the term means; else those of the family with this alias;
+/// else those whose texts have all its words; else those that decide what a paper, manual or report of this name shows.
 ///
 /// # Errors
 /// If there are none.
@@ -76,7 +76,8 @@ pub fn search<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'
     let is_cited =
         |entry: &&Entry| sources(entry.rows).any(|source| source.to_lowercase().contains(&wanted));
     let citing: Vec<_> = entries(families).filter(is_cited).collect();
-    [exactly, by_words, by_text, citing]
+    let of_family = family(families, &wanted).into_iter().flat_map(Family::entries).collect();
+    [exactly, by_words, of_family, by_text, citing]
         .into_iter()
         .find(|found| !found.is_empty())
         .map_or(named, Ok)

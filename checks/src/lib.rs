@@ -12,7 +12,9 @@
 //! | Each replica is explored alone, then the scenarios, then the generated worlds | `alone.rs`, `scenarios.rs`, [`generated`] |
 //! | Each of these is a job; the search of the package `holdfast-search` visits its states | [`schedule`], [`explore`] |
 //! | Its findings are compared with the claimed verdicts | [`verdict`] |
-//! | Differences are ordered by their gravity, and summed up | `report/differences.rs`, `report/summary.rs` |
+//! | The theorems are proved, and messages that no search delivered are collected | `theorems.rs`, `deliveries.rs` |
+//! | All results give one exit code and one headline, in every format | `report/run.rs` |
+//! | Differences are ordered by their gravity, located in the sources, and summed up | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
 //!
 //! The other commands are in [`command`], each under its name. [`main`] offers them for a protocol outside this project.
 
@@ -25,6 +27,7 @@ pub mod catalog;
 mod change;
 pub mod command;
 pub mod decide;
+mod deliveries;
 pub mod describe;
 mod explorer;
 mod files;
@@ -39,6 +42,8 @@ mod scenarios;
 pub mod seeded;
 #[cfg(feature = "documents")]
 pub mod staleness;
+mod syntax;
+mod theorems;
 
 /// The lines that differ from a commit.
 pub mod changed {

@@ -1,43 +1,122 @@
 //! Exploring the scenarios of the tables.
 
+use std::time::Duration;
+
+use holdfast_cluster::Tier;
+use holdfast_cluster::traffic::Traffic;
+
 use crate::catalog::{Entry, is_own};
+use crate::deliveries::Deliveries;
 use crate::explore::{Sought, Storage, Supervisor};
 use crate::report::Outcome;
+use crate::report::differences::has_harm;
+use crate::report::gaps::Stage;
 use crate::resources::Limits;
-use crate::schedule::{self, Allowance, Job, Observer, Resources};
-use crate::verdict::Judgement;
+use crate::schedule::{self, Allowance, Caller, Job, Observer, Resources};
+use crate::verdict::{Judgement, Kind, Status};
 
-/// Explores scenarios within `limits`.
-pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
-    explore_storing(entries, limits, fail_fast, Storage::PLAIN, &mut ())
+/// The scenarios that are explored again with every message get 15 seconds in total, or 5 after the first violation.
+/// `--time` replaces that with a limit for each.
+const RELAXED: Allowance =
+    Allowance::Shared { time: Duration::from_secs(15), once_violated: Duration::from_secs(5) };
+
+/// How `check run` explores scenarios.
+#[derive(Clone)]
+pub(crate) struct Exploring<'a> {
+    pub(crate) limits: &'a Limits,
+    /// Whether the run ends at the first harm. Changed behaviour does not end it.
+    pub(crate) fail_fast: bool,
+    pub(crate) storage: Storage,
+    pub(crate) deliveries: &'a Deliveries,
 }
 
-/// The same with another storage of states, and an observer.
-pub(crate) fn explore_storing<'a>(
-    entries: Vec<&'a Entry>,
-    limits: &Limits,
-    fail_fast: bool,
-    storage: Storage,
-    observer: &mut dyn Observer,
-) -> Vec<Outcome<'a>> {
-    let jobs: Vec<_> = entries
-        .iter()
-        .map(|entry| Job {
-            name: entry.name,
-            cluster: &*entry.cluster,
-            claims: entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect(),
-            time: Allowance::Own(limits.time(entry.tier)),
-            ends_early: is_own(),
-        })
-        .collect();
-    let tiers = entries.iter().map(|entry| entry.tier);
-    let resources = Resources { storage, ..limits.resources(tiers, fail_fast) };
-    let judgements = schedule::run_observed(&jobs, resources, observer);
-    entries
-        .into_iter()
-        .zip(judgements)
-        .map(|(entry, judgement)| Outcome { entry, judgement })
-        .collect()
+/// The scenarios of one call, as the scheduler asks about them.
+struct Batch<'a> {
+    entries: &'a [&'a Entry],
+    deliveries: &'a Deliveries,
+}
+
+impl Caller for Batch<'_> {
+    fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
+        has_harm(self.entries[job], judgement)
+    }
+
+    fn traffic(&self, job: usize) -> Option<&Traffic> {
+        // Only the quick tier counts, so that the result is the same with any other tier beside it.
+        let entry = Some(self.entries[job]).filter(|it| it.tier == Tier::Quick)?;
+        self.deliveries.traffic(entry.family, Stage::Scenarios)
+    }
+}
+
+/// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a claim.
+pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
+    let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
+    outcomes(&entries, schedule::run(&jobs(&entries, limits), resources))
+}
+
+impl Exploring<'_> {
+    pub(crate) fn explore<'a>(
+        &self,
+        entries: &[&'a Entry],
+        observer: &mut dyn Observer,
+    ) -> Vec<Outcome<'a>> {
+        let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
+        let batch = Batch { entries, deliveries: self.deliveries };
+        outcomes(
+            entries,
+            schedule::run_for(&batch, &jobs(entries, self.limits), resources, observer),
+        )
+    }
+
+    /// Looks for harm that a wrong `is_obsolete` has hidden: the scenarios among `explored` that dropped a message with an
+    /// effect are explored again with all messages, smallest first. Returns those that do not pass then.
+    pub(crate) fn explore_relaxed<'a>(
+        &self,
+        explored: impl Iterator<Item = &'a Outcome<'a>>,
+    ) -> Vec<Outcome<'static>> {
+        let has_dropped = |it: &&Outcome<'_>| {
+            it.judgement
+                .judged
+                .iter()
+                .any(|it| it.statement.kind == Kind::Foundation && it.is_wrong())
+        };
+        let mut misled: Vec<_> = explored.filter(has_dropped).collect();
+        misled.sort_by_key(|it| it.judgement.exploration.states);
+        // Leaked: the process reports them, and ends.
+        let relaxed = Vec::leak(misled.iter().filter_map(|it| it.entry.relaxed()).collect());
+        let entries: Vec<&Entry> = relaxed.iter().collect();
+        let mut jobs = jobs(&entries, self.limits);
+        if self.limits.time.is_none() {
+            jobs.iter_mut().for_each(|job| job.time = RELAXED);
+        }
+        let mut outcomes = outcomes(&entries, schedule::run(&jobs, self.resources(&entries)));
+        outcomes.retain(|it| it.judgement.status() != Status::Fine);
+        outcomes
+    }
+
+    /// Whether `--fail-fast` ends the run after these outcomes.
+    pub(crate) fn is_over<'a>(&self, outcomes: impl IntoIterator<Item = &'a Outcome<'a>>) -> bool {
+        self.fail_fast && outcomes.into_iter().any(|it| has_harm(it.entry, &it.judgement))
+    }
+
+    fn resources(&self, entries: &[&Entry]) -> Resources {
+        self.limits.resources(entries.iter().map(|entry| entry.tier), self.fail_fast)
+    }
+}
+
+fn jobs<'a>(entries: &[&'a Entry], limits: &Limits) -> Vec<Job<'a>> {
+    let job = |entry: &&'a Entry| Job {
+        name: entry.name,
+        cluster: &*entry.cluster,
+        claims: entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect(),
+        time: Allowance::Own(limits.time(entry.tier)),
+        ends_early: is_own(),
+    };
+    entries.iter().map(job).collect()
+}
+
+fn outcomes<'a>(entries: &[&'a Entry], judgements: Vec<Judgement>) -> Vec<Outcome<'a>> {
+    entries.iter().zip(judgements).map(|(entry, judgement)| Outcome { entry, judgement }).collect()
 }
 
 /// Searches for the shortest trace to a violation or witness of `property`.

@@ -1,91 +1,15 @@
-//! Tests of replicas that are explored alone: their peers, their duties, their searches, and their reports.
+//! Tests of replicas that are explored alone: their postconditions, their searches, and their reports.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use holdfast_check::catalog::{Entry, families, family};
-use holdfast_cluster::Tier;
+use holdfast_check::catalog::{families, family};
 use serde_json::Value;
 
 use crate::support::binary::check;
-use crate::support::sample::{is_taken, some};
+use crate::support::sample::some;
 use crate::support::supervised::{assert_agrees_with_stateright, supervised};
 
 const PROPERTY: &str = "steps-are-right";
-
-/// Nodes do not change the homes of keys.
-const OF_CHANGING_HOMES: [&str; 5] = ["Gather", "Gathered", "Settle", "Settled", "Outdated"];
-
-/// The forms in the `Debug` text of a message: its kind, and each type, variant, truth value and empty list with the field that
-/// it stands in. Numbers, keys and values are left out, and so is what clients ask and are told.
-fn forms(message: &str) -> BTreeSet<String> {
-    let message = message.replace("[]", "Empty");
-    let (mut forms, mut last) = (BTreeSet::new(), "");
-    // The structs around a word, each with its present field.
-    let mut around: Vec<(&str, &str)> = Vec::new();
-    for part in message.split_inclusive(|it| " ,:()[]{}".contains(it)) {
-        let (word, end) = part.split_at(part.trim_end_matches(|it| " ,:()[]{}".contains(it)).len());
-        let (within, field) = around.last().copied().unwrap_or_default();
-        let is_of_clients =
-            around.iter().any(|(_, field)| ["operation", "outcome"].contains(field));
-        if (word.starts_with(char::is_uppercase) || ["true", "false"].contains(&word))
-            && !is_of_clients
-        {
-            forms.insert(format!("{within}.{field}: {word}"));
-        }
-        match end {
-            // A map has no name, and its keys are no fields.
-            "{" if last.starts_with(char::is_uppercase) => around.push((last, "")),
-            "{" => around.push(("", "")),
-            "}" => _ = around.pop(),
-            ":" if !within.is_empty() && word.starts_with(char::is_lowercase) => {
-                *around.last_mut().expect("it is within one") = (within, word)
-            }
-            _ => {}
-        }
-        last = if end == " " { word } else { "" };
-    }
-    forms
-}
-
-#[test]
-fn forms_have_variants_by_their_fields() {
-    let found = forms("Put { at: Some(Mark { n: 1 }), all: {x: None}, rest: [], outcome: Done }");
-    assert_eq!(
-        Vec::from_iter(found),
-        [".: None", ".: Put", "Put.at: Mark", "Put.at: Some", "Put.rest: Empty"]
-    );
-}
-
-/// The messages of a log below another protocol are those of the single leader.
-fn forms_in(world: &Entry) -> BTreeSet<String> {
-    let is_judged = |message: &&String| {
-        let kind = message.split([' ', '(']).next().unwrap_or_default();
-        kind != "Log" && !OF_CHANGING_HOMES.contains(&kind)
-    };
-    supervised(|ticket| world.cluster.messages(ticket))
-        .iter()
-        .filter(is_judged)
-        .flat_map(|it| forms(it))
-        .collect()
-}
-
-#[test]
-fn peers_can_send_every_form_of_message_that_a_whole_cluster_has() {
-    let mut missing = BTreeMap::new();
-    for family in families() {
-        let Some(generated) = family.generated() else { continue };
-        let alone = family.alone().into_iter().filter(|it| it.tier == Tier::Quick);
-        let of_peers: BTreeSet<_> = alone.flat_map(|it| forms_in(&it)).collect();
-        let worlds: Vec<_> = generated.plan(Tier::Quick).worlds().collect();
-        let whole = family.entries().filter(|it| it.tier == Tier::Quick).chain(&worlds);
-        for (_, world) in whole.enumerate().filter(|(index, _)| is_taken(*index, 40)) {
-            for form in forms_in(world).difference(&of_peers) {
-                missing.entry(format!("{}: {form}", family.name)).or_insert(world.name);
-            }
-        }
-    }
-    assert!(missing.is_empty(), "{missing:#?}");
-}
 
 /// Otherwise a duty could hold only because the peers lack something.
 #[test]
@@ -145,7 +69,7 @@ fn a_run_reports_its_replicas_alone() {
     );
     let summary = check(&["run", "home-region:alone"]).out;
     assert!(
-        summary.contains(&format!("In {worlds} of {worlds} worlds, one replica alone")),
+        summary.contains(&format!("Single-replica check: {worlds} of {worlds} cases passed.")),
         "{summary}"
     );
     for (filter, said) in [

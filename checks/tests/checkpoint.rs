@@ -29,7 +29,7 @@ fn found(report: &str) -> Value {
     for measured in ["seconds", "bytes_a_state", "bytes_on_disk", "compressed"] {
         scenario.remove(measured).expect("it is measured");
     }
-    report
+    report["scenarios"].take()
 }
 
 /// Starts `check`, and waits until it has written `heads` more checkpoints in `folder`.
@@ -85,7 +85,7 @@ fn ctrl_c_reports_the_explored_states_and_keeps_them() {
     let ended = child.wait_with_output().expect("it ends by itself");
     let report = String::from_utf8(ended.stdout).expect("reports are UTF-8");
     assert_eq!(ended.status.code(), Some(3), "{report}");
-    assert_eq!(found(&report)["scenarios"][0]["status"], "truncated");
+    assert_eq!(found(&report)[0]["status"], "truncated");
     let resumed = check(&run(SCENARIO, &["--resume", path]));
     assert_eq!(found(&resumed.out), found(&check(&run(SCENARIO, &["--full"])).out));
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, families, find};
+use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::Verdict;
 use serde_json::Value;
@@ -77,6 +77,26 @@ fn the_page_searches_from_a_state_and_opens_other_scenarios() {
     browser.open(&format!("{}/list", served.origin));
     browser.click("a[href$='=lamport-clock']", "() => true");
     browser.shows("#finding", "gave way to x = ");
+}
+
+#[test]
+fn a_step_property_stays_violated_after_the_step_that_broke_it() {
+    let Some(mut browser) = Browser::start() else { return };
+    let (families, property) = (families(), "acknowledged-positions-never-decrease");
+    let violating = entries(&families).filter_map(|entry| {
+        let at = entry.property(property).ok()?;
+        let Verdict::Violated { steps } = entry.claims[at].1 else { return None };
+        Some((entry.tier, steps, entry.name))
+    });
+    let (_, steps, scenario) = violating.min().expect("a scenario violates it");
+    let served = served(scenario);
+    browser.open(&served.address("", 0));
+    browser.shows("#ways", "searches from this state");
+    browser.click(&format!("[data-property={property}] button"), "() => true");
+    browser.shows(&format!("[data-property={property}]"), "violated");
+    browser.shows("#choices", "Replica");
+    browser.click("#choices button", "() => true");
+    browser.shows(&format!("[data-property={property}]"), &format!("violated in step {steps}"));
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn wrong_names_of_worlds_are_refused_with_the_reason() {
 fn a_run_that_has_not_ended_well_cites_no_proof() {
     let truncated = check(&["run", "old-entries-wait", "--format", "summary", "--time", "1ms"]);
     assert_eq!(truncated.code, 3, "{}{}", truncated.out, truncated.err);
-    assert!(!truncated.out.contains("Proved"), "{}", truncated.out);
+    assert!(!truncated.out.contains("Proved for any number"), "{}", truncated.out);
 }
 
 /// The JSON of a run, which has to pass.
@@ -142,7 +142,12 @@ fn a_loss_of_coverage_fails_the_run_until_it_is_accepted() {
     let lost = run(&["--partition", "1/50"]);
     assert_eq!(lost.code, 1, "{}{}", lost.out, lost.err);
     let words = lost.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(words.starts_with("Something can no longer happen"), "{words}");
+    assert!(
+        words.starts_with(
+            "Behaviour changed, and no guarantee was found broken. Something can no longer happen"
+        ),
+        "{words}"
+    );
     assert!(words.contains("fewer pairs with crash (") && words.contains(", from 99)."), "{words}");
     assert_eq!(run(&["--accept"]).code, 0);
     assert_eq!(run(&["--partition", "1/50"]).code, 0);

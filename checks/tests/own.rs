@@ -1,5 +1,7 @@
 //! Tests of protocols outside this project: packages with one dependency, built and run as by their authors.
 
+mod changes;
+
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -224,6 +226,26 @@ fn follow(page: &str, name: &str, flags: &[&str], blocks: usize) {
     assert!(followed >= blocks, "{followed} blocks");
 }
 
+/// The first walk-through is about the single leader, which takes a minute to compile for each step. So it is only applied.
+#[test]
+fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
+    let copy = tempfile::tempdir().expect("a temporary folder");
+    let page = text(&root().join("spec-docs/changing.md"));
+    let (walk, _) = page.split_once("cd changed\n").expect("a package of its own follows");
+    let blocks = walk.split("```").filter_map(|block| block.strip_prefix("diff\n"));
+    let edits: Vec<_> = blocks.flat_map(|edits| edits.split("--- ").skip(1)).collect();
+    assert!(edits.len() >= 8, "{edits:?}");
+    for edit in edits {
+        let file = edit.lines().next().expect("it names a file");
+        let (from, to) = (root().join(file), copy.path().join(file));
+        if !to.exists() {
+            fs::create_dir_all(to.parent().expect("it is in a folder")).expect("there is room");
+            fs::copy(from, to).expect(file);
+        }
+        apply(copy.path(), edit);
+    }
+}
+
 /// Applies a difference: a line with the file, then lines behind ` `, `-` or `+`.
 fn apply(package: &Path, edit: &str) {
     let (file, lines) = edit.split_once('\n').expect("it names a file");
@@ -328,7 +350,7 @@ fn the_examples_have_the_claimed_verdicts() {
     }
     let alone = run(&example("chain"), &["run", "chain:alone"]);
     assert!(
-        alone.code == 0 && alone.out.contains("In 7 of 7 worlds"),
+        alone.code == 0 && alone.out.contains("7 of 7 cases passed"),
         "{}{}",
         alone.out,
         alone.err

@@ -202,6 +202,11 @@ mod refinement {
         Step { when, then: Stores { told: s.told.with(e), ..s.clone() } }
     }
 
+    /// The first line of an objection, without the advice that follows it.
+    fn clause(judged: Result<(), String>) -> String {
+        judged.err().and_then(|it| it.lines().next().map(str::to_owned)).unwrap_or_default()
+    }
+
     #[test]
     fn a_step_fails_by_its_guard_its_state_or_its_claim() {
         let refinement = of(|_| system(|s, n, e| telling(s, s.has(n, e), e))).expect("it is local");
@@ -215,7 +220,7 @@ mod refinement {
             if tells {
                 step.show(Side::After, "told", &[entry]);
             }
-            step.judge(me).err().unwrap_or_default()
+            clause(step.judge(me))
         };
         assert_eq!(judged(&["store", "tell"], true, true), "");
         assert_eq!(
@@ -243,12 +248,12 @@ mod refinement {
                 step.show(Side::After, "has", &[me, entry]);
             }
             step.omit("tell", &[me, entry]);
-            step.judge(me).err().unwrap_or_default()
+            clause(step.judge(me))
         };
         assert_eq!(judged(false), "");
         assert_eq!(
             judged(true),
-            "it omits the obliged action \"tell\", whose guard holds: A tells of x"
+            "it omits the required action \"tell\", whose guard holds: A tells of x"
         );
     }
 

@@ -66,21 +66,23 @@ impl Running {
 
     /// The result of the process, and how long it took.
     fn end(mut self) -> (Ran, Duration) {
+        // Read meanwhile, because a report may be longer than a pipe holds.
+        let out = self.0.stdout.take().map(read_to_its_end);
+        let err = self.0.stderr.take().map(read_to_its_end);
         let begun = Instant::now();
         while self.0.try_wait().expect("it is a child").is_none() {
             assert!(begun.elapsed() < SOON, "it does not end");
             thread::sleep(Duration::from_millis(10));
         }
         let status = self.0.wait().expect("it is a child");
-        let read = |from: Option<&mut dyn Read>| {
-            let mut text = String::new();
-            from.expect("it is piped").read_to_string(&mut text).expect("reports are UTF-8");
-            text
-        };
-        let out = read(self.0.stdout.as_mut().map(|out| out as &mut dyn Read));
-        let err = read(self.0.stderr.as_mut().map(|err| err as &mut dyn Read));
+        let [out, err] =
+            [out, err].map(|it| it.expect("it is piped").join().expect("reports are UTF-8"));
         (Ran { code: status.code().unwrap_or(-1), out, err }, begun.elapsed())
     }
+}
+
+fn read_to_its_end(pipe: impl Read + Send + 'static) -> thread::JoinHandle<String> {
+    thread::spawn(move || std::io::read_to_string(pipe).expect("reports are UTF-8"))
 }
 
 impl Drop for Running {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, families, find};
+use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::report::{Outcome, summary};
@@ -32,7 +32,7 @@ fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
     let outcomes = explore(vec![&far, &near], &Limits::default(), false);
     let out = printed(&outcomes, 80);
     let head = format!(
-        "✗ A promise to users is broken.\n  {LOST}: violated in 4 steps (claimed: holds)\n"
+        "✗ A guarantee to clients is broken.\n  {LOST}: violated in 4 steps (claimed: holds)\n"
     );
     assert!(out.starts_with(&head), "{out}");
     for part in [
@@ -55,11 +55,15 @@ fn the_first_line_tells_the_gravest_difference_and_the_others_follow() {
         (
             LOST,
             Verdict::Violated { steps: 99 },
-            "No promise changed. Counterexamples became longer or shorter.",
+            "Behaviour changed, and no guarantee was found broken. Counterexamples became longer or shorter.",
         ),
-        ("one-leader-per-epoch", Verdict::Violated { steps: 1 }, "Something can no longer happen"),
-        ("steps-are-proved", Verdict::Holds, "✗ A rule among replicas is broken."),
-        (LOST, Verdict::Holds, "✗ A promise to users is broken."),
+        (
+            "one-leader-per-epoch",
+            Verdict::Violated { steps: 1 },
+            "Behaviour changed, and no guarantee was found broken. Something can no longer happen",
+        ),
+        ("steps-are-proved", Verdict::Holds, "✗ The proof no longer covers the code."),
+        (LOST, Verdict::Holds, "✗ A guarantee to clients is broken."),
     ] {
         let at = entry.property(property).expect("it is judged there");
         entry.claims[at].1 = claim;
@@ -84,4 +88,63 @@ fn names_stay_whole_and_lines_fit_on_a_narrow_terminal() {
             assert!(line.chars().count() <= width, "{width}: {line}");
         }
     }
+}
+
+/// The summary of the scenario with the shortest known violation of `property`, if its row claimed that the property holds.
+fn surprised_by(property: &str) -> String {
+    let families = families();
+    let violating = entries(&families).filter_map(|entry| {
+        let at = entry.property(property).ok()?;
+        let Verdict::Violated { steps } = entry.claims[at].1 else { return None };
+        Some((entry.tier, steps, at, entry))
+    });
+    let (.., at, entry) =
+        violating.min_by_key(|(tier, steps, ..)| (*tier, *steps)).expect(property);
+    let mut entry = entry.clone();
+    entry.claims[at].1 = Verdict::Holds;
+    let out = printed(&explore(vec![&entry], &Limits::default(), false), 120);
+    out.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn assert_has(out: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(out.contains(part), "{part} is not in\n{out}");
+    }
+}
+
+#[test]
+fn data_that_counts_twice_is_a_broken_guarantee() {
+    let out = surprised_by("counters-show-no-more-than-asked");
+    assert!(out.starts_with("✗ A guarantee to clients is broken."), "{out}");
+    assert_has(
+        &out,
+        &["The last step of a handler, at replica", "Input:", "Saved:", "Sent:", "Armed:"],
+    );
+}
+
+#[test]
+fn a_cluster_that_makes_no_progress_shows_one_round_and_who_waits() {
+    let out = surprised_by("replicas-recover");
+    assert!(out.starts_with("✗ A guarantee to clients is broken."), "{out}");
+    assert_has(
+        &out,
+        &["One round that brings no progress", "- At replica", "It waits for the timers"],
+    );
+}
+
+#[test]
+fn a_property_that_probes_a_replica_shows_the_probe() {
+    let out = surprised_by("voters-compare-logs");
+    assert!(out.starts_with("Behaviour changed, and no guarantee was found broken."), "{out}");
+    assert_has(&out, &["violated by a probe", "The check tried this step on a copy of replica"]);
+}
+
+#[test]
+fn a_step_outside_the_proof_names_the_lines_of_its_mapping_and_its_guard() {
+    let out = surprised_by("refines-the-proof");
+    assert!(out.starts_with("✗ The proof no longer covers the code."), "{out}");
+    assert_has(
+        &out,
+        &["The refinement mapping", "models/single-leader/src/proof/refinement/", "needs an edit"],
+    );
 }

@@ -2,7 +2,7 @@
 //!
 //! ```console
 //! $ cargo run --example stateright                                    # Raft keeps its promises
-//! $ cargo run --example stateright -- asynchronous-failover           # panics with a counterexample
+//! $ cargo run --example stateright -- asynchronous-failover           # panics with the shortest counterexample
 //! $ cargo run --example stateright -- asynchronous-failover explore   # Stateright's Explorer
 //! ```
 //!
@@ -10,7 +10,7 @@
 
 use holdfast_models::cluster::Cluster;
 use holdfast_models::single_leader::scenarios::SECTIONS;
-use stateright::{Checker, Model};
+use stateright::{Checker, Expectation, Model};
 
 fn main() -> Result<(), String> {
     let mut words = std::env::args().skip(1);
@@ -23,7 +23,20 @@ fn main() -> Result<(), String> {
         println!("http://127.0.0.1:3000: its verdicts count only after \"Run to completion\"");
         Cluster::new(scenario).checker().serve("127.0.0.1:3000");
     } else {
-        let checker = Cluster::new(scenario).checker().spawn_bfs().join();
+        let cluster = Cluster::new(scenario);
+        let checker = cluster.clone().checker().spawn_bfs().join();
+        for property in cluster.properties() {
+            if property.expectation == Expectation::Always
+                && checker.discovery(property.name).is_some()
+            {
+                // Stateright overwrites a counterexample with every later one. So the shortest is the one
+                // that appears first as the depth limit rises.
+                for depth in 1.. {
+                    let shallow = cluster.clone().checker().target_max_depth(depth);
+                    shallow.spawn_bfs().join().assert_no_discovery(property.name);
+                }
+            }
+        }
         checker.assert_properties();
         println!("{name}: all properties hold in {} states", checker.unique_state_count());
     }

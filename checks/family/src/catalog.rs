@@ -13,6 +13,7 @@ use crate::alone::{self, ALONE};
 pub use crate::case::Case;
 use crate::cluster_file;
 pub use crate::configuration::{Choice, Configuration, Worlds};
+use crate::entry::RELAXED;
 pub use crate::entry::{Entry, Safeguarded};
 use crate::error::Failure;
 use crate::family::{Protocols, Setting};
@@ -38,6 +39,8 @@ pub struct Family {
     pub never_violated: &'static [(&'static str, &'static str)],
     /// Kinds of steps that no quick scenario has, with reasons.
     pub never_exercised: &'static [(&'static str, &'static str)],
+    /// Messages, timers and field values that a stage need not deliver, with reasons.
+    pub never_delivered: &'static [(&'static str, &'static str)],
     /// Known facts that no scenario shows, with reasons.
     pub left_out: &'static [(&'static str, &'static str)],
     /// What is proved about it for any number of replicas.
@@ -88,6 +91,7 @@ impl Family {
             properties: P::properties().iter().map(Statement::of).collect(),
             never_violated: P::NEVER_VIOLATED,
             never_exercised: P::NEVER_EXERCISED,
+            never_delivered: P::NEVER_DELIVERED,
             left_out: P::LEFT_OUT,
             theorems: P::THEOREMS,
             tried: |theorem, most| trial::of(theorem, P::SHOWN, P::sections(), most),
@@ -190,8 +194,12 @@ pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a Entry, Failure
     found.and_then(Entry::sensible)
 }
 
-/// The generated world or the replica alone called `name`, if that begins with a family that has any.
+/// The scenario called `name`, if it is made on demand: a relaxed, generated or single-replica one.
 fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Failure>> {
+    if let Some(strict) = name.strip_suffix(RELAXED) {
+        let relaxed = find(families, strict).map(Entry::relaxed).transpose()?;
+        return Some(relaxed.map(|entry| &*Box::leak(Box::new(entry))));
+    }
     let (of, features) = name.split_once(SEPARATOR)?;
     let family = family(families, of).ok()?;
     let world = if name[of.len()..].starts_with(ALONE) {

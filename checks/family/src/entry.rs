@@ -2,8 +2,11 @@
 
 use std::sync::Arc;
 
+use holdfast_cluster::diagnosis::Concern;
 use holdfast_cluster::erased::Erased;
-use holdfast_cluster::{Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict};
+use holdfast_cluster::{
+    Client, Cluster, Environment, Property, Scenario, Subject, Tier, Verdict, interned,
+};
 use holdfast_contract::settings::Table;
 
 use crate::case::Case;
@@ -12,7 +15,10 @@ use crate::explore::{AnyCluster, Explorable, Exploration};
 use crate::family::{Protocols, Setting, differences};
 use crate::proved::{Proved, of_scenario};
 use crate::suggest::unknown;
-use crate::verdict::{Judgement, Statement};
+use crate::verdict::{Judgement, Kind, Statement};
+
+/// What follows the name of a scenario in the name of [`Entry::relaxed`].
+pub(crate) const RELAXED: &str = "+relaxed";
 
 /// A scenario.
 #[derive(Clone)]
@@ -128,6 +134,34 @@ impl Entry {
     pub fn case(&self) -> Case {
         let statements = self.claims.iter().map(|(statement, _)| *statement).collect();
         Case { name: self.name, statements, cluster: Arc::clone(&self.cluster) }
+    }
+
+    /// The same scenario with only its guarantees and its proof as claims.
+    ///
+    /// A failed postcondition ends a path, and a message that is wrongly declared obsolete is never delivered. Both can hide
+    /// real harm, so this scenario skips postconditions and keeps every message.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn relaxed(&self) -> Option<Self> {
+        let is_kept = |at: &usize| match self.claims[*at] {
+            (Statement { kind: Kind::Foundation, .. }, _) => true,
+            (_, Verdict::Holds | Verdict::Unreachable) => {
+                self.cluster.concern(*at, None) < Concern::Behaviour
+            }
+            (_, Verdict::Violated { .. } | Verdict::Reached) => false,
+        };
+        let kept: Vec<_> = (0..self.claims.len()).filter(is_kept).collect();
+        // The foundation of the search is always kept, and is no claim.
+        (kept.len() > 1).then_some(())?;
+        Some(Self {
+            name: interned(&format!("{}{RELAXED}", self.name)),
+            environment: Environment { forgets: false, ..self.environment },
+            claims: kept.iter().map(|at| self.claims[*at]).collect(),
+            subjects: kept.iter().map(|at| self.subjects[*at]).collect(),
+            cluster: self.cluster.relaxed(&kept)?,
+            safeguarded: None,
+            ..self.clone()
+        })
     }
 
     /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one of its

@@ -40,6 +40,9 @@ pub trait Protocols: Narrate {
     const NEVER_VIOLATED: &'static [(&'static str, &'static str)];
     /// Kinds of steps that no quick scenario has, with reasons.
     const NEVER_EXERCISED: &'static [(&'static str, &'static str)];
+    /// Messages, timers and field values that a stage of `check` need not deliver, with reasons. Each is written as the report
+    /// of a run names it, such as `single-replica: Confirm.asked_at is not 0`.
+    const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = &[];
     /// Known facts that no scenario shows, with reasons.
     const LEFT_OUT: &'static [(&'static str, &'static str)];
 

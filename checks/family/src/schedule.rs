@@ -8,6 +8,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
+use holdfast_cluster::traffic::Traffic;
 
 use crate::explore::{
     Cause, End, Explorable, Exploration, Patience, Sought, Storage, Supervisor, Ticket,
@@ -106,6 +107,24 @@ pub trait Observer {
 
 impl Observer for () {}
 
+/// What the threads that run the jobs ask their caller. Each job is named by its index.
+#[doc(hidden)]
+pub trait Caller: Sync {
+    /// Whether this result ends the run, if [`Resources::fail_fast`] is set.
+    fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
+        let _ = job;
+        judgement.status() >= Status::Differs
+    }
+
+    /// Where the messages and timers of a job are recorded, if anywhere.
+    fn traffic(&self, job: usize) -> Option<&Traffic> {
+        let _ = job;
+        None
+    }
+}
+
+impl Caller for () {}
+
 /// Runs all `jobs`: several in parallel with one thread each, or a single one with all threads.
 #[must_use]
 pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
@@ -118,11 +137,22 @@ pub fn run_observed(
     resources: Resources,
     observer: &mut dyn Observer,
 ) -> Vec<Judgement> {
+    run_for(&(), jobs, resources, observer)
+}
+
+/// The same, where `caller` decides what a failure is.
+#[doc(hidden)]
+pub fn run_for(
+    caller: &dyn Caller,
+    jobs: &[Job<'_>],
+    resources: Resources,
+    observer: &mut dyn Observer,
+) -> Vec<Judgement> {
     let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
     let (tell, hear) = channel();
     let begun = Instant::now();
     let threads = resources.threads.clamp(1, jobs.len().max(1));
-    let round = Round { jobs, resources, supervisor, next: AtomicUsize::new(0), begun };
+    let round = Round { caller, jobs, resources, supervisor, next: AtomicUsize::new(0), begun };
     thread::scope(|scope| {
         for _ in 0..threads {
             let (tell, round) = (tell.clone(), &round);
@@ -170,6 +200,7 @@ pub fn on_threads<T: Sync, R: Send>(
 
 /// The state that the threads share.
 struct Round<'a> {
+    caller: &'a dyn Caller,
     jobs: &'a [Job<'a>],
     resources: Resources,
     supervisor: Supervisor,
@@ -191,15 +222,12 @@ impl Round<'_> {
                 let ticket = self.supervisor.watch(self.patience(index));
                 let _ = tell.send(Event::Started(index, Arc::clone(&ticket)));
                 let (threads, sought) = (self.threads_for_one(), job.sought());
-                if self.resources.whole {
-                    job.cluster.explore_whole(&sought, threads, &ticket)
-                } else {
-                    job.cluster.explore(&sought, threads, &ticket)
-                }
+                let (whole, traffic) = (self.resources.whole, self.caller.traffic(index));
+                job.cluster.explore_recording((&sought, whole), threads, &ticket, traffic)
             }
         };
         let judgement = Judgement::new(exploration, job.claims.iter().copied());
-        if self.resources.fail_fast && judgement.status() >= Status::Differs {
+        if self.resources.fail_fast && self.caller.is_failure(index, &judgement) {
             self.supervisor.end_all(Cause::Failure);
         }
         Some((index, judgement))

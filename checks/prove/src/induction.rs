@@ -65,6 +65,9 @@ pub(crate) fn decide(system: &System, index: usize) -> Obligation {
 /// The statement of an obligation that fails since its action cannot happen. Such an action keeps anything.
 pub const POSSIBLE: &str = "the step can happen";
 
+/// The reason for that obligation if the solver has neither found a state that allows the action nor ruled one out.
+pub(crate) const NO_SMALL_STATE: &str = "no small state allows it";
+
 /// The first action that no state allows in which the axioms and statements hold. For the start, that means the axioms.
 /// The guard `FALSE` switches an action off on purpose: that is how an assumption is written.
 pub(crate) fn impossible(system: &System) -> Option<Obligation> {
@@ -77,7 +80,7 @@ pub(crate) fn impossible(system: &System) -> Option<Obligation> {
         let why = match solver().solve(&[]) {
             Ok(Some(_)) => return None,
             Err(Exhausted) if (1..=MOST_OF_A_SORT).any(is_small) => return None,
-            Err(Exhausted) => "no small state allows it",
+            Err(Exhausted) => NO_SMALL_STATE,
             Ok(None) if index == 0 => "the axioms contradict each other, or the first state",
             Ok(None) => "its guard contradicts the axioms and statements",
         };

@@ -38,6 +38,34 @@ impl Theorem {
         lines.extend(system.statements.iter().map(statement));
         lines.join("\n") + "\n"
     }
+
+    /// Its statements by name, each as a formula in one line.
+    #[must_use]
+    pub fn statement_formulas(&self) -> Vec<(&'static str, String)> {
+        let system = (self.system)(&Safeguards::all());
+        system.statements.iter().map(|(name, formula)| (*name, in_one_line(formula))).collect()
+    }
+
+    /// All that its proof assumes: the axioms and the assumptions of actions, each as a formula in one line.
+    #[must_use]
+    pub fn assumed_formulas(&self) -> Vec<String> {
+        let system = (self.system)(&Safeguards::all());
+        let of_actions = system.actions.iter().filter_map(|it| {
+            let assumption = it.assumption.as_ref()?;
+            let mut scope = Scope::of_formula(assumption, &it.arguments);
+            scope.bind(&it.arguments);
+            Some(unbroken(&scope.formula(assumption, 0)))
+        });
+        system.axioms.iter().map(in_one_line).chain(of_actions).collect()
+    }
+}
+
+fn in_one_line(closed: &Formula) -> String {
+    unbroken(&Scope::of_formula(closed, &[]).formula(closed, 0))
+}
+
+fn unbroken(formula: &Printed) -> String {
+    formula.broken(0).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// The constants, functions and relations that no action changes, with their sorts.
@@ -107,6 +135,14 @@ enum Printed {
 }
 
 impl Scope {
+    /// A scope whose letters depend only on `formula` and `arguments`, so that an edit to another formula does not rename them.
+    fn of_formula(formula: &Formula, arguments: &[Variable]) -> Self {
+        let mut known = Vocabulary::default();
+        arguments.iter().for_each(|it| _ = known.slot(*it));
+        known.read(formula, true);
+        Self::of(&known.sorts)
+    }
+
     /// Gives each of `sorts` the first letter of its name that no earlier one has.
     fn of(sorts: &[&'static str]) -> Self {
         let mut letters: Vec<(_, char)> = Vec::new();

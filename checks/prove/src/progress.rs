@@ -4,6 +4,8 @@
 //! run's own: a due action is possible, some action is due until the goal is reached, and one that was taken stays done. So if
 //! finitely many can ever be ready, and replicas take the due ones and no others, the goal is reached.
 
+use std::panic::Location;
+
 use crate::formula::{Arguments, FALSE, Formula, TRUE, Term, Variable, fresh, implies};
 use crate::induction::called;
 use crate::protocol::{Action, Described, Effect, State, Statements, System, plain};
@@ -87,12 +89,14 @@ pub struct Run<S> {
 type Taken<'a> = &'a dyn Fn(usize, &[Term]) -> Formula;
 
 impl<S: State> From<Run<S>> for System {
+    #[track_caller]
     fn from(run: Run<S>) -> Self {
         let (before, stages) = (S::before(), (run.stages)(&S::before()));
         let so_far = |stage: usize, terms: &[Term]| {
             Formula::Holds(called(stages[stage].action.name).0, terms.to_vec())
         };
         let start = Effect {
+            defined_at: Location::caller(),
             name: "start: the run begins",
             arguments: Vec::new(),
             guard: (run.from)(&before),
@@ -111,6 +115,7 @@ impl<S: State> From<Run<S>> for System {
                 }
             };
             Effect {
+                defined_at: action.defined_at,
                 name: action.name,
                 arguments: [&action.arguments[..], &it.free].concat(),
                 guard: are_equal(&it.own_arguments(), &it.arguments) & it.due.clone(),

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::marker::PhantomData;
 use std::ops::{BitAnd, BitOr};
+use std::panic::Location;
 use std::sync::Arc;
 
 use crate::formula::{Arguments, FALSE, Formula, TRUE, Term, Variable, variables};
@@ -206,6 +207,7 @@ pub struct Action<S> {
     pub(crate) step: Step<S>,
     assumption: Option<Formula>,
     pub(crate) is_obliged: bool,
+    pub(crate) defined_at: &'static Location<'static>,
 }
 
 impl<S> Action<S> {
@@ -242,10 +244,18 @@ impl<S> Action<S> {
 }
 
 /// An action called `name`, which `step` describes.
+#[track_caller]
 pub fn action<S, A: Arguments>(name: &'static str, step: impl Fn(A) -> Step<S>) -> Action<S> {
     let arguments = A::fresh();
     let (step, arguments) = (step(arguments), arguments.variables());
-    Action { name, arguments, step, assumption: None, is_obliged: false }
+    Action {
+        name,
+        arguments,
+        step,
+        assumption: None,
+        is_obliged: false,
+        defined_at: Location::caller(),
+    }
 }
 
 /// Statements with their names.
@@ -332,21 +342,27 @@ pub(crate) struct Effect {
     pub(crate) relations: Vec<Described>,
     /// The statements after it, said about the state before.
     pub(crate) statements: Statements,
+    /// The line of the theorem's source that defines it.
+    pub(crate) defined_at: &'static Location<'static>,
 }
 
 impl<S: State> From<Protocol<S>> for System {
     fn from(protocol: Protocol<S>) -> Self {
         let Protocol { axioms, actions, statements } = protocol;
         let before = S::before();
-        let effect = |Action { name, arguments, step, assumption, is_obliged }: Action<S>| Effect {
-            name,
-            arguments,
-            guard: step.when,
-            is_obliged,
-            assumption,
-            relations: step.then.relations(),
-            statements: statements(&step.then),
-        };
+        let effect =
+            |Action { name, arguments, step, assumption, is_obliged, defined_at }: Action<S>| {
+                Effect {
+                    name,
+                    defined_at,
+                    arguments,
+                    guard: step.when,
+                    is_obliged,
+                    assumption,
+                    relations: step.then.relations(),
+                    statements: statements(&step.then),
+                }
+            };
         Self {
             axioms,
             relations: before.relations(),

@@ -1,6 +1,6 @@
 //! Formulas as numbered nodes, over numbered sorts, relations, functions and variables: quick to evaluate.
 
-use std::collections::HashMap;
+use rustc_hash::FxHashMap;
 
 use crate::formula::{Formula, Term, Variable};
 
@@ -38,8 +38,8 @@ pub(crate) struct Vocabulary {
     pub(crate) nodes: Vec<Node>,
     /// The free variables of each node.
     pub(crate) free: Vec<Vec<Slot>>,
-    slots: HashMap<Variable, Slot>,
-    numbers: HashMap<Node, NodeId>,
+    slots: FxHashMap<Variable, Slot>,
+    numbers: FxHashMap<Node, NodeId>,
 }
 
 impl Default for Vocabulary {
@@ -51,8 +51,8 @@ impl Default for Vocabulary {
             variables: Vec::new(),
             nodes: Vec::new(),
             free: Vec::new(),
-            slots: HashMap::new(),
-            numbers: HashMap::new(),
+            slots: FxHashMap::default(),
+            numbers: FxHashMap::default(),
         }
     }
 }

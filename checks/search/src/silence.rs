@@ -10,6 +10,8 @@ const SEARCHERS: [&str; 2] = ["checker-", "timely:"];
 
 thread_local! {
     static SILENT: Cell<bool> = const { Cell::new(false) };
+    /// The file and line of this thread's last panic.
+    static LAST_PANIC: Cell<Option<String>> = const { Cell::new(None) };
 }
 
 /// Runs `explore` without printing panics of search threads or of this one.
@@ -18,6 +20,7 @@ pub fn silently<T>(explore: impl FnOnce() -> T) -> T {
     HOOK.call_once(|| {
         let print = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
+            LAST_PANIC.set(info.location().map(|at| format!("{}:{}", at.file(), at.line())));
             if !is_silent() {
                 print(info);
             }
@@ -27,6 +30,12 @@ pub fn silently<T>(explore: impl FnOnce() -> T) -> T {
     let explored = explore();
     SILENT.set(before);
     explored
+}
+
+/// Runs `work` silently. Also returns the file and line of the last panic during it, even if that panic was caught.
+pub fn locating_panics<T>(work: impl FnOnce() -> T) -> (T, Option<String>) {
+    LAST_PANIC.set(None);
+    (silently(work), LAST_PANIC.take())
 }
 
 fn is_silent() -> bool {

@@ -50,7 +50,7 @@ const EXAMPLES: &str = "Examples:
   seed-faults --changed                    both, in the functions that differ from the last commit
 
 Exit codes:
-  0  every fault was noticed, or is known to be harmless
+  0  every fault was detected, is known to be harmless, or changes no step of any explored state
   1  a fault survived
   2  a fault does not apply or does not compile, or something could not be read or written";
 

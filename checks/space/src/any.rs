@@ -7,11 +7,13 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use holdfast_cluster::diagnosis::{Concern, Diagnosis};
+use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Body, Choice, Cost, Film, Frame, Symmetry, acts, costs, preparation};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
-use holdfast_search::silence::{message, silently};
+use holdfast_search::silence::{locating_panics, message, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_together};
@@ -25,6 +27,7 @@ use crate::parts::Parts;
 use crate::shrunk::shrunk;
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
+use crate::traffic::record;
 use crate::walk::{Walked, Walking, Walks};
 use audited::Audited;
 
@@ -89,9 +92,25 @@ impl AnyCluster {
 
 impl Explorable for AnyCluster {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
+        self.explore_recording((sought, false), threads, ticket, None)
+    }
+
+    fn explore_recording(
+        &self,
+        (sought, is_whole): (&Sought, bool),
+        threads: usize,
+        ticket: &Arc<Ticket>,
+        traffic: Option<&Traffic>,
+    ) -> Exploration {
         explore(&self.0, ticket, || {
-            let parts = Parts::new(&self.memoised().0);
-            Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket)
+            let mut cluster = self.memoised().0;
+            if is_whole {
+                cluster.environment.symmetry = Symmetry::NONE;
+            }
+            let parts = Parts::new(&cluster);
+            let found = Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket);
+            traffic.inspect(|traffic| record(&parts, traffic));
+            found
         })
     }
 
@@ -128,9 +147,7 @@ impl Explorable for AnyCluster {
     }
 
     fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        let mut whole = self.0.clone();
-        whole.environment.symmetry = Symmetry::NONE;
-        Self(whole).explore(sought, threads, ticket)
+        self.explore_recording((sought, true), threads, ticket, None)
     }
 
     fn explore_by_stateright(
@@ -236,6 +253,21 @@ impl Explorable for AnyCluster {
             Body::Request(_) | Body::Reply(_) => None,
         };
         parts.actions.values().filter_map(text).collect()
+    }
+
+    fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
+        let followed = || follow(&self.0, path?).map(Vec::into_boxed_slice);
+        unless_it_panics(|| Some(self.0.concern(property, followed))).unwrap_or(Concern::Guarantee)
+    }
+
+    fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
+        let diagnose = || Some(self.0.diagnosis(property, &follow(&self.0, path)?));
+        let (diagnosis, panic) = locating_panics(|| unless_it_panics(diagnose));
+        Diagnosis { panic, ..diagnosis.unwrap_or_default() }
+    }
+
+    fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
+        Some(Self(self.0.relaxed(kept)).shared())
     }
 
     fn serve(&self, port: u16) -> String {

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
+use holdfast_cluster::diagnosis::{Concern, Diagnosis};
+use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Choice, Client, Cost, Environment, Film, Frame};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -114,12 +116,51 @@ pub trait Explorable: Send + Sync {
         Vec::new()
     }
 
-    /// The `Debug` text of every message between replicas that can arrive in some state. For tests of the peers of a replica
-    /// alone.
+    /// The `Debug` text of every message between replicas that can arrive in some state.
     #[doc(hidden)]
+    #[deprecated = "`check` itself reports the messages that it never delivers"]
     fn messages(&self, ticket: &Arc<Ticket>) -> BTreeSet<String> {
         let _ = ticket;
         BTreeSet::new()
+    }
+
+    /// Explores as [`Self::explore`] does, or as [`Self::explore_whole`] if `is_whole`, and adds the messages and timers of the
+    /// search to `traffic`. A black box adds none.
+    #[doc(hidden)]
+    fn explore_recording(
+        &self,
+        (sought, is_whole): (&Sought, bool),
+        threads: usize,
+        ticket: &Arc<Ticket>,
+        traffic: Option<&Traffic>,
+    ) -> Exploration {
+        let _ = traffic;
+        if is_whole {
+            self.explore_whole(sought, threads, ticket)
+        } else {
+            self.explore(sought, threads, ticket)
+        }
+    }
+
+    /// What a violation of `property` at the end of `path` means. Without a path, it is the worst that a violation can mean.
+    #[doc(hidden)]
+    fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
+        let _ = (property, path);
+        Concern::Guarantee
+    }
+
+    /// The diagnosis of the violation of `property` at the end of `path`, or of the panic there if `property` is `None`.
+    #[doc(hidden)]
+    fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
+        let _ = (property, path);
+        Diagnosis::default()
+    }
+
+    /// The same cluster with only the properties `kept`. It skips postconditions, and drops no message as obsolete.
+    #[doc(hidden)]
+    fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
+        let _ = kept;
+        None
     }
 
     /// Serves Stateright's Explorer at `port` on this machine. Returns only an error.

@@ -27,5 +27,6 @@ mod stateright;
 mod step;
 mod terrain;
 pub mod trace;
+mod traffic;
 pub mod walk;
 mod way;

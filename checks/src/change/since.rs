@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, fs};
 
+use holdfast_family::generated::SEPARATOR;
 use serde_json::Value;
 
 use super::Sources;
@@ -34,7 +35,9 @@ pub(crate) fn results_of(
     let id =
         id.map_err(|_| Failure::Usage(format!("--since {commit}: git knows no such commit here")))?;
     let prefix = ask(&["rev-parse", "--show-prefix"])?;
-    let folder = sources.scratch().join("since");
+    // Several checkouts may share Cargo's folder, and must not build each other's commits.
+    let root = crc32fast::hash(sources.root.as_os_str().as_encoded_bytes());
+    let folder = sources.scratch().join(format!("since-{root:08x}"));
     let asked = crc32fast::hash(format!("{prefix} {arguments:?}").as_bytes());
     let file = folder.join(format!("{id}-{asked:08x}.json"));
     if let Ok(Some(results)) = files::read_json(&file) {
@@ -135,11 +138,14 @@ pub(crate) fn compared(commit: &str, before: &Value, now: &Value, is_markdown: b
 /// A scenario's name, with its results before and now.
 type Both<'a> = [(&'a str, &'a Value, &'a Value)];
 
-fn scenarios(results: &Value) -> BTreeMap<&str, &Value> {
-    named(&results["scenarios"], "scenario")
+/// The scenarios of the tables, by name. Those that are made on demand are only in the results if they failed.
+pub(super) fn scenarios(results: &Value) -> BTreeMap<&str, &Value> {
+    let mut all = named(&results["scenarios"], "scenario");
+    all.retain(|name, _| !name.contains([SEPARATOR, '+']));
+    all
 }
 
-fn named<'a>(list: &'a Value, key: &str) -> BTreeMap<&'a str, &'a Value> {
+pub(super) fn named<'a>(list: &'a Value, key: &str) -> BTreeMap<&'a str, &'a Value> {
     list.as_array().into_iter().flatten().filter_map(|it| Some((it[key].as_str()?, it))).collect()
 }
 

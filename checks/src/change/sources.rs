@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use super::row::Row;
-use crate::catalog::{Entry, is_own};
+use crate::catalog::{Entry, Family, is_own};
 use crate::error::Failure;
 use crate::files;
 
@@ -51,6 +51,12 @@ impl Sources {
     pub(super) fn package<'a>(&self, file: &'a Path) -> &'a Path {
         let is_package = |folder: &&Path| self.root.join(folder).join("Cargo.toml").is_file();
         file.ancestors().find(is_package).unwrap_or(file)
+    }
+
+    /// The folder of the package that has the scenarios of `family`, below the root.
+    pub(super) fn package_of(&self, family: &Family) -> Option<&Path> {
+        let (file, ..) = self.row(family.entries().next()?)?;
+        Some(self.package(file))
     }
 
     pub(super) fn tables(&self) -> &[(PathBuf, String)] {

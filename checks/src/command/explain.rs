@@ -7,12 +7,16 @@ use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
 
 use super::Limits;
-use crate::catalog::{Entry, families, find, program};
+use crate::catalog::{Entry, Family, families, find, program};
+use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::files;
 use crate::literature::sources;
+use crate::report::diagnosis::Diagnosed;
+use crate::report::differences::Difference;
+use crate::report::locate::Locate;
 use crate::report::{
     Fitted, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to, styled,
     width,
@@ -59,8 +63,8 @@ impl Explain {
         let entry = find(&families, &self.scenario)?;
         let property = chosen(entry, self.property.as_deref())?;
         interrupt::listen();
-        let Judgement { exploration, judged } = nearest(entry, property, &self.limits);
-        let judged = &judged[property];
+        let judgement = nearest(entry, property, &self.limits);
+        let (exploration, judged) = (&judgement.exploration, &judgement.judged[property]);
         let trace = judged.trace.as_ref();
         let finding = marked(&judged.statement, trace);
         let film = trace.and_then(|trace| {
@@ -83,7 +87,7 @@ impl Explain {
             };
             let film = film.ok_or_else(none)?;
             writeln!(out, "{:#}", itf(&film, film.story.cycle, (entry.name, &finding)))?;
-            return ending(&exploration, judged, &mut std::io::stderr());
+            return ending(exploration, judged, &mut std::io::stderr());
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
         match trace {
@@ -100,12 +104,34 @@ impl Explain {
                 }
             }
         }
-        let status = ending(&exploration, judged, out)?;
+        let status = ending(exploration, judged, out)?;
+        if !self.mermaid {
+            diagnose(&families, entry, &judgement, judged, out)?;
+        }
         if trace.is_none() && status == Status::Fine {
             witnesses(entry, out)?;
         }
         Ok(status)
     }
+}
+
+/// Prints the handler and the check behind a panic, or behind a violation of `judged` that its row does not claim.
+fn diagnose(
+    families: &[Family],
+    entry: &Entry,
+    judgement: &Judgement,
+    judged: &Judged,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let sources = Sources::nearest().ok();
+    let locator = sources.as_ref().map(|sources| Locator::new(sources, families));
+    let locator: &dyn Locate = locator.as_ref().map_or(&(), |it| it);
+    for difference in Difference::all(entry, judgement) {
+        if difference.judged.is_none_or(|it| it.statement == judged.statement) {
+            write!(out, "{}", Diagnosed::of(&difference, locator).in_full(width()))?;
+        }
+    }
+    Ok(())
 }
 
 /// The index of the property to explain.

@@ -8,7 +8,7 @@ use crate::explore::Trace;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
-/// The worlds of one family in which a replica is alone, explored up to the first that fails.
+/// The worlds of one family in which a replica is alone, explored up to the first that shows harm or ends early.
 #[derive(Debug)]
 pub(crate) struct Isolated {
     pub(crate) family: &'static str,
@@ -17,14 +17,19 @@ pub(crate) struct Isolated {
     pub(crate) right: usize,
     pub(crate) states: usize,
     pub(crate) time: Duration,
-    pub(crate) failed: Option<Outcome<'static>>,
-    /// What became of that failure in whole clusters, if it is a violation or a panic.
+    /// The number of worlds that were explored.
+    pub(crate) explored: usize,
+    /// The worlds that did not pass, and their relaxed versions if these did not pass either.
+    pub(crate) failed: Vec<Outcome<'static>>,
+    /// What became of the gravest failure in whole clusters, if it is a violation or a panic.
     pub(crate) whole: Option<WholeRun>,
 }
 
 /// The search for a run of a whole cluster with the same violation.
 #[derive(Debug)]
 pub(crate) struct WholeRun {
+    /// The name of the single-replica scenario that failed.
+    pub(crate) failed: &'static str,
     pub(crate) walks: u64,
     /// The name of a scenario or world, and the run.
     pub(crate) found: Option<(&'static str, Trace)>,
@@ -38,13 +43,14 @@ impl Isolated {
             right: 0,
             states: 0,
             time: Duration::ZERO,
-            failed: None,
+            explored: 0,
+            failed: Vec::new(),
             whole: None,
         }
     }
 
     pub(crate) fn status(&self) -> Status {
-        super::status(self.failed.as_slice())
+        super::status(&self.failed)
     }
 }
 
@@ -59,18 +65,18 @@ pub(crate) fn write_whole_runs(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    for Isolated { failed, whole, .. } in isolated {
-        let (Some(Outcome { entry, .. }), Some(WholeRun { walks, found })) = (failed, whole) else {
-            continue;
-        };
+    for WholeRun { failed, walks, found } in isolated.iter().flat_map(|it| &it.whole) {
         let said = match found {
             Some((name, _)) => {
-                format!("What fails in {} also fails in a whole cluster, {name}:", entry.name)
+                format!(
+                    "The property that fails in {failed} also fails in a whole cluster, {name}:"
+                )
             }
+            // No scenario of a whole cluster has this property.
+            None if *walks == 0 => continue,
             None => format!(
-                "No run of a whole cluster was found in which the same fails as in {}, in {} random walks. Either it needs a \
-                 rare run, or the replica relies on something that its theorem and its peers do not state.",
-                entry.name,
+                "The property that fails in {failed} did not fail in {} random walks through whole clusters. Either it \
+                 takes a rare run, or the replica relies on something that its theorem and its simulated peers do not state.",
                 thousands(*walks as usize)
             ),
         };
@@ -91,17 +97,16 @@ pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) ->
         let counts = [of.worlds, of.right, of.states].map(thousands);
         [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
     };
-    let heads = ["replica alone", "worlds", "right", "states", "time"];
+    let heads = ["single replica", "cases", "passed", "states", "time"];
     generated::table(&heads, isolated.iter().map(row), width, out)?;
     let sum = |of: fn(&Isolated) -> usize| thousands(isolated.iter().map(of).sum());
     let mut said = format!(
-        "In {} of {} worlds, one replica alone does what it must and nothing else, whatever its peers may say within the \
-         bounds.",
+        "Single-replica check: {} of {} cases passed.",
         sum(|of| of.right),
         sum(|of| of.worlds)
     );
-    if isolated.iter().any(|it| it.right + 1 < it.worlds) {
-        said += " A protocol's worlds after the first that fails were not explored.";
+    if isolated.iter().any(|it| it.explored < it.worlds) {
+        said += " The cases after one that shows harm or ends early were not explored.";
     }
     for line in wrap_whole(&said, width) {
         writeln!(out, "{}", styled(Tone::of(status_of(isolated)), &line))?;

@@ -1,21 +1,26 @@
 //! Differences between results and claims, in the order in which they matter.
 
-use holdfast_cluster::{Subject, Verdict};
+use holdfast_cluster::Verdict;
+use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 
 use super::{Outcome, happened};
 use crate::catalog::{Entry, program};
 use crate::explore::{End, Trace};
-use crate::verdict::{Finding, Judged, Judgement, Kind, words};
+use crate::verdict::{Finding, Judged, Judgement, words};
 
 /// What a difference means, the gravest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Gravity {
     /// A handler or a property panicked.
     Panic,
-    /// Clients can see it: a lost write, a stale read, no progress, replicas that never agree.
-    Promise,
-    /// A rule among replicas is broken, a step leaves the proof, or what was unreachable happens.
-    Rule,
+    /// A guarantee is broken: data is lost, comes back or counts twice, a read is stale, or the cluster never recovers.
+    Guarantee,
+    /// A step is not one that the theorem allows, or a theorem is refuted.
+    Proof,
+    /// A restatement of a rule disagrees with the code.
+    Behaviour,
+    /// A message, a timer, a field value or a feature was never exercised.
+    Unexercised,
     /// A witness or a known counterexample is gone.
     Gone,
     /// A known counterexample has another length.
@@ -23,14 +28,49 @@ pub(crate) enum Gravity {
 }
 
 impl Gravity {
+    /// Whether it is more than changed behaviour. Only harm ends a run early.
+    pub(crate) fn is_harm(self) -> bool {
+        self <= Self::Proof
+    }
+
+    /// Whether a difference of this gravity is a violation that no row claims, so that its trace is of interest.
+    pub(crate) fn is_violation(self) -> bool {
+        self <= Self::Behaviour
+    }
+
     /// As a sentence without its full stop.
     pub(crate) const fn heading(self) -> &'static str {
         match self {
             Self::Panic => "A handler panics",
-            Self::Promise => "A promise to users is broken",
-            Self::Rule => "A rule among replicas is broken",
+            Self::Guarantee => "A guarantee to clients is broken",
+            Self::Proof => "The proof no longer covers the code",
+            Self::Behaviour => "Behaviour changed",
+            Self::Unexercised => "New behaviour was never exercised",
             Self::Gone => "Something can no longer happen",
             Self::Length => "Counterexamples became longer or shorter",
+        }
+    }
+
+    /// Its name in JSON.
+    pub(crate) const fn word(self) -> &'static str {
+        match self {
+            Self::Panic => "panic",
+            Self::Guarantee => "guarantee",
+            Self::Proof => "proof",
+            Self::Behaviour => "behaviour",
+            Self::Unexercised => "unexercised",
+            Self::Gone => "gone",
+            Self::Length => "length",
+        }
+    }
+}
+
+impl From<Concern> for Gravity {
+    fn from(concern: Concern) -> Self {
+        match concern {
+            Concern::Guarantee => Self::Guarantee,
+            Concern::Proof => Self::Proof,
+            Concern::Behaviour => Self::Behaviour,
         }
     }
 }
@@ -45,6 +85,8 @@ pub(crate) struct Difference<'a> {
     /// `None` for a panic.
     pub(crate) judged: Option<&'a Judged>,
     pub(crate) trace: Option<&'a Trace>,
+    /// The index of the property in its scenario. `None` for a panic.
+    property: Option<usize>,
 }
 
 impl<'a> Difference<'a> {
@@ -57,13 +99,15 @@ impl<'a> Difference<'a> {
                 name: message,
                 judged: None,
                 trace: trace.as_ref(),
+                property: None,
             }),
             End::Exhausted | End::Satisfied | End::Truncated(_) => None,
         };
-        let wrong = judgement.judged.iter().zip(&entry.subjects).filter(|(it, _)| it.is_wrong());
-        let wrong = wrong.map(|(judged, subject)| Self {
+        let wrong = judgement.judged.iter().enumerate().filter(|(_, it)| it.is_wrong());
+        let wrong = wrong.map(|(property, judged)| Self {
             entry,
-            gravity: gravity(judged, *subject),
+            gravity: gravity(entry, property, judged),
+            property: Some(property),
             name: judged.statement.name,
             judged: Some(judged),
             trace: judged.trace.as_ref(),
@@ -71,11 +115,27 @@ impl<'a> Difference<'a> {
         panic.into_iter().chain(wrong).collect()
     }
 
+    /// The gravest difference of one scenario.
+    pub(crate) fn gravest(entry: &'a Entry, judgement: &'a Judgement) -> Option<Self> {
+        Self::all(entry, judgement).into_iter().min_by_key(|it| it.gravity)
+    }
+
+    /// The step and the condition behind a violation. Other differences have an empty diagnosis.
+    pub(crate) fn diagnosis(&self) -> Diagnosis {
+        let trace = self.trace.filter(|_| self.gravity.is_violation());
+        trace.map(|it| self.entry.cluster.diagnosis(self.property, &it.path)).unwrap_or_default()
+    }
+
     /// What was found, and what was claimed.
-    pub(crate) fn headline(&self) -> String {
+    pub(crate) fn headline(&self, diagnosis: &Diagnosis) -> String {
         let Some(judged) = self.judged else { return format!("panicked: {}", self.name) };
         let claimed = judged.claimed.map_or_else(|| "nothing".to_owned(), words);
-        format!("{}: {} (claimed: {claimed})", self.name, judged.finding)
+        let found = match self.trace.map(Trace::steps).filter(|_| !diagnosis.probes.is_empty()) {
+            None => judged.finding.to_string(),
+            Some(0) => "violated by a probe of the initial state".to_owned(),
+            Some(steps) => format!("violated by a probe after step {steps}"),
+        };
+        format!("{}: {found} (claimed: {claimed})", self.name)
     }
 
     /// What has happened and how to see it, for standard error while the run goes on.
@@ -98,17 +158,12 @@ impl<'a> Difference<'a> {
     }
 }
 
-fn gravity(judged: &Judged, subject: Subject) -> Gravity {
+fn gravity(entry: &Entry, property: usize, judged: &Judged) -> Gravity {
     let was_violated = matches!(judged.claimed, Some(Verdict::Violated { .. }));
     match judged.finding {
         Finding::Decided(Verdict::Violated { .. }) if was_violated => Gravity::Length,
-        Finding::Decided(Verdict::Violated { .. })
-            if subject != Subject::Replicas && judged.statement.kind != Kind::Foundation =>
-        {
-            Gravity::Promise
-        }
         Finding::Decided(Verdict::Violated { .. } | Verdict::Reached) | Finding::ReachedIn(_) => {
-            Gravity::Rule
+            entry.cluster.concern(property, judged.trace.as_ref().map(|it| &*it.path)).into()
         }
         Finding::Decided(Verdict::Holds | Verdict::Unreachable) | Finding::Undecided => {
             Gravity::Gone
@@ -117,9 +172,16 @@ fn gravity(judged: &Judged, subject: Subject) -> Gravity {
 }
 
 /// The differences of all scenarios: the gravest first, and of these the one with the shortest trace.
-pub(crate) fn differences<'a>(outcomes: &'a [Outcome<'a>]) -> Vec<Difference<'a>> {
-    let all = outcomes.iter().flat_map(|it| Difference::all(it.entry, &it.judgement));
+pub(crate) fn differences<'a>(
+    outcomes: impl Iterator<Item = &'a Outcome<'a>>,
+) -> Vec<Difference<'a>> {
+    let all = outcomes.flat_map(|it| Difference::all(it.entry, &it.judgement));
     let mut all: Vec<_> = all.collect();
     all.sort_by_key(|it| (it.gravity, it.trace.map_or(usize::MAX, Trace::steps)));
     all
+}
+
+/// Whether the results of a scenario show harm: a panic, a broken guarantee, or a step outside the proof.
+pub(crate) fn has_harm(entry: &Entry, judgement: &Judgement) -> bool {
+    Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_harm())
 }

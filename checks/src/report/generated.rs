@@ -1,5 +1,6 @@
 //! The results of generated worlds. Only those that fail are reported one by one.
 
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::time::Duration;
 
@@ -7,9 +8,7 @@ use holdfast_cluster::Tier;
 use holdfast_family::generated::Coverage;
 use serde::Serialize;
 
-use super::differences::Gravity;
 use super::{Outcome, Tone, columns, styled, wrap_whole};
-use crate::catalog::program;
 use crate::partition::Partition;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
@@ -26,6 +25,8 @@ pub(crate) struct Surveyed {
     pub(crate) states: usize,
     /// The time for planning and searching.
     pub(crate) time: Duration,
+    /// For each property, the number of worlds in which it has to hold.
+    pub(crate) claims: BTreeMap<&'static str, usize>,
     /// The other worlds.
     pub(crate) failed: Vec<Outcome<'static>>,
     /// The features that are covered less than when a change was last accepted.
@@ -50,7 +51,7 @@ impl Surveyed {
     }
 
     /// Its losses as a sentence, if it has any.
-    pub(super) fn lost(&self) -> Option<String> {
+    pub(crate) fn lost(&self) -> Option<String> {
         let told =
             |Loss { feature, before, now }: &Loss| format!("{feature} ({now}, from {before})");
         let mut listed: Vec<_> = self.losses.iter().take(MOST_LOSSES).map(told).collect();
@@ -58,8 +59,20 @@ impl Surveyed {
         listed.extend((others > 0).then(|| format!("and {others} more")));
         let (family, combinations) = (self.family, self.combinations());
         (!listed.is_empty()).then(|| {
-            format!("The worlds of {family} cover fewer {combinations} with {}.", listed.join(", "))
+            format!(
+                "The generated scenarios of {family} cover fewer {combinations} with {}.",
+                listed.join(", ")
+            )
         })
+    }
+
+    /// The features that never had an effect as a sentence, if there are any.
+    pub(super) fn never_acting(&self) -> Option<String> {
+        let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
+        Some(format!(
+            "These features had no effect in any generated scenario of {}: {features}.",
+            self.family
+        ))
     }
 
     pub(crate) const fn combinations(&self) -> &'static str {
@@ -75,28 +88,6 @@ pub(crate) fn status_of(surveys: &[Surveyed]) -> Status {
     surveys.iter().map(Surveyed::status).max().unwrap_or(Status::Fine)
 }
 
-/// The losses of coverage, if there are any.
-pub(crate) fn write_losses(
-    surveys: &[Surveyed],
-    width: usize,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let lost: Vec<_> = surveys.iter().filter_map(Surveyed::lost).collect();
-    if lost.is_empty() {
-        return Ok(());
-    }
-    let said = format!(
-        "{}: features no longer act together. {} If that is intended: {} --accept",
-        Gravity::Gone.heading(),
-        lost.join(" "),
-        program()
-    );
-    for line in wrap_whole(&said, width) {
-        writeln!(out, "{}", styled(Tone::Open, &line))?;
-    }
-    writeln!(out)
-}
-
 /// For each tier a line for each family, and a verdict.
 pub(crate) fn write(
     surveys: &[Surveyed],
@@ -109,7 +100,7 @@ pub(crate) fn write(
         let heads = ["protocol", "worlds", "as promised", tier[0].combinations(), "states", "time"];
         table(&heads, tier.iter().map(row), width, out)?;
         let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
-        let mut said = format!(
+        let said = format!(
             "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. {} {} {} of \
              settings, faults, requests and operations. Not covered: {} whose features did not act together, and {} that \
              are too large.",
@@ -121,14 +112,6 @@ pub(crate) fn write(
             sum(|of| of.coverage.idle.len()),
             sum(|of| of.coverage.too_large.len()),
         );
-        for Surveyed { family, coverage, .. } in
-            tier.iter().filter(|of| !of.coverage.never_acting.is_empty())
-        {
-            said += &format!(
-                " Never put to the test in {family}: {}.",
-                coverage.never_acting.join(", ")
-            );
-        }
         for line in wrap_whole(&said, width) {
             writeln!(out, "{}", styled(Tone::of(status_of(tier)), &line))?;
         }

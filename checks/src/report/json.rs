@@ -6,31 +6,74 @@ use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
 use super::alone::Isolated;
-use super::{Outcome, Surveyed, generated, status};
+use super::diagnosis::Diagnosed;
+use super::differences::{Difference, Gravity};
+use super::locate::Locate;
+use super::theorems::Attempt;
+use super::{Outcome, Results, Surveyed};
+use crate::describe::configuration;
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Status};
 
-pub(crate) fn write(
-    outcomes: &[Outcome<'_>],
-    (isolated, surveys): (&[Isolated], &[Surveyed]),
+/// The width of the text of a diagnosis.
+const WIDTH: usize = 120;
+
+pub(super) fn write(
+    results: &Results<'_>,
+    locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut report = report(outcomes, surveys);
-    if !isolated.is_empty() {
-        report["alone"] = isolated.iter().map(alone).collect();
-    }
-    serde_json::to_writer_pretty(&mut *out, &report)?;
+    serde_json::to_writer_pretty(&mut *out, &report(results, locator))?;
     writeln!(out)
 }
 
-pub(crate) fn report(outcomes: &[Outcome<'_>], surveys: &[Surveyed]) -> Value {
-    let scenarios: Vec<_> = outcomes.iter().map(scenario).collect();
-    let status = status(outcomes).max(generated::status_of(surveys));
-    let mut report = json!({ "status": word(status), "scenarios": scenarios });
-    if !surveys.is_empty() {
-        report["generated"] = surveys.iter().map(survey).collect();
+pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
+    let gaps = results.gaps.iter().map(|gap| {
+        json!({ "family": gap.family, "missing": gap.to_string(), "explanation": gap.explained(locator) })
+    });
+    let mut report = json!({
+        "status": word(results.status()),
+        "headline": results.headline(),
+        "scenarios": results.outcomes().map(|it| scenario(it, locator)).collect::<Value>(),
+        "theorems": results.theorems.iter().map(|it| theorem(it, locator)).collect::<Value>(),
+        "never_delivered": gaps.collect::<Value>(),
+        "excused": results.excused,
+    });
+    if !results.surveys.is_empty() {
+        report["generated"] = results.surveys.iter().map(survey).collect();
+    }
+    if !results.isolated.is_empty() {
+        report["alone"] = results.isolated.iter().map(alone).collect();
     }
     report
+}
+
+fn theorem(attempt: &Attempt, locator: &dyn Locate) -> Value {
+    let Attempt { family, theorem, time, .. } = attempt;
+    json!({
+        "theorem": theorem.name,
+        "family": family,
+        "status": word(attempt.status()),
+        "verdict": attempt.verdict(),
+        "reasons": attempt.reasons(locator),
+        "seconds": time.as_secs_f64(),
+        "statements": theorem.statement_formulas().into_iter().collect::<Value>(),
+        "assumes": theorem.assumed_formulas(),
+    })
+}
+
+/// Where and why a result differs from its claim.
+fn diagnosis(difference: &Difference<'_>, locator: &dyn Locate) -> Value {
+    let diagnosed = Diagnosed::of(difference, locator);
+    let handlers = diagnosed.culprit_handlers().into_iter();
+    let handlers = handlers
+        .map(|it| json!({ "rule": it.rule, "function": it.function, "location": it.location }));
+    json!({
+        "gravity": difference.gravity.word(),
+        "handlers": handlers.collect::<Value>(),
+        "check": diagnosed.check(),
+        "text": diagnosed.in_full(WIDTH),
+    })
 }
 
 pub(crate) const fn word(status: Status) -> &'static str {
@@ -42,12 +85,23 @@ pub(crate) const fn word(status: Status) -> &'static str {
     }
 }
 
-fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
-    let exploration = &judgement.exploration;
+fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) -> Value {
+    let (exploration, differences) = (&judgement.exploration, Difference::all(entry, judgement));
+    let diagnosis_of = |name| {
+        let found = differences.iter().find(|it| it.judged.map(|it| it.statement.name) == name);
+        found.map(|it| diagnosis(it, locator))
+    };
+    let properties = judgement.judged.iter().enumerate().filter(|(_, it)| it.is_worth_a_word());
+    let properties = properties.map(|(index, judged)| {
+        let mut property = property(judged);
+        property["concern"] = Gravity::from(entry.cluster.concern(index, None)).word().into();
+        property["diagnosis"] = diagnosis_of(Some(judged.statement.name)).into();
+        property
+    });
     let panicked = match &exploration.end {
         End::Exhausted | End::Satisfied | End::Truncated(_) => Value::Null,
         End::Panicked { message, trace } => {
-            json!({ "message": message, "trace": told(trace.as_ref()) })
+            json!({ "message": message, "trace": told(trace.as_ref()), "diagnosis": diagnosis_of(None) })
         }
     };
     let coverage = exploration.coverage.iter().map(|(kind, steps)| (kind.to_string(), *steps));
@@ -77,7 +131,10 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> Value {
         "truncated": judgement.truncated().map(|cause| cause.to_string()),
         "growing": exploration.growing,
         "panicked": panicked,
-        "properties": judgement.told().map(property).collect::<Vec<_>>(),
+        "environment": entry.environment,
+        "requests": entry.clients.iter().map(|client| client.script.len()).sum::<usize>(),
+        "settings": configuration(&entry.settings),
+        "properties": properties.collect::<Value>(),
     });
     if let Some(merges) = judgement.merges_tested() {
         scenario["merges_tested"] = merges.into();
@@ -131,6 +188,7 @@ fn survey(survey: &Surveyed) -> Value {
         "status": word(survey.status()),
         "worlds": worlds,
         "as_promised": kept,
+        "claims": survey.claims,
         "states": states,
         "seconds": time.as_secs_f64(),
         "features": coverage.features,

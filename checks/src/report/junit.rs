@@ -4,9 +4,15 @@ use std::io::{self, Write};
 
 use holdfast_text::escaped;
 
-use super::{Outcome, by_section, trace, verdict};
-use crate::explore::{End, Trace};
-use crate::verdict::{Finding, Judged, Judgement, words};
+use super::diagnosis::Diagnosed;
+use super::differences::Difference;
+use super::locate::Locate;
+use super::theorems::Attempt;
+use super::{Outcome, Results, Surveyed, by_section, trace, verdict};
+use crate::verdict::{Finding, Status, words};
+
+/// The width of the text of a failure.
+const WIDTH: usize = 120;
 
 /// A test case.
 struct Case {
@@ -29,10 +35,19 @@ const FAILURE: &str = "failure";
 /// There is no verdict.
 const ERROR: &str = "error";
 
-pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    let suites =
-        by_section(outcomes).map(|(name, all)| (name, all.iter().flat_map(cases).collect()));
-    let suites: Vec<(String, Vec<Case>)> = suites.collect();
+pub(super) fn write(
+    results: &Results<'_>,
+    locator: &dyn Locate,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let outcomes: Vec<_> = results.outcomes().cloned().collect();
+    let sections = by_section(&outcomes)
+        .map(|(name, all)| (name, all.iter().flat_map(|it| cases(it, locator)).collect()));
+    let theorems = results.theorems.iter().map(|it| of_theorem(it, locator)).collect();
+    let others =
+        [("theorems".to_owned(), theorems), ("coverage".to_owned(), of_coverage(results, locator))];
+    let mut suites: Vec<(String, Vec<Case>)> = sections.chain(others).collect();
+    suites.retain(|(_, cases)| !cases.is_empty());
     writeln!(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>")?;
     let all: Vec<_> = suites.iter().flat_map(|(_, cases)| cases).collect();
     writeln!(out, "<testsuites name=\"holdfast\" {}>", counts(&all))?;
@@ -70,13 +85,26 @@ fn text(words: &str) -> String {
     escaped(&plain.replace(|c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r'), ""))
 }
 
-fn cases(Outcome { entry, judgement }: &Outcome<'_>) -> Vec<Case> {
-    let told = judgement.told().map(|judged| (judged.statement.name, problem(judged, judgement)));
-    let mut told: Vec<_> = told.collect();
-    if let End::Panicked { message, trace } = &judgement.exploration.end {
-        let problem = Problem::new(ERROR, message.clone(), trace.as_ref());
-        told.push(("no-handler-panics", Some(problem)));
-    }
+fn cases(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) -> Vec<Case> {
+    let differences = Difference::all(entry, judgement);
+    let problem = |kind, message, difference: &Difference<'_>| {
+        let diagnosis = || Diagnosed::of(difference, locator).in_full(WIDTH);
+        Problem { kind, message, steps: difference.trace.map(|it| trace::steps(it) + &diagnosis()) }
+    };
+    let told = judgement.told().map(|judged| {
+        let (name, found) = (judged.statement.name, judged.finding);
+        let wrong =
+            differences.iter().find(|it| it.judged.is_some() && it.name == name).map(|it| {
+                let expected = judged.claimed.map(words).unwrap_or_default();
+                problem(FAILURE, format!("expected: {expected}; found: {found}"), it)
+            });
+        let open =
+            (found == Finding::Undecided).then(|| Problem::plain(ERROR, verdict(found, judgement)));
+        (name, wrong.or(open))
+    });
+    let panic = differences.iter().filter(|it| it.judged.is_none());
+    let panic = panic.map(|it| ("no-handler-panics", Some(problem(ERROR, it.name.to_owned(), it))));
+    let told: Vec<_> = told.chain(panic).collect();
     // The time of a scenario is divided among its cases.
     let seconds = judgement.exploration.time.as_secs_f64() / told.len() as f64;
     let class = format!("{}.{}", entry.family, entry.name);
@@ -84,21 +112,40 @@ fn cases(Outcome { entry, judgement }: &Outcome<'_>) -> Vec<Case> {
     told.into_iter().map(case).collect()
 }
 
-fn problem(judged: &Judged, judgement: &Judgement) -> Option<Problem> {
-    match judged.finding {
-        Finding::Undecided => Some(Problem::new(ERROR, verdict(judged.finding, judgement), None)),
-        Finding::Decided(_) | Finding::ReachedIn(_) if judged.is_fine() => None,
-        Finding::Decided(_) | Finding::ReachedIn(_) => {
-            let expected = judged.claimed.map(words).unwrap_or_default();
-            let said = format!("expected: {expected}; found: {}", judged.finding);
-            Some(Problem::new(FAILURE, said, judged.trace.as_ref()))
-        }
-    }
+fn of_theorem(attempt: &Attempt, locator: &dyn Locate) -> Case {
+    let kind = match attempt.status() {
+        Status::Fine => None,
+        Status::Truncated => Some(ERROR),
+        Status::Differs | Status::Panicked => Some(FAILURE),
+    };
+    let problem = kind.map(|kind| {
+        let steps = Some(attempt.reasons(locator).join("\n"));
+        Problem { kind, message: attempt.verdict().to_owned(), steps }
+    });
+    let (name, class) = (attempt.theorem.name, format!("{}.theorems", attempt.family));
+    Case { name, class, seconds: attempt.time.as_secs_f64(), problem }
+}
+
+/// A failed case for each kind of result that belongs to no scenario and no theorem.
+fn of_coverage(results: &Results<'_>, locator: &dyn Locate) -> Vec<Case> {
+    let lost = results.surveys.iter().filter_map(Surveyed::lost).collect();
+    let cut = Vec::from_iter(results.is_cut_short.then(|| "The run was interrupted.".to_owned()));
+    let kinds = [
+        ("all-behaviour-is-exercised", FAILURE, results.unexercised(locator)),
+        ("coverage-is-kept", FAILURE, lost),
+        ("every-stage-has-run", ERROR, cut),
+    ];
+    let failed = kinds.into_iter().filter(|(.., sentences)| !sentences.is_empty());
+    let case = |(name, kind, sentences): (_, _, Vec<String>)| {
+        let problem = Some(Problem::plain(kind, sentences.join(" ")));
+        Case { name, class: "coverage".to_owned(), seconds: 0.0, problem }
+    };
+    failed.map(case).collect()
 }
 
 impl Problem {
-    fn new(kind: &'static str, message: String, found: Option<&Trace>) -> Self {
-        Self { kind, message, steps: found.map(trace::steps) }
+    const fn plain(kind: &'static str, message: String) -> Self {
+        Self { kind, message, steps: None }
     }
 }
 

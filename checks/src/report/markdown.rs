@@ -3,19 +3,53 @@
 use std::io::{self, Write};
 use std::ops::Range;
 
-use super::{Outcome, by_section};
+use super::diagnosis::Diagnosed;
+use super::locate::Locate;
+use super::{Outcome, Results, by_section};
 use crate::describe::{configuration, faults};
 use crate::explore::End;
 use crate::units::thousands;
 use crate::verdict::{Finding, Judgement, qualified};
 
-pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    for (index, (heading, chunk)) in by_section(outcomes).enumerate() {
-        let gap = if index == 0 { "" } else { "\n" };
-        writeln!(out, "{gap}### {heading}\n")?;
-        write!(out, "{}", verdicts(chunk))?;
+/// The number of differences that the list of findings has.
+const MOST_FINDINGS: usize = 10;
+
+pub(super) fn write(
+    results: &Results<'_>,
+    locator: &dyn Locate,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let mut parts = Vec::from_iter(findings(results, locator));
+    let outcomes: Vec<_> = results.outcomes().cloned().collect();
+    parts.extend(
+        by_section(&outcomes).map(|(heading, all)| format!("### {heading}\n\n{}", verdicts(all))),
+    );
+    if !results.theorems.is_empty() {
+        let rows =
+            results.theorems.iter().map(|it| [it.theorem.name, it.family, it.verdict()].map(cell));
+        parts.push(format!(
+            "### Theorems\n\n{}",
+            table(&["theorem", "protocol", "verdict"], 0..0, rows)
+        ));
     }
-    Ok(())
+    write!(out, "{}", parts.join("\n"))
+}
+
+/// The headline with a list of what is not as claimed. `None` if everything is.
+pub(crate) fn findings(results: &Results<'_>, locator: &dyn Locate) -> Option<String> {
+    let (headline, differences) = (results.headline()?, results.differences());
+    let mut items = Vec::new();
+    for difference in differences.iter().take(MOST_FINDINGS) {
+        let diagnosed = Diagnosed::of(difference, locator);
+        let locations = diagnosed.in_short().map(|it| format!(" {it}")).unwrap_or_default();
+        items.push(format!("`{}`: {}.{locations}", difference.entry.name, diagnosed.headline()));
+    }
+    let others = differences.len() - items.len();
+    items.extend((others > 0).then(|| format!("{others} more verdicts differ from their claims.")));
+    items.extend(results.other_findings(locator));
+    let list: String =
+        items.iter().map(|item| format!("- {}\n", item.replace('\n', " "))).collect();
+    Some(format!("**{headline}**\n{}{list}", if list.is_empty() { "" } else { "\n" }))
 }
 
 /// A table of verdicts: one row for each claim.

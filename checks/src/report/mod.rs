@@ -3,22 +3,28 @@
 pub(crate) mod alone;
 mod columns;
 mod coverage;
+pub(crate) mod diagnosis;
 mod diagram;
 pub(crate) mod differences;
 mod finding;
 mod fitted;
+pub(crate) mod gaps;
 pub(crate) mod generated;
 pub(crate) mod html;
 mod itf;
 pub(crate) mod json;
 mod junit;
 mod known_for;
+pub(crate) mod locate;
 mod markdown;
+mod run;
 mod summary;
 mod table;
+pub(crate) mod theorems;
 mod trace;
 
 use std::io::{self, Write};
+use std::time::Duration;
 
 use clap::ValueEnum;
 
@@ -32,10 +38,11 @@ pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub(crate) use itf::itf;
 pub use known_for::known_for;
-pub(crate) use markdown::table as markdown_table;
 pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
+pub(crate) use markdown::{findings as markdown_findings, table as markdown_table};
+pub(crate) use run::Results;
+pub(crate) use summary::Remarks;
 pub use summary::summary;
-pub(crate) use summary::{Remarks, headline, summary_with};
 pub use table::{Tone, styled};
 pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
@@ -88,15 +95,23 @@ pub struct Outcome<'a> {
 /// # Errors
 /// If `out` cannot be written.
 pub fn write(outcomes: &[Outcome<'_>], format: Format, out: &mut dyn Write) -> io::Result<()> {
+    let took = outcomes.iter().map(|outcome| outcome.judgement.exploration.time).sum();
+    write_results(&Results::of(outcomes), &Remarks::NONE, (format, took), out)
+}
+
+/// Writes all results of a run that `took` so long.
+pub(crate) fn write_results(
+    results: &Results<'_>,
+    remarks: &Remarks<'_>,
+    (format, took): (Format, Duration),
+    out: &mut dyn Write,
+) -> io::Result<()> {
     match format {
-        Format::Summary => {
-            let times = outcomes.iter().map(|outcome| outcome.judgement.exploration.time);
-            summary(outcomes, times.sum(), width(), out)
-        }
-        Format::Table => table::write(outcomes, out),
-        Format::Json => json::write(outcomes, (&[], &[]), out),
-        Format::Junit => junit::write(outcomes, out),
-        Format::Markdown => markdown::write(outcomes, out),
+        Format::Summary => summary::write(results, remarks, took, width(), out),
+        Format::Table => table::write(results, remarks.locator, out),
+        Format::Json => json::write(results, remarks.locator, out),
+        Format::Junit => junit::write(results, remarks.locator, out),
+        Format::Markdown => markdown::write(results, remarks.locator, out),
     }
 }
 

@@ -3,17 +3,17 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::alone::{self, Isolated};
-use super::differences::{Difference, Gravity, differences};
+use super::diagnosis::Diagnosed;
+use super::differences::{Difference, Gravity};
 use super::known_for::known_for;
+use super::locate::Locate;
 use super::{
-    Outcome, Surveyed, Tone, by_family, columns, count, generated, rule, status, styled, trace,
-    wrap_whole as wrap,
+    Outcome, Results, Surveyed, Tone, alone, by_family, columns, count, generated, rule, status,
+    styled, theorems, trace, wrap_whole as wrap,
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
-use crate::explore::Cause as Ending;
-use crate::partition::Partition;
+use crate::explore::{Cause as Ending, Trace};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Judged, Status};
 
@@ -32,121 +32,165 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let remarks = Remarks {
-        place: &|_| None,
-        row: &|_| None,
-        explosions: Vec::new(),
-        partition: None,
-        isolated: &[],
-    };
-    summary_with(outcomes, &[], &remarks, took, width, out)
+    write(&Results::of(outcomes), &Remarks::NONE, took, width, out)
 }
 
-/// What a summary says beyond the results.
+/// What a report says beyond the results.
 pub(crate) struct Remarks<'a> {
-    /// The file and line of a scenario's row.
-    pub(crate) place: &'a dyn Fn(&Entry) -> Option<String>,
+    pub(crate) locator: &'a dyn Locate,
     /// A failure in a generated world as a row for the table.
     pub(crate) row: &'a dyn Fn((&Entry, &Judged)) -> Option<String>,
-    /// A sentence for each scenario with many more states than before.
-    pub(crate) explosions: Vec<String>,
-    /// The part of the scenarios and worlds that was explored, unless all were.
-    pub(crate) partition: Option<Partition>,
-    /// The replicas that were explored alone.
-    pub(crate) isolated: &'a [Isolated],
 }
 
-/// The same with generated worlds, and remarks.
-pub(crate) fn summary_with(
-    scenarios: &[Outcome<'_>],
-    surveys: &[Surveyed],
+impl Remarks<'_> {
+    pub(super) const NONE: Self = Self { locator: &(), row: &|_| None };
+}
+
+/// The summary of a whole run.
+pub(super) fn write(
+    results: &Results<'_>,
     remarks: &Remarks<'_>,
     took: Duration,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let failed = remarks.isolated.iter().flat_map(|it| &it.failed);
-    let failed = failed.chain(surveys.iter().flat_map(|survey| &survey.failed));
-    let outcomes: &[_] = &scenarios.iter().chain(failed).cloned().collect::<Vec<_>>();
-    let differences = differences(outcomes);
-    // The gravest news comes first.
-    let is_graver = differences.first().is_some_and(|first| first.gravity <= Gravity::Gone);
-    generated::write_losses(if is_graver { &[] } else { surveys }, width, out)?;
-    for (index, alike) in
-        differences.chunk_by(|one, other| one.gravity == other.gravity).enumerate()
-    {
-        let gravity = alike[0].gravity;
-        let tone = if gravity <= Gravity::Rule { Tone::Bad } else { Tone::Open };
-        let heading = headline(outcomes).filter(|_| index == 0);
-        paragraph(
-            tone,
-            &heading.unwrap_or_else(|| format!("{}, too:", gravity.heading())),
-            width,
-            out,
-        )?;
-        let is_traced = index == 0 && gravity <= Gravity::Rule;
-        let mut groups = grouped(alike).into_iter();
-        if is_traced && let Some((nearest, others)) = groups.next() {
-            in_full(nearest, others, remarks, width, out)?;
-        }
-        listed(&groups.collect::<Vec<_>>(), remarks, width, out)?;
-    }
-    alone::write_whole_runs(remarks.isolated, width, out)?;
-    generated::write_losses(if is_graver { surveys } else { &[] }, width, out)?;
-    let endless = outcomes.iter().filter_map(|Outcome { entry, judgement }| {
-        Some(format!(
-            "{} seems to have no end: {}",
-            entry.name,
-            judgement.exploration.growing.as_ref()?
-        ))
+    let Results { scenarios, isolated, surveys, partition, .. } = results;
+    let differences = results.differences();
+    write_findings(results, &differences, remarks, width, out)?;
+    let endless = results.outcomes().filter_map(|Outcome { entry, judgement }| {
+        let growing = judgement.exploration.growing.as_ref()?;
+        Some(format!("{} seems to have no end: {growing}", entry.name))
     });
-    for said in remarks.explosions.iter().cloned().chain(endless) {
+    for said in results.explosions.iter().cloned().chain(endless) {
         paragraph(Tone::Open, &said, width, out)?;
         writeln!(out)?;
     }
-    alone::write(remarks.isolated, width, out)?;
+    alone::write(isolated, width, out)?;
     if !scenarios.is_empty() {
-        if !remarks.isolated.is_empty() {
+        if !isolated.is_empty() {
             writeln!(out)?;
         }
         families(scenarios, width, out)?;
         verdict(scenarios, took, width, out)?;
     }
-    generated::write(surveys, remarks.partition, width, out)?;
-    if let Some(partition) = remarks.partition {
+    generated::write(surveys, *partition, width, out)?;
+    theorems::write(
+        &results.theorems,
+        differences.iter().all(|it| !it.gravity.is_violation()),
+        width,
+        out,
+    )?;
+    if let Some(partition) = partition {
         let said = format!(
-            "This is partition {partition}: it says nothing of the scenarios and worlds of the others."
+            "This is partition {partition}: it says nothing of the scenarios and theorems of the others."
         );
         writeln!(out)?;
         paragraph(Tone::Open, &said, width, out)?;
     }
-    next(outcomes, differences.first(), width, out)
+    next(results, differences.first(), width, out)
 }
 
-/// The first line of a summary, if a result differs from its claim: what the gravest difference means.
-pub(crate) fn headline(outcomes: &[Outcome<'_>]) -> Option<String> {
-    let gravity = differences(outcomes).first()?.gravity;
-    let is_complete = outcomes.iter().all(|it| it.judgement.truncated().is_none());
-    let so_far = if is_complete { "" } else { " in what was explored" };
-    Some(match gravity {
-        Gravity::Panic | Gravity::Promise | Gravity::Rule => format!("✗ {}.", gravity.heading()),
-        Gravity::Gone => {
-            format!("{}: a witness is gone, or a known counterexample.", gravity.heading())
+/// The headline, and then all that is not as claimed, by gravity.
+fn write_findings(
+    results: &Results<'_>,
+    differences: &[Difference<'_>],
+    remarks: &Remarks<'_>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let gravities = results.gravities(differences);
+    if let Some(headline) = results.headline() {
+        let is_bad = gravities.first().is_some_and(|it| it.is_harm());
+        paragraph(if is_bad { Tone::Bad } else { Tone::Open }, &headline, width, out)?;
+        if gravities.is_empty() {
+            writeln!(out)?;
         }
-        Gravity::Length => format!("No promise changed{so_far}. {}.", gravity.heading()),
-    })
+    }
+    for (index, &gravity) in gravities.iter().enumerate() {
+        if index > 0 {
+            let tone = if gravity.is_harm() { Tone::Bad } else { Tone::Open };
+            paragraph(tone, &format!("{}, too:", gravity.heading()), width, out)?;
+        }
+        if gravity == Gravity::Proof {
+            results.refuted().try_for_each(|it| it.write(remarks.locator, width, out))?;
+        }
+        let mut groups = grouped(differences.iter().filter(|it| it.gravity == gravity));
+        if index == 0 && gravity.is_violation() && !groups.is_empty() {
+            let (nearest, others) = groups.remove(0);
+            in_full(nearest, others, remarks, width, out)?;
+        }
+        listed(&groups, remarks.locator, width, out)?;
+        let sentences = remaining(results, gravity, remarks.locator);
+        sentences.iter().try_for_each(|line| indented(line, width, out))?;
+        if !sentences.is_empty() {
+            writeln!(out)?;
+        }
+    }
+    let mut undecided =
+        results.theorems.iter().filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
+    undecided.try_for_each(|it| it.write(remarks.locator, width, out))?;
+    alone::write_whole_runs(&results.isolated, width, out)
 }
 
-/// For each broken property of a family the first difference, with the number of others. Claims that may be accepted stand
-/// each for itself.
-fn grouped<'a>(alike: &'a [Difference<'a>]) -> Vec<(&'a Difference<'a>, usize)> {
+/// What is said under the heading of `gravity` besides differences of scenarios: other results, and what to do.
+fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
+    let mut sentences = Vec::new();
+    match gravity {
+        Gravity::Panic | Gravity::Guarantee | Gravity::Proof | Gravity::Length => {}
+        Gravity::Behaviour => {
+            sentences.push(
+                "These checks restate rules of the protocol. First compare the effects of each step with what you intended. \
+                 If you meant to change a rule, edit its check and run again."
+                    .to_owned(),
+            );
+            let open =
+                results.relaxed.iter().filter(|it| it.judgement.truncated().is_some()).count();
+            sentences.extend((open > 0).then(|| {
+                format!(
+                    "Until `is_obsolete` is right, the search drops messages that matter. {open} scenarios were too large \
+                     to explore again with all messages, so they may hide harm."
+                )
+            }));
+        }
+        Gravity::Unexercised => {
+            sentences = results.unexercised(locator);
+            let others = sentences.split_off(sentences.len().min(MOST_LISTED)).len();
+            sentences.extend(
+                (others > 0).then(|| format!("{others} more are listed by --format json.")),
+            );
+            sentences.extend(results.gaps.first().map(|gap| {
+                format!(
+                    "If a stage cannot deliver something, list it with the reason in the protocol's `NEVER_DELIVERED`, \
+                     for example as \"{gap}\"."
+                )
+            }));
+        }
+        Gravity::Gone => {
+            sentences.extend(results.surveys.iter().filter_map(Surveyed::lost));
+            if !sentences.is_empty() {
+                sentences.push(format!("If that is intended: {} --accept", program()));
+            }
+        }
+    }
+    sentences
+}
+
+/// For each broken property of a family the first difference, with the number of others. Each postcondition counts as a
+/// property, and each claim that may be accepted stands for itself.
+fn grouped<'a>(
+    alike: impl Iterator<Item = &'a Difference<'a>>,
+) -> Vec<(&'a Difference<'a>, usize)> {
+    let key = |it: &Difference<'a>| {
+        let is_of_steps = it.gravity == Gravity::Behaviour && it.name == "steps-are-right";
+        let violation = it.trace.and_then(|trace| trace.violation.as_ref());
+        (it.entry.family, it.name, violation.filter(|_| is_of_steps))
+    };
     let mut groups: Vec<(&Difference<'_>, usize)> = Vec::new();
     for it in alike {
-        let shares = |first: &Difference<'_>| {
-            it.gravity <= Gravity::Rule
-                && (first.entry.family, first.name) == (it.entry.family, it.name)
-        };
-        match groups.iter_mut().find(|(first, _)| shares(first)) {
+        match groups
+            .iter_mut()
+            .find(|(first, _)| it.gravity.is_violation() && key(first) == key(it))
+        {
             Some((_, others)) => *others += 1,
             None => groups.push((it, 0)),
         }
@@ -154,7 +198,7 @@ fn grouped<'a>(alike: &'a [Difference<'a>]) -> Vec<(&'a Difference<'a>, usize)> 
     groups
 }
 
-/// A difference with its trace. So many `others` are like it.
+/// A difference with its trace and its diagnosis. So many `others` are like it.
 fn in_full(
     difference: &Difference<'_>,
     others: usize,
@@ -163,23 +207,30 @@ fn in_full(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let Difference { entry, judged, .. } = *difference;
+    let diagnosed = Diagnosed::of(difference, remarks.locator);
     let lines = [
-        Some(difference.headline()),
+        Some(diagnosed.headline()),
         judged.map(|judged| rule(&judged.statement)),
         Some(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question)),
-        (remarks.place)(entry).map(|place| format!("Row: {place}")),
+        remarks.locator.row(entry).map(|place| format!("Row: {place}")),
         Some(format!("Configuration: {}", configuration(&entry.settings))),
     ];
     lines.iter().flatten().try_for_each(|line| indented(line, width, out))?;
     writeln!(out)?;
-    if let Some(found) = difference.trace {
-        writeln!(out, "{}", trace::brief(found, width))?;
+    let trace = difference.trace.map(|found| match diagnosed.is_of_a_probe() {
+        // The violation is not in the last state of the trace, so a sentence about that state would mislead.
+        true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
+        false => trace::brief(found, width),
+    });
+    for part in trace.into_iter().chain([diagnosed.in_full(width)]).filter(|it| !it.is_empty()) {
+        writeln!(out, "{part}")?;
     }
     writeln!(out, "  {} explore {}\n", program(), difference.address())?;
     if others > 0 {
         let (count, verb) = scenarios(others, "differs", "differ");
         writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;
     }
+    let judged = judged.filter(|_| difference.gravity == Gravity::Guarantee);
     match judged.and_then(|judged| (remarks.row)((entry, judged))) {
         Some(row) => writeln!(out, "  As a row for the table:\n{row}\n"),
         None => Ok(()),
@@ -188,20 +239,23 @@ fn in_full(
 
 fn listed(
     groups: &[(&Difference<'_>, usize)],
-    remarks: &Remarks<'_>,
+    locator: &dyn Locate,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     for (difference, others) in groups.iter().take(MOST_LISTED) {
-        let Difference { entry, .. } = difference;
-        let place = (remarks.place)(entry).map_or_else(String::new, |place| format!(" ({place})"));
+        let (entry, diagnosed) = (difference.entry, Diagnosed::of(difference, locator));
+        let place = locator.row(entry).map_or_else(String::new, |place| format!(" ({place})"));
         let others =
             if *others == 0 { String::new() } else { format!(" and {} more", thousands(*others)) };
         indented(
-            &format!("{}, in {}{place}{others}", difference.headline(), entry.name),
+            &format!("{}, in {}{place}{others}", diagnosed.headline(), entry.name),
             width,
             out,
         )?;
+        if let Some(locations) = diagnosed.in_short() {
+            writeln!(out, "      {}", wrap(&locations, width.saturating_sub(6)).join("\n      "))?;
+        }
     }
     if groups.len() > MOST_LISTED {
         writeln!(out, "  and {} more", thousands(groups.len() - MOST_LISTED))?;
@@ -284,7 +338,7 @@ fn verdict(
 
 /// Suggests further commands.
 fn next(
-    outcomes: &[Outcome<'_>],
+    results: &Results<'_>,
     gravest: Option<&Difference<'_>>,
     width: usize,
     out: &mut dyn Write,
@@ -293,18 +347,22 @@ fn next(
     if let Some(difference) = gravest {
         let (address, name) = (difference.address(), difference.entry.name);
         commands.push(match difference.gravity {
-            Gravity::Panic | Gravity::Promise | Gravity::Rule => {
-                (format!("{check} explain {address}"), "the same, drawn")
-            }
+            Gravity::Panic
+            | Gravity::Guarantee
+            | Gravity::Proof
+            | Gravity::Behaviour
+            | Gravity::Unexercised => (format!("{check} explain {address}"), "the same, drawn"),
             Gravity::Gone => (format!("{check} --accept {name}"), "if that is what you meant"),
             Gravity::Length => (format!("{check} --accept"), "writes the new lengths to the rows"),
         });
         commands.push((format!("{check} run --all"), "every property of every scenario"));
-    } else if let Some(outcome) = outcomes.iter().find(|outcome| is_open(outcome)) {
+    } else if let Some(outcome) = results.outcomes().find(|outcome| is_open(outcome)) {
         let command = format!("{check} run {} --time 1h", outcome.entry.name);
         commands.push((command, "more time for one scenario"));
+    } else if results.status() != Status::Fine {
+        return Ok(());
     } else {
-        let broken = outcomes.iter().find(|outcome| {
+        let broken = results.scenarios.iter().find(|outcome| {
             outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()
         });
         if let Some(outcome) = broken {

@@ -5,7 +5,13 @@ use std::io::{self, Write};
 use console::measure_text_width;
 use holdfast_cluster::Verdict;
 
-use super::{Outcome, by_section, columns, count, rule, status, terminal_width, trace};
+use super::diagnosis::Diagnosed;
+use super::differences::Difference;
+use super::locate::Locate;
+use super::{
+    Outcome, Results, alone, by_section, columns, count, generated, rule, status,
+    terminal_width, theorems, trace, width, wrap_whole,
+};
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
@@ -48,7 +54,12 @@ pub fn styled(tone: Tone, words: &str) -> String {
     holdfast_text::styled(style, words)
 }
 
-pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
+pub(super) fn write(
+    results: &Results<'_>,
+    locator: &dyn Locate,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let outcomes: &[_] = &results.outcomes().cloned().collect::<Vec<_>>();
     for (heading, chunk) in by_section(outcomes) {
         writeln!(out, "{}", styled(Tone::Loud, &heading))?;
         let table = section(chunk);
@@ -59,9 +70,19 @@ pub(super) fn write(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result
         }
     }
     for outcome in outcomes {
-        unexpected(outcome, out)?;
+        unexpected(outcome, locator, out)?;
     }
-    summary(outcomes, out)
+    summary(outcomes, out)?;
+    let width = width();
+    alone::write_whole_runs(&results.isolated, width, out)?;
+    alone::write(&results.isolated, width, out)?;
+    generated::write(&results.surveys, results.partition, width, out)?;
+    let is_covered = results.differences().iter().all(|it| !it.gravity.is_violation());
+    theorems::write(&results.theorems, is_covered, width, out)?;
+    for said in results.other_findings(locator).into_iter().chain(results.headline()) {
+        writeln!(out, "\n{}", wrap_whole(&said, width).join("\n"))?;
+    }
+    Ok(())
 }
 
 /// The same for a terminal that is too narrow for a table. Names are never cut.
@@ -152,28 +173,29 @@ fn found(judged: &Judged, exploration: &Exploration) -> String {
     styled(tone, &qualified(judged.finding, exploration))
 }
 
-fn unexpected(outcome: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {
+fn unexpected(outcome: &Outcome<'_>, locator: &dyn Locate, out: &mut dyn Write) -> io::Result<()> {
     let Outcome { entry, judgement } = outcome;
-    if let End::Panicked { message, trace } = &judgement.exploration.end {
-        let heading = format!("{} panicked: {message}", entry.name);
-        writeln!(out, "{}", styled(Tone::Bad, &heading))?;
-        writeln!(out, "{}", trace.as_ref().map(trace::steps).unwrap_or_default())?;
-    }
     if let Some(growing) = &judgement.exploration.growing {
         let said = format!("{} seems to have no end: {growing}\n", entry.name);
         writeln!(out, "{}", styled(Tone::Open, &said))?;
     }
-    for judged in judgement.judged.iter().filter(|judged| judged.is_wrong()) {
-        let heading = format!(
-            "{}: {} was expected to be {}, and is {}",
-            entry.name,
-            judged.statement.name,
-            judged.claimed.map(expectation).unwrap_or_default(),
-            judged.finding
-        );
+    for difference in Difference::all(entry, judgement) {
+        let heading = match difference.judged {
+            None => format!("{} panicked: {}", entry.name, difference.name),
+            Some(Judged { claimed, finding, .. }) => {
+                let expected = claimed.map(expectation).unwrap_or_default();
+                format!(
+                    "{}: {} was expected to be {expected}, and is {finding}",
+                    entry.name, difference.name
+                )
+            }
+        };
         writeln!(out, "{}", styled(Tone::Bad, &heading))?;
-        writeln!(out, "  {}", rule(&judged.statement))?;
-        writeln!(out, "{}", judged.trace.as_ref().map(trace::steps).unwrap_or_default())?;
+        if let Some(judged) = difference.judged {
+            writeln!(out, "  {}", rule(&judged.statement))?;
+        }
+        let steps = difference.trace.map(trace::steps).unwrap_or_default();
+        writeln!(out, "{steps}{}", Diagnosed::of(&difference, locator).in_full(width()))?;
     }
     Ok(())
 }

@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 
 use super::erased::Erased;
+use super::notes;
 use super::orderly::{Orderly, is_success};
 use super::view::{Goal, Rules};
 use super::{
@@ -120,7 +121,7 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     for first in calm.side.iter() {
         let mut calm = Calm { next: first, ..calm.clone() };
         let served = calm.serve(&changes);
-        calm.without_panic().and(served)?;
+        calm.concluded(served)?;
         if !calm.has_timed_out {
             break;
         }
@@ -129,19 +130,31 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
 }
 
 fn recovery<P: Protocol>(mut calm: Calm<'_, P>) -> Result<(), String> {
-    for _ in 0..calm.rounds() {
+    let is_over = |calm: &Calm<'_, P>| {
         let now = calm.run.view();
-        if (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side) {
-            return calm.without_panic();
+        (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
+    };
+    let rounds = calm.rounds();
+    for _ in 0..rounds {
+        if is_over(&calm) {
+            return calm.concluded(Ok(()));
         }
+        begin_round();
         calm.pass_time();
         calm.time_out();
     }
-    calm.without_panic()?;
-    let (running, rounds) = (named(calm.side), calm.rounds());
-    Err(format!(
+    if is_over(&calm) {
+        return calm.concluded(Ok(()));
+    }
+    let running = named(calm.side);
+    calm.concluded(Err(format!(
         "the faults have ended, and after {rounds} rounds of timers {running} still differ or wait"
-    ))
+    )))
+}
+
+/// Drops the steps noted so far, since a diagnosis shows only the last round.
+fn begin_round() {
+    notes::note(|notes| notes.steps.clear());
 }
 
 /// Whether a fault of the search has taken a replica away, or put one in doubt.
@@ -266,6 +279,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
     fn succeed_anywhere(&mut self, operation: &Operation) -> Result<ReplicaId, String> {
         let mut answers = Vec::new();
         for _ in 0..self.rounds() {
+            begin_round();
             answers.clear();
             for replica in self.side.iter() {
                 match self.attempt(operation, replica) {
@@ -289,6 +303,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
         let mut result = self.attempt(operation, replica);
         for _ in 1..ATTEMPTS {
             if result.is_err() {
+                begin_round();
                 self.pass_time();
                 result = self.attempt(operation, replica);
             }
@@ -352,10 +367,15 @@ impl<'a, P: Protocol> Calm<'a, P> {
         ROUNDS * self.side.len().max(1)
     }
 
-    fn without_panic(&self) -> Result<(), String> {
-        let panicked = self.run.state.panicked.as_ref();
-        panicked
-            .map_or(Ok(()), |message| Err(format!("after the faults, a handler panics: {message}")))
+    /// The result of the calm period: a handler's panic if there was one, or else `result`.
+    fn concluded(&self, result: Result<(), String>) -> Result<(), String> {
+        let result = match &self.run.state.panicked {
+            Some(message) => Err(format!("after the faults, a handler panics: {message}")),
+            None => result,
+        };
+        result.inspect_err(|_| {
+            notes::note(|notes| notes.stuck_in = Some(Box::new(self.run.state.clone())));
+        })
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use super::notes::{self, expect_that};
 use super::state::LEFT_THE_PROOF;
 use super::{Cluster, Judge, Place, Property, State, View};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
@@ -10,7 +11,9 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply, Requ
 /// The sentence of the properties for which steps are recorded, whatever their names.
 const SENTENCE: &str = "Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.";
 /// The same for those that also judge what a replica has to do.
-const OBLIGING: &str = "Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.";
+const OBLIGING: &str = "Every step of a replica does only what the theorem allows, and all that its required actions and postconditions demand.";
+/// The same for those that skip the postconditions.
+const RELAXED: &str = "Every step of a replica does only what the theorem allows, and all that its required actions demand.";
 
 /// A step of one replica: its start, an input, a sync of its disk, or a crash.
 #[derive(Debug)]
@@ -36,9 +39,25 @@ pub struct Handled<'a, P: Protocol> {
     pub is_obliged: bool,
     /// Whether the text of a failure is read.
     pub is_told: bool,
+    /// Whether [`Self::postconditions`] checks anything.
+    pub(super) has_postconditions: bool,
 }
 
 impl<'a, P: Protocol> Handled<'a, P> {
+    /// Checks the postconditions of the step: conditions that restate the protocol's rules, and that no theorem relies on.
+    ///
+    /// If they fail, `check` reports changed behaviour. It then explores the same scenario without them, to find out whether
+    /// the change also leaves the proof.
+    ///
+    /// # Errors
+    /// Those of `check`.
+    pub fn postconditions(
+        &self,
+        check: impl FnOnce(&Self) -> Result<(), String>,
+    ) -> Result<(), String> {
+        if self.has_postconditions { check(self) } else { Ok(()) }
+    }
+
     /// The replica before and after the step, if it runs at both times.
     #[must_use]
     pub fn replicas(&self) -> Option<(&'a P::Replica, &'a P::Replica)> {
@@ -88,8 +107,13 @@ impl<'a, P: Protocol> Handled<'a, P> {
 ///
 /// # Errors
 /// If it is.
+#[track_caller]
 pub fn demand(is_done: bool, what: &str) -> Result<(), String> {
-    if is_done { Ok(()) } else { Err(format!("it does not {what}")) }
+    if is_done {
+        return Ok(());
+    }
+    expect_that(false, format_args!("the replica should {what}"));
+    Err(format!("it does not {what}"))
 }
 
 /// A step under judgement, and the reason if it has failed.
@@ -115,6 +139,7 @@ pub(super) struct Begun<P: Protocol> {
     replies: Vec<(ClientId, Reply)>,
     armed: Vec<P::Timer>,
     pub(super) is_obliged: bool,
+    has_postconditions: bool,
 }
 
 impl<P: Protocol> Begun<P> {
@@ -122,18 +147,6 @@ impl<P: Protocol> Begun<P> {
     pub(super) fn with(self, Effects { send, reply, arm, .. }: &Effects<P>) -> Self {
         Self { sent: send.clone(), replies: reply.clone(), armed: arm.clone(), ..self }
     }
-}
-
-thread_local! {
-    /// While a trace is told, the reason for its last failed step. States have no room for it.
-    static TOLD: RefCell<Option<String>> = const { RefCell::new(None) };
-}
-
-/// The reason why a step that `take` takes is no step of the theorem; empty if all are.
-pub(super) fn failure_in(take: impl FnOnce()) -> String {
-    TOLD.set(Some(String::new()));
-    take();
-    TOLD.take().unwrap_or_default()
 }
 
 impl<P: Protocol> Property<P> {
@@ -158,7 +171,12 @@ impl<P: Protocol> Property<P> {
     }
 
     pub(super) fn is_obliging(&self) -> bool {
-        self.sentence == OBLIGING
+        self.sentence == OBLIGING || self.sentence == RELAXED
+    }
+
+    /// The same property. If it is made by [`Property::right_steps`], it skips the postconditions.
+    pub(super) fn without_postconditions(self) -> Self {
+        if self.is_obliging() { Self { sentence: RELAXED, ..self } } else { self }
     }
 }
 
@@ -186,20 +204,20 @@ impl<P: Protocol> Cluster<P> {
             replies: Vec::new(),
             armed: Vec::new(),
             is_obliged: refinement.is_obliging(),
+            has_postconditions: refinement.sentence != RELAXED,
         })
     }
 
     /// Judges the step that has led to `state`, and marks a failure there.
     pub(super) fn end(&self, state: &mut State<P>, me: ReplicaId, begun: Option<Begun<P>>) {
-        let Some(Begun { judge, before, input, sent, replies, armed, is_obliged }) = &begun else {
-            return;
-        };
+        let Some(begun) = &begun else { return };
+        let Begun { judge, before, input, sent, replies, armed, .. } = begun;
+        let Begun { is_obliged, has_postconditions, .. } = *begun;
         let (protocol, after, input) = (&self.protocol, state.place(me), input.as_ref());
         // A replica that is lost for good takes no more steps.
         if after.is_gone {
             return;
         }
-        let (is_told, is_obliged) = (TOLD.with_borrow(Option::is_some), *is_obliged);
         let step = Handled {
             protocol,
             me,
@@ -210,12 +228,13 @@ impl<P: Protocol> Cluster<P> {
             replies,
             armed,
             is_obliged,
-            is_told,
+            is_told: notes::are_collected(),
+            has_postconditions,
         };
         let trial = Trial { step, failure: RefCell::default() };
         judge(&View::trying(self, state, &trial));
         if let Some(failure) = trial.failure.into_inner() {
-            TOLD.set(is_told.then_some(failure));
+            notes::note(|notes| notes.rejection = Some(failure));
             state.broken |= LEFT_THE_PROOF;
             // A wrong step may change nothing, and searches drop such steps. So its replica is given up.
             state.place_mut(me).is_gone |= is_obliged;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::View;
+use crate::{View, expect_that};
 use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
@@ -55,6 +55,15 @@ pub fn durables<'a, P: Remembering>(
     view: &View<'a, P>,
 ) -> impl Iterator<Item = (ReplicaId, &'a P::Durable)> {
     view.ids().filter_map(|id| Some((id, durable_of(view, id)?)))
+}
+
+/// Whether every running replica has finished its recovery. The report of a violation names one that has not.
+#[track_caller]
+pub fn none_is_recovering<P: Remembering>(view: &View<'_, P>) -> bool {
+    match view.running().find(|(_, replica)| P::is_in_doubt(replica)) {
+        Some((id, _)) => expect_that(false, format_args!("{id} finishes its recovery")),
+        None => true,
+    }
 }
 
 /// The beginning or end of a doubt, as a change of a replica. `what` is what its disk may have forgotten.

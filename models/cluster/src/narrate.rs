@@ -23,6 +23,10 @@ pub trait Narrate: Protocol {
     const TIMER_KINDS: &'static [&'static str] = &[];
     /// What the protocol's invariants are about, if not about the replicas themselves.
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[];
+    /// The properties that only restate how the protocol works, such as an invariant about the representation of a replica.
+    /// A correct change may violate them, so `check` reports their violation as changed behaviour. Every property that is not
+    /// listed counts as a guarantee to clients.
+    const RESTATEMENTS: &'static [Property<Self>] = &[];
 
     /// Whether its states stand for those of a program that cannot be compared. Then [`Self::problem`] is asked before each
     /// search, and [`Self::audit`] after it.
@@ -215,7 +219,10 @@ pub fn interned(text: &str) -> &'static str {
 fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
     let (after, mut changes) = (Printed::read(after), Vec::new());
     match (before, innermost(&after)) {
-        (Some(before), _) => compare(&Printed::read(before), &after, "", &mut changes),
+        (Some(before), _) => {
+            let changed = after.changes_from(&Printed::read(before));
+            changes.extend(changed.iter().map(|(field, value)| told(field, value)));
+        }
         (None, inner) if inner.has_fields() => {
             let fields = inner.parts.iter();
             changes.extend(fields.map(|(key, part)| told(key.unwrap_or_default(), part)));
@@ -228,27 +235,6 @@ fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
 /// The value inside of variants around it.
 fn innermost<'a, 'b>(value: &'b Printed<'a>) -> &'b Printed<'a> {
     value.wrapped().map_or(value, innermost)
-}
-
-fn compare(before: &Printed<'_>, after: &Printed<'_>, field: &str, changes: &mut Vec<String>) {
-    if before.text == after.text {
-        return;
-    }
-    if before.name == after.name {
-        if let (Some(before), Some(after)) = (before.wrapped(), after.wrapped()) {
-            return compare(before, after, field, changes);
-        }
-        if before.has_fields() && after.has_fields() {
-            for ((key, before), (_, after)) in before.parts.iter().zip(&after.parts) {
-                let key = key.unwrap_or_default();
-                let field =
-                    if field.is_empty() { key.to_owned() } else { format!("{field}.{key}") };
-                compare(before, after, &field, changes);
-            }
-            return;
-        }
-    }
-    changes.push(told(field, after));
 }
 
 fn told(field: &str, value: &Printed<'_>) -> String {

@@ -38,6 +38,39 @@ impl<'a> Printed<'a> {
             _ => None,
         }
     }
+
+    /// The innermost fields that differ from `before`, each with its path, such as `lease.until`, and its new value.
+    pub(super) fn changes_from(&self, before: &Printed<'_>) -> Vec<(String, &Self)> {
+        let mut changes = Vec::new();
+        self.compare(before, "", &mut changes);
+        changes
+    }
+
+    fn compare<'b>(
+        &'b self,
+        before: &Printed<'_>,
+        path: &str,
+        changes: &mut Vec<(String, &'b Self)>,
+    ) {
+        if before.text == self.text {
+            return;
+        }
+        if before.name == self.name {
+            if let (Some(before), Some(after)) = (before.wrapped(), self.wrapped()) {
+                return after.compare(before, path, changes);
+            }
+            if before.has_fields() && self.has_fields() {
+                for ((key, before), (_, after)) in before.parts.iter().zip(&self.parts) {
+                    let key = key.unwrap_or_default();
+                    let path =
+                        if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+                    after.compare(before, &path, changes);
+                }
+                return;
+            }
+        }
+        changes.push((path.to_owned(), self));
+    }
 }
 
 fn value<'a>(text: &'a str, at: &mut usize) -> Printed<'a> {

@@ -1,7 +1,7 @@
 //! Violations in words: what happened, not which rule says that it must not.
 
 use super::cause::Stuck;
-use super::handled::failure_in;
+use super::notes::{self, Notes};
 use super::rows::{columns, heard, or_nothing, rows};
 use super::titles::with_titles;
 use super::trace::moment;
@@ -15,7 +15,7 @@ use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
 /// The number of fields by which the replicas are told.
 const MOST_FIELDS: usize = 2;
 
-type Steps<P> = [(State<P>, Option<Action<P>>)];
+pub(super) type Steps<P> = [(State<P>, Option<Action<P>>)];
 
 /// The violation of `property` at the end of `path`; for liveness, what never happens after it. `None` for witnesses.
 pub fn violation<P: Narrate>(
@@ -69,12 +69,19 @@ fn left_the_proof<P: Narrate>(
     property: &Property<P>,
     path: &Steps<P>,
 ) -> Violation {
-    let failure = failure_in(|| match path {
-        [.., (before, Some(action)), _] => _ = cluster.next_state(before, action),
-        _ => _ = cluster.initial_state(),
-    });
+    let rejection = retake_last_step(cluster, path).rejection.unwrap_or_default();
+    // Further lines are advice, which a diagnosis shows.
+    let failure = rejection.lines().next().unwrap_or_default();
     let heading = if property.is_obliging() { "Wrong step" } else { "Not a step of the theorem" };
     Violation { what: format!("{heading}: {failure}"), why: None }
+}
+
+/// The notes of the last step of `path`. If the path has no step, they are those of the replicas' starts.
+pub(super) fn retake_last_step<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Notes {
+    notes::collected(|| match path {
+        [.., (before, Some(action)), _] => _ = cluster.next_state(before, action),
+        _ => _ = cluster.initial_state(),
+    })
 }
 
 /// The delivery of the message that the last step of `path` has dropped as obsolete, although its receiver acts on it.
@@ -163,7 +170,7 @@ fn last_change<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> String {
 }
 
 /// The fields in which replicas differ, or else all.
-fn differing(rows: &[Row]) -> Vec<&str> {
+pub(super) fn differing(rows: &[Row]) -> Vec<&str> {
     let differs = |name: &&str| {
         rows.iter().any(|row| row.description.get(name) != rows[0].description.get(name))
     };

@@ -8,8 +8,8 @@ use crate::{
     Safeguards, TieBreak, Timer, Versions, WriteBack,
 };
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::judging::Remembering;
-use holdfast_cluster::{Conditions, Promise, Property, Session};
+use holdfast_cluster::judging::{Remembering, none_is_recovering};
+use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
 
@@ -195,6 +195,7 @@ impl Recovering for Leaderless {
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {
-        have_converged(view) && view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+        none_is_recovering(view)
+            && expect_that(have_converged(view), "the replicas of each key hold the same versions")
     }
 }

@@ -33,6 +33,9 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
     /// What states say about them, so that `prove --try` can try their statements.
     const SHOWN: &'static [Shown<Self>] = &[];
 
+    /// See [`Protocols::NEVER_DELIVERED`].
+    const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = &[];
+
     /// The scenarios by section.
     fn sections() -> &'static [Section<Self>];
 
@@ -66,6 +69,7 @@ impl<P: Own> Protocols for P {
     const ALIASES: &'static [&'static str] = &[];
     const NEVER_VIOLATED: &'static [(&'static str, &'static str)] = &[];
     const NEVER_EXERCISED: &'static [(&'static str, &'static str)] = &[];
+    const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = <P as Own>::NEVER_DELIVERED;
     const LEFT_OUT: &'static [(&'static str, &'static str)] = &[];
     const THEOREMS: &'static [&'static Theorem] = <P as Own>::THEOREMS;
     const SHOWN: &'static [Shown<Self>] = <P as Own>::SHOWN;

@@ -16,15 +16,35 @@ struct Local<'a> {
     work: Cell<u64>,
 }
 
+/// Why an account is no step of the theorem.
+pub(super) struct Mismatch<'a> {
+    /// What the replica does wrong, as a clause.
+    pub(super) clause: String,
+    pub(super) cause: Cause<'a>,
+    /// The index of the record that the theorem does not allow. A missing record has none.
+    pub(super) record: Option<usize>,
+}
+
+pub(super) enum Cause<'a> {
+    /// The guard of an action is false. `lacking` is a fact that would make it true, if there is one.
+    FalseGuard { action: &'a Action, lacking: Option<&'a Relation> },
+    /// A required action is not taken.
+    Omission(&'a Action),
+    /// After the step, the replica shows a relation differently than its actions compute.
+    Difference(&'a Relation),
+}
+
 /// See [`super::Account::judge`].
-pub(super) fn judge(
-    refinement: &Refinement,
-    things: &[Vec<(u64, String)>],
+pub(super) fn judge<'a>(
+    refinement: &'a Refinement,
+    things: &'a [Vec<(u64, String)>],
     mut records: &[u16],
     me: Thing,
-) -> Result<(), String> {
+) -> Result<(), Mismatch<'a>> {
     let mut local = Local::empty(refinement, things);
-    let (mut shown, mut taken) = (local.structure.tables.clone(), Vec::new());
+    // For each row that is shown after the step, the index of its record.
+    let mut shown: Vec<_> = local.structure.tables.iter().map(|it| vec![None; it.len()]).collect();
+    let (mut taken, mut index) = (Vec::new(), 0);
     while let [record, id, length, rest @ ..] = records {
         let (id, (elements, rest)) = (usize::from(*id), rest.split_at(usize::from(*length)));
         let elements: Vec<_> = elements.iter().copied().map(usize::from).collect();
@@ -33,29 +53,35 @@ pub(super) fn judge(
             let row = row();
             local.structure.tables[id][row] = true;
         } else if *record == Record::After as u16 {
-            shown[id][row()] = true;
+            shown[id][row()].get_or_insert(index);
         } else if *record == Record::Function as u16 {
             local.structure.functions[id][elements[0]] = elements[1];
         } else if *record == Record::Constant as u16 {
             local.values[id] = elements[0];
         } else {
-            taken.push((&refinement.actions[id], elements, *record == Record::Action as u16));
+            taken.push((
+                &refinement.actions[id],
+                elements,
+                index,
+                *record == Record::Action as u16,
+            ));
         }
-        records = rest;
+        (records, index) = (rest, index + 1);
     }
     let is_total = local.structure.functions.iter().flatten().all(|value| *value != usize::MAX);
     assert!(is_total, "a function has no value for one of the things");
-    for (action, arguments, is_taken) in &taken {
+    for (action, arguments, index, is_taken) in &taken {
         let is_own = arguments.first().is_none_or(|actor| *actor == usize::from(me.element));
         assert!(is_own, "the first argument of an action is the replica that takes it");
-        if *is_taken { local.take(action, arguments) } else { local.omit(action, arguments) }?;
+        if *is_taken { local.take(action, arguments) } else { local.omit(action, arguments) }
+            .map_err(|(clause, cause)| Mismatch { clause, cause, record: Some(*index) })?;
     }
     taken.retain(|(.., is_taken)| *is_taken);
     let mut relations = refinement.relations.iter();
     relations.find_map(|it| local.difference(it, &shown[it.id], me)).map_or(Ok(()), |difference| {
         let names: Vec<_> = taken.iter().map(|(it, ..)| format!("\"{}\"", it.name)).collect();
         let by = if names.is_empty() { "no action".to_owned() } else { names.join(", ") };
-        Err(format!("it takes {by}, and {difference}"))
+        Err(Mismatch { clause: format!("it takes {by}, and {}", difference.clause), ..difference })
     })
 }
 
@@ -88,21 +114,26 @@ impl<'a> Local<'a> {
         filled(action.sentence, &numbers(names.len()), &names)
     }
 
-    fn omit(&self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+    fn omit(&self, action: &'a Action, arguments: &[usize]) -> Result<(), (String, Cause<'a>)> {
         let mut values = self.bound(action, arguments);
         if !self.evaluation().is_true(action.guard, &mut values) {
             return Ok(());
         }
         let step = self.sentence(action, &values);
-        Err(format!("it omits the obliged action \"{}\", whose guard holds: {step}", action.name))
+        let clause =
+            format!("it omits the required action \"{}\", whose guard holds: {step}", action.name);
+        Err((clause, Cause::Omission(action)))
     }
 
-    fn take(&mut self, action: &Action, arguments: &[usize]) -> Result<(), String> {
+    fn take(&mut self, action: &'a Action, arguments: &[usize]) -> Result<(), (String, Cause<'a>)> {
         let mut values = self.bound(action, arguments);
         if !self.evaluation().is_true(action.guard, &mut values) {
             let step = self.sentence(action, &values);
-            let needs = self.needs(action.guard, &mut values).join(", or that ");
-            return Err(format!("{step}, but the guard of \"{}\" needs that {needs}", action.name));
+            let (needs, facts): (Vec<_>, Vec<_>) =
+                self.needs(action.guard, &mut values).into_iter().unzip();
+            let (needs, lacking) = (needs.join(", or that "), facts.into_iter().flatten().next());
+            let clause = format!("{step}, but the guard of \"{}\" needs that {needs}", action.name);
+            return Err((clause, Cause::FalseGuard { action, lacking }));
         }
         let after = action.updates.iter().map(|(id, slots, holds)| {
             let mut table = Vec::with_capacity(self.structure.tables[*id].len());
@@ -127,26 +158,35 @@ impl<'a> Local<'a> {
     }
 
     /// How the replica's account of `relation` differs from the computed one.
-    fn difference(&self, relation: &Relation, shown: &[bool], me: Thing) -> Option<String> {
+    fn difference(
+        &self,
+        relation: &'a Relation,
+        shown: &[Option<usize>],
+        me: Thing,
+    ) -> Option<Mismatch<'a>> {
         let (computed, sorts) = (
             &self.structure.tables[relation.id],
             &self.refinement.vocabulary.relations[relation.id].1,
         );
         let tuple = |row| self.structure.tuple(sorts, row);
         let is_mine = |row| relation.is_own && tuple(row)[0] == usize::from(me.element);
-        let differs = |row: &usize| shown[*row] != computed[*row] && (shown[*row] || is_mine(*row));
+        let differs = |row: &usize| match shown[*row] {
+            Some(_) => !computed[*row],
+            None => computed[*row] && is_mine(*row),
+        };
         let row = (0..shown.len()).find(differs)?;
         let names = sorts.iter().zip(tuple(row)).map(|(sort, it)| self.things[*sort][it].1.clone());
         let words = self.words(relation.id, &names.collect::<Vec<_>>());
-        Some(if shown[row] {
+        let clause = if shown[row].is_some() {
             format!("then says that {words}, which does not follow")
         } else {
             format!("then does not show that {words}")
-        })
+        };
+        Some(Mismatch { clause, cause: Cause::Difference(relation), record: shown[row] })
     }
 
-    /// Clauses of which one would have to be true for the false `node`.
-    fn needs(&self, node: NodeId, values: &mut Vec<usize>) -> Vec<String> {
+    /// Clauses of which one would have to be true for the false `node`. A clause that asks for a fact has its relation.
+    fn needs(&self, node: NodeId, values: &mut Vec<usize>) -> Vec<(String, Option<&'a Relation>)> {
         let evaluation = self.evaluation();
         match &self.refinement.vocabulary.nodes[node] {
             Node::Holds { positive, relation, arguments } => {
@@ -158,7 +198,11 @@ impl<'a> Local<'a> {
                     None => self.name(*slot, values),
                 };
                 let words = self.words(*relation, &arguments.iter().map(name).collect::<Vec<_>>());
-                vec![if *positive { words } else { format!("it is false that {words}") }]
+                if !*positive {
+                    return vec![(format!("it is false that {words}"), None)];
+                }
+                let mut relations = self.refinement.relations.iter();
+                vec![(words, relations.find(|it| it.id == *relation && !it.is_own))]
             }
             Node::Join { all: true, parts } => {
                 let first = parts.iter().find(|part| !evaluation.is_true(**part, values));
@@ -173,7 +217,7 @@ impl<'a> Local<'a> {
             }
             Node::Quantified { all: false, variables, .. } => {
                 let sort = self.refinement.vocabulary.variables[variables[0]].0.sort;
-                vec![format!("a fitting {} exists", sort.to_lowercase())]
+                vec![(format!("a fitting {} exists", sort.to_lowercase()), None)]
             }
         }
     }

@@ -12,13 +12,16 @@
 //! That needs guards which more facts cannot make false, and which read no other replica's relations: [`Refinement::of`]
 //! checks both. It trusts the account for the relations that no action changes, and quantifiers range over its things.
 
+mod advice;
 mod evaluation;
 mod locality;
 
-use std::collections::HashSet;
 use std::fmt::Display;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::panic::Location;
 use std::sync::{PoisonError, RwLock};
+
+use rustc_hash::FxHashSet;
 
 use crate::formula::{Name, Sort};
 use crate::protocol::{Described, Safeguards, System};
@@ -31,12 +34,13 @@ const MOST_KEPT: usize = 100_000;
 /// The actions of a theorem, ready to judge steps.
 #[derive(Debug)]
 pub struct Refinement {
+    theorem: &'static str,
     vocabulary: Vocabulary,
     relations: Vec<Relation>,
     actions: Vec<Action>,
     constants: Vec<(&'static str, Slot)>,
     /// Accounts that are steps of the theorem. Things are numbered as they occur, so few accounts differ.
-    kept: RwLock<HashSet<Vec<u16>>>,
+    kept: RwLock<FxHashSet<Vec<u16>>>,
 }
 
 /// A relation of the theorem's state.
@@ -56,6 +60,7 @@ struct Action {
     is_obliged: bool,
     /// The relations that it changes, with their variables and formulas. Those that depend on all replicas are left out.
     updates: Vec<(RelationId, Vec<Slot>, NodeId)>,
+    defined_at: &'static Location<'static>,
 }
 
 /// A thing in an [`Account`].
@@ -83,6 +88,8 @@ pub struct Account<'a> {
     things: Vec<Vec<(u64, String)>>,
     /// Records of a [`Record`], a number, and the elements that follow from both.
     records: Vec<u16>,
+    /// For each record, the line of the refinement mapping that added it. Only filled if a failure is to be reported.
+    lines: Vec<&'static Location<'static>>,
     is_told: bool,
 }
 
@@ -115,14 +122,27 @@ impl Refinement {
             if let Name::Constant(name) = it.name { Some((name, slot)) } else { None }
         });
         let constants = constants.collect();
-        Ok(Self { vocabulary, relations, actions, constants, kept: RwLock::default() })
+        Ok(Self {
+            theorem: theorem.name,
+            vocabulary,
+            relations,
+            actions,
+            constants,
+            kept: RwLock::default(),
+        })
     }
 
     /// An empty account. Unless it `is_told`, things have no names, and a failure has no useful text.
     #[must_use]
     pub fn account(&self, is_told: bool) -> Account<'_> {
         let things = vec![Vec::new(); self.vocabulary.sorts.len()];
-        Account { refinement: self, things, records: Vec::with_capacity(512), is_told }
+        Account {
+            refinement: self,
+            things,
+            records: Vec::with_capacity(512),
+            lines: Vec::new(),
+            is_told,
+        }
     }
 }
 
@@ -149,8 +169,8 @@ fn actions(
         let updates = updates.collect();
         let arguments = effect.arguments.iter().map(|it| vocabulary.slot(*it)).collect();
         let guard = vocabulary.read(&effect.guard, true);
-        let is_obliged = effect.is_obliged;
-        actions.push(Action { name, sentence, arguments, guard, is_obliged, updates });
+        let (is_obliged, defined_at) = (effect.is_obliged, effect.defined_at);
+        actions.push(Action { name, sentence, arguments, guard, is_obliged, updates, defined_at });
     }
     Ok(actions)
 }
@@ -178,6 +198,7 @@ impl Account<'_> {
     }
 
     /// `relation` holds for `things` on that side of the step.
+    #[track_caller]
     pub fn show(&mut self, side: Side, relation: &str, things: &[Thing]) {
         let relations = &self.refinement.vocabulary.relations;
         let id = position(relations, relation, |it| it.0);
@@ -200,16 +221,19 @@ impl Account<'_> {
     }
 
     /// The replica takes `action` with these arguments, after those that it has taken so far.
+    #[track_caller]
     pub fn take(&mut self, action: &str, arguments: &[Thing]) {
         self.record_action(Record::Action, action, arguments);
     }
 
     /// The input for the obliged `action` has arrived, and the replica does not take it with these arguments. So its guard has
     /// to be false after the actions that it has taken so far.
+    #[track_caller]
     pub fn omit(&mut self, action: &str, arguments: &[Thing]) {
         self.record_action(Record::Omission, action, arguments);
     }
 
+    #[track_caller]
     fn record_action(&mut self, record: Record, name: &str, arguments: &[Thing]) {
         let Refinement { actions, vocabulary, .. } = self.refinement;
         let id = position(actions, name, |it| it.name);
@@ -221,6 +245,7 @@ impl Account<'_> {
         self.record(record, id, arguments, sorts);
     }
 
+    #[track_caller]
     fn record(
         &mut self,
         record: Record,
@@ -232,12 +257,16 @@ impl Account<'_> {
         assert!(given.eq(sorts), "the arguments are of other sorts");
         self.records.extend([record as u16, id as u16, things.len() as u16]);
         self.records.extend(things.iter().map(|thing| thing.element));
+        if self.is_told {
+            self.lines.push(Location::caller());
+        }
     }
 
     /// Whether this is a step of the theorem, by the replica `me`.
     ///
     /// # Errors
     /// A clause that says which guard is false, which obliged action is missing, or how the replica differs from the result of its actions.
+    /// If the account `is_told`, further lines say whether the mapping or the theorem needs an edit, and where.
     pub fn judge(mut self, me: Thing) -> Result<(), String> {
         let length = self.records.len();
         self.records.extend(self.things.iter().map(|things| things.len() as u16));
@@ -246,7 +275,8 @@ impl Account<'_> {
         if kept.read().unwrap_or_else(PoisonError::into_inner).contains(&self.records) {
             return Ok(());
         }
-        evaluation::judge(self.refinement, &self.things, &self.records[..length], me)?;
+        evaluation::judge(self.refinement, &self.things, &self.records[..length], me)
+            .map_err(|mismatch| advice::explained(self.refinement, mismatch, &self.lines))?;
         let mut kept = kept.write().unwrap_or_else(PoisonError::into_inner);
         if kept.len() == MOST_KEPT {
             kept.clear();

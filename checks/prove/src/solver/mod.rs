@@ -12,7 +12,8 @@ mod endless;
 mod proposal;
 
 use std::cell::Cell;
-use std::collections::{HashMap, HashSet};
+
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::formula::{Formula, Name, Variable};
 use crate::sat::{Lit, Sat};
@@ -60,15 +61,15 @@ pub(crate) struct Solver {
     /// The sort of each thing.
     pub(crate) things: Vec<SortId>,
     /// The value of a function for a thing.
-    pub(crate) images: HashMap<(FunctionId, Thing), Thing>,
+    pub(crate) images: FxHashMap<(FunctionId, Thing), Thing>,
     pub(crate) atoms: Vec<Atom>,
     /// What each variable stands for at the moment; constants always stand for the same.
     pub(crate) values: Vec<Thing>,
     functions: usize,
-    atom_literals: HashMap<(RelationId, Vec<Thing>), Lit>,
-    node_literals: HashMap<(NodeId, Vec<Thing>), Lit>,
+    atom_literals: FxHashMap<(RelationId, Vec<Thing>), Lit>,
+    node_literals: FxHashMap<(NodeId, Vec<Thing>), Lit>,
     claims: Vec<Claim>,
-    instances: HashSet<(usize, Vec<Thing>)>,
+    instances: FxHashSet<(usize, Vec<Thing>)>,
     asserted: Vec<NodeId>,
     /// Formulas that have to hold, too, and that no proposal has violated so far.
     pub(crate) expected: Vec<NodeId>,

@@ -1,6 +1,6 @@
 //! What a SAT solver's solution says about things: a structure, if it respects equality.
 
-use std::collections::HashMap;
+use rustc_hash::FxHashMap;
 
 use super::{Solver, Thing};
 use crate::sat::Lit;
@@ -81,7 +81,7 @@ impl Proposal {
         let relations = &solver.vocabulary.relations;
         let tables = relations.iter().map(|(_, sorts)| vec![false; size(sorts)]).collect();
         self.structure.tables = tables;
-        let mut seen: HashMap<_, (&Vec<Thing>, Lit)> = HashMap::new();
+        let mut seen: FxHashMap<_, (&Vec<Thing>, Lit)> = FxHashMap::default();
         for atom in &solver.atoms {
             let holds = solver.sat.is(atom.literal);
             if atom.relation == EQUAL {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::{Act, Choice, Cost, Film, Frame, Kind, Narrate};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -145,6 +146,16 @@ impl Explorable for Audited {
 
     fn costs(&self) -> Vec<Cost> {
         self.0.costs()
+    }
+
+    fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
+        self.0.concern(property, path)
+    }
+
+    fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
+        // The state of a black box is a number in a table, so a report of its step would say nothing.
+        let Diagnosis { objection, panic, .. } = self.0.diagnosis(property, path);
+        Diagnosis { objection, panic, ..Diagnosis::default() }
     }
 
     fn serve(&self, _: u16) -> String {

@@ -106,7 +106,13 @@ pub(super) fn execute(
         "\n{found} found, {open} open, {not_repeated} where faults last, {no_flag} without a flag, \
          {wrong} false all-clears; {kept} kept, {alarms} false alarms"
     )?;
-    Ok(if wrong + alarms > 0 { Status::Differs } else { Status::Fine })
+    Ok(if wrong + alarms > 0 {
+        Status::Differs
+    } else if open > 0 || interrupt::is_raised() {
+        Status::Truncated
+    } else {
+        Status::Fine
+    })
 }
 
 /// Runs `check ask` for the configuration of `entry`, and returns the outcome for each property that `entry`

@@ -198,7 +198,7 @@ fn pages(root: &Path) -> Result<Vec<Page>, Failure> {
         return Err(Failure::Usage(said));
     }
     let found =
-        if folder.is_dir() { specification::files_below(&folder, "md")? } else { Vec::new() };
+        if folder.is_dir() { crate::syntax::files_below(&folder, "md")? } else { Vec::new() };
     let pages = [readme].into_iter().filter(|file| file.exists()).chain(found);
     pages.map(|file| files::read(&file).and_then(|text| Page::parse(file, &text))).collect()
 }

@@ -11,6 +11,7 @@ use crate::command::Limits;
 use crate::error::Failure;
 use crate::report::{draw, known_for, marked, steps_to, width};
 use crate::scenarios::nearest;
+use crate::verdict::Status;
 
 /// Tells the state before the step, the step, and what it changes. With `all`, everything that holds.
 pub(super) fn tell(found: &Counterexample, all: bool, out: &mut dyn Write) -> Result<(), Failure> {
@@ -69,14 +70,17 @@ fn replica(fact: &Fact) -> Option<&str> {
     fact.about.as_deref().filter(|name| name.starts_with("replica "))
 }
 
-/// Tells the shortest trace to what `entry` violates.
-pub(super) fn reached(entry: &Entry, limits: &Limits, out: &mut dyn Write) -> Result<(), Failure> {
+/// Tells the shortest trace to what `entry` violates. Returns whether the search found it.
+pub(super) fn reached(entry: &Entry, limits: &Limits, out: &mut dyn Write) -> Result<Status, Failure> {
     let property = known_for(entry);
-    let judged = &nearest(entry, property, limits).judged[property];
+    let judgement = nearest(entry, property, limits);
+    let judged = &judgement.judged[property];
     if let Some(trace) = &judged.trace {
         let finding = marked(&judged.statement, Some(trace));
         writeln!(out, "{}", steps_to(trace, &finding))?;
+    } else {
+        writeln!(out, "No trace was found: {} is {}.\n", judged.statement.name, judged.finding)?;
     }
     writeln!(out, "  {} explain {}  the same, drawn", crate::catalog::program(), entry.name)?;
-    Ok(())
+    Ok(if judged.is_fine() && judgement.status() != Status::Panicked { Status::Fine } else { judgement.status() })
 }

@@ -15,6 +15,7 @@ use super::Limits;
 use crate::catalog::{Entry, Family, families, program};
 use crate::error::Failure;
 use crate::files::{self, failed};
+use crate::report::theorems::status_of;
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
 use crate::suggest::unknown;
 use crate::units::seconds;
@@ -64,32 +65,6 @@ fn family_of<'a>(families: &'a [Family], theorem: &Theorem) -> Option<&'a Family
     families.iter().find(|family| family.theorems.iter().any(|of| of.name == theorem.name))
 }
 
-/// Names the theorems that hold, below the summary of a search.
-pub(super) fn tell_proved(families: &[Family], out: &mut dyn Write) -> Result<(), Failure> {
-    let theorems = theorems(families);
-    if theorems.is_empty() {
-        return Ok(());
-    }
-    let threads = Limits::default().of_a_question().threads;
-    let (proved, open): (Vec<_>, Vec<_>) =
-        theorems.iter().partition(|theorem| theorem.prove(None, threads).is_complete());
-    let names = |theorems: Vec<&Theorem>| {
-        theorems.iter().map(|theorem| theorem.name).collect::<Vec<_>>().join(", ")
-    };
-    writeln!(out)?;
-    if !proved.is_empty() {
-        let said =
-            format!("Proved for any number of replicas ({} prove): {}", program(), names(proved));
-        for line in wrap_whole(&said, width()) {
-            writeln!(out, "{}", styled(Tone::Good, &line))?;
-        }
-    }
-    if !open.is_empty() {
-        writeln!(out, "{}", styled(Tone::Bad, &format!("✗ Not proved: {}", names(open))))?;
-    }
-    Ok(())
-}
-
 impl Prove {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let out = &mut Fitted::new(out, stdout().is_terminal());
@@ -123,8 +98,7 @@ impl Prove {
             return Ok(Status::Differs);
         };
         broken([&found], self.all, out)?;
-        self.reachable(&families, theorem, safeguard, out)?;
-        Ok(Status::Fine)
+        self.reachable(&families, theorem, safeguard, out)
     }
 
     /// The scenario that shows the same in the machine that runs.
@@ -134,13 +108,13 @@ impl Prove {
         theorem: &Theorem,
         safeguard: &str,
         out: &mut dyn Write,
-    ) -> Result<(), Failure> {
+    ) -> Result<Status, Failure> {
         let mut entries = family_of(families, theorem).into_iter().flat_map(Family::entries);
         // What the environment provides is no switch of the protocol: its scenario is named after it.
         let lacks_it = |entry: &&Entry| {
             entry.without == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
         };
-        let Some(entry) = entries.find(lacks_it) else { return Ok(()) };
+        let Some(entry) = entries.find(lacks_it) else { return Ok(Status::Fine) };
         writeln!(out, "The same in the protocol that runs, from its first state on:\n")?;
         counterexample::reached(entry, &self.limits, out)
     }
@@ -172,7 +146,7 @@ fn prove_all(
         let sign = if tried.proof.is_complete() {
             styled(Tone::Good, "✓")
         } else {
-            status = Status::Differs;
+            status = status.max(status_of(&tried.proof));
             styled(Tone::Bad, "✗")
         };
         let name = styled(Tone::Loud, theorem.name);
@@ -227,7 +201,7 @@ fn explain(
         return Ok(Status::Fine);
     }
     broken(tried.proof.open(), false, out)?;
-    Ok(Status::Differs)
+    Ok(status_of(&tried.proof))
 }
 
 /// Tells the steps that break a statement: the first with a diagram.

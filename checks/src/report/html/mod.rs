@@ -12,7 +12,7 @@ use crate::explore::Trace;
 use crate::verdict::{Finding, Judged, Statement};
 use trace::{Exhibit, Source};
 
-pub(crate) use overview::list;
+pub(crate) use overview::{list, site_of};
 pub use overview::site;
 
 const CSS: &str = include_str!("report.css");

@@ -5,6 +5,8 @@ use std::fs;
 use std::path::Path;
 
 use super::{escaped, scenario, tone, whole};
+use crate::report::Results;
+use crate::report::locate::Locate;
 use crate::catalog::{Entry, families};
 use crate::error::Failure;
 use crate::files::{self, failed};
@@ -32,6 +34,12 @@ struct Row<'a> {
 /// # Errors
 /// If a file cannot be written.
 pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
+    site_of(&Results::of(outcomes), &(), folder)
+}
+
+/// The same for all results of a run. The index begins with the headline, and with the results that belong to no scenario.
+pub(crate) fn site_of(results: &Results<'_>, locator: &dyn Locate, folder: &Path) -> Result<(), Failure> {
+    let outcomes: &[_] = &results.outcomes().cloned().collect::<Vec<_>>();
     let write =
         |name: &str, text: String| files::write(&folder.join(name).with_extension("html"), &text);
     fs::create_dir_all(folder).map_err(failed("making", folder))?;
@@ -43,6 +51,8 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
         thousands(count(outcomes, Status::Fine)),
         thousands(outcomes.len())
     );
+    let sentences = results.headline().into_iter().chain(results.other_findings(locator));
+    let said = escaped(&sentences.chain([said]).collect::<Vec<_>>().join(" "));
     write("index", overview(&said, &outcomes.iter().filter_map(explored).collect::<Vec<_>>()))
 }
 

@@ -198,14 +198,17 @@ function table(frame, before) {
 
 function propertyRow({ name, kind, rule }, index, frame) {
   const isTrue = frame.truths[index];
-  if (kind === "foundation" && isTrue !== false) return [];
-  const [sign, tone, said] = isTrue === undefined ? ["·", "faint", "not judged here"] : {
+  // A safety property stays violated for the rest of a path, even if it is true of a later state or step.
+  const brokenAt = shown.film.frames.slice(0, shown.at + 1).findIndex((it) => it.violations.some((of) => of.property === index));
+  const isBroken = brokenAt >= 0;
+  if (kind === "foundation" && !isBroken) return [];
+  const [sign, tone, said] = isBroken ? ["✗", "bad", brokenAt === shown.at ? "violated" : `violated in step ${brokenAt}`] : isTrue === undefined ? ["·", "faint", "not judged here"] : {
     witness: isTrue ? ["●", "good", "reached"] : ["○", "faint", "not reached"],
     liveness: isTrue ? ["●", "good", "true now"] : ["○", "open", "not true now"],
   }[kind] ?? (isTrue ? ["✓", "good", ""] : ["✗", "bad", "violated"]);
   const found = world.findings.find((it) => it.property === index);
   const verb = kind === "witness" ? "reach" : "break";
-  const isOpen = kind === "liveness" || isTrue === (kind !== "witness");
+  const isOpen = kind === "liveness" || !isBroken && isTrue === (kind !== "witness");
   const way = world.live
     ? isOpen && element("button", { title: `From here, the shortest way to ${verb} ${name}`, onclick: () => search(index, verb) }, `${verb} it`)
     : found?.path && found !== ending() && element("button", { onclick: () => { world.shown = world.findings.indexOf(found); shown.film = null; go(found.path); open(); } }, "show its trace");
@@ -254,6 +257,7 @@ byId("question").textContent = world.question;
 byId("world").textContent = [world.name, world.situation[0][1], `faults: ${world.situation[1]?.[1] ?? "none"}`].join(" · ");
 byId("situation").append(...world.situation.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]));
 byId("in-flight").open = !world.live;
+byId("ways").hidden = !world.live;
 if (world.list) byId("links").append(element("a", { href: world.list }, "All scenarios"));
 if (world.live) byId("links").append(element("a", { id: "plain" }, "Stateright's page"));
 byId("trace").style.setProperty("--lanes", `${world.participants.length * LANE + 8}px`);

@@ -73,7 +73,7 @@ impl<P: Protocol> Places<P> {
 impl Handled<'_, Erased> {
     /// The result of `judge` for the same step with the types of `protocol`.
     pub(crate) fn typed<P: Protocol, T>(&self, protocol: &P, judge: fn(&Handled<'_, P>) -> T) -> T {
-        let Self { me, replies, is_told, is_obliged, .. } = *self;
+        let Self { me, replies, is_told, is_obliged, has_postconditions, .. } = *self;
         let sent = self.sent.iter().map(|(to, message)| (*to, P::Message::clone(message.typed())));
         judge(&Handled {
             protocol,
@@ -86,6 +86,7 @@ impl Handled<'_, Erased> {
             armed: &self.armed.iter().map(|timer| timer.typed()).collect::<Vec<_>>(),
             is_obliged,
             is_told,
+            has_postconditions,
         })
     }
 }

@@ -39,6 +39,7 @@ pub(super) trait Machine: Send + Sync {
     /// Whether property `index` is true of a step.
     fn keeps(&self, index: usize, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool;
 
+    fn is_restatement(&self, property: &str) -> bool;
     fn is_black_box(&self) -> bool;
     fn kinds(&self) -> Vec<Kind>;
     fn problem(&self, environment: &Environment) -> Option<String>;
@@ -147,6 +148,10 @@ impl<P: Narrate> Machine for Typed<P> {
         };
         let protocol = &self.protocol;
         keeps(&before.face(protocol, &Places::new()), &after.face(protocol, &Places::new()))
+    }
+
+    fn is_restatement(&self, property: &str) -> bool {
+        P::RESTATEMENTS.iter().any(|it| it.name == property)
     }
 
     fn is_black_box(&self) -> bool {

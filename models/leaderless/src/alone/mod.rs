@@ -30,5 +30,5 @@ fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     } else {
         results::are_right(step)?;
     }
-    duties::are_done(step)
+    step.postconditions(duties::are_done)
 }

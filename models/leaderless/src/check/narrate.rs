@@ -11,6 +11,7 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 impl Narrate for Leaderless {
     derived_kinds!();
 
+    const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];
 

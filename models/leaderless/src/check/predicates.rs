@@ -4,8 +4,8 @@ use crate::{
     AntiEntropy, Cell, Deletion, Durable, Fallback, Hint, HintExpiry, Homes, KEEPER, Leaderless,
     Membership, Pending, Register, Replica, Stage, TieBreak, Timer, Wanted,
 };
-use holdfast_cluster::View;
 use holdfast_cluster::judging::{Remembering, durable_of, durables};
+use holdfast_cluster::{View, expect_that, probe};
 use holdfast_contract::consistency::{OperationId, Record, has_seen};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaId, ReplicaSet, Timestamp};
@@ -247,12 +247,19 @@ pub(crate) fn is_well_formed(policy: &Leaderless, id: ReplicaId, replica: &Repli
     // A replica that is no longer a home keeps its registers.
     let is_ours = |key: &Key| policy.membership == Membership::OneByOne || homes(key).contains(id);
     let Durable { registers, hints, .. } = &replica.durable;
-    registers.iter().all(|(key, register)| {
+    let registers_fit = registers.iter().all(|(key, register)| {
         is_ours(key) && *register != Register::default() && is_register(register)
-    }) && hints.iter().all(|(hint, register)| {
+    });
+    let hints_fit = hints.iter().all(|(hint, register)| {
         let homes = homes(&hint.key);
         !homes.contains(id) && homes.contains(hint.owner) && is_register(register)
-    }) && replica.pending.values().all(|pending| counts_homes(pending, homes))
+    });
+    let counts_fit = replica.pending.values().all(|pending| counts_homes(pending, homes));
+    expect_that(
+        registers_fit,
+        "a replica stores only its own keys, each with sorted versions that it has seen",
+    ) && expect_that(hints_fit, "a hint is kept for a replica of its key, by a node that is none")
+        && expect_that(counts_fit, "a coordinator counts only the replicas of the key")
 }
 
 /// Whether only homes of the key are counted.
@@ -295,8 +302,8 @@ pub(crate) fn is_set_again(
     replica: &Replica,
     timer: Timer,
 ) -> bool {
-    let (mut after, mut effects) = (replica.clone(), Effects::none());
-    policy.step(id, &mut after, Timestamp::default(), Input::Timeout(timer), &mut effects);
+    let mut after = replica.clone();
+    let effects = probe(policy, (id, Timestamp::default()), &mut after, Input::Timeout(timer));
     let is_patient = policy.patience.is_some_and(|patience| {
         timer == Timer::Fallback && patience.fallback > 0
             || timer == Timer::Deadline && patience.deadline > 0

@@ -5,7 +5,7 @@ use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::recovering::Side;
@@ -96,8 +96,16 @@ impl Recovering for Certification {
 
     fn has_recovered(view: &Moment<'_>) -> bool {
         let members = side(view, view.running().map(|(id, _)| id).collect()).members();
-        let copies: Vec<_> = members.iter().filter_map(|id| view.replica(id)?.copy()).collect();
-        copies.iter().all(|copy| copy.doubt.is_none() && copy.exposed == copies[0].exposed)
+        let copies = members.iter().filter_map(|id| Some((id, view.replica(id)?.copy()?)));
+        let copies: Vec<_> = copies.collect();
+        copies.iter().all(|(id, copy)| {
+            let (first, other) = copies[0];
+            expect_that(copy.doubt.is_none(), format_args!("{id} finishes its recovery"))
+                && expect_that(
+                    copy.exposed == other.exposed,
+                    format_args!("{id} and {first} apply the same entries"),
+                )
+        })
     }
 }
 

@@ -8,8 +8,8 @@ use crate::{
     SetRule, TextRule, Ties, Timer, Topology,
 };
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::judging::{Converging, Remembering};
-use holdfast_cluster::{Conditions, Promise};
+use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
+use holdfast_cluster::{Conditions, Promise, expect_that};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 /// All promises of convergent replication.
@@ -150,6 +150,7 @@ impl Recovering for Convergent {
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {
-        Self::has_converged(view) && view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+        none_is_recovering(view)
+            && expect_that(Self::has_converged(view), "all replicas hold the same data")
     }
 }

@@ -5,8 +5,8 @@ use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::judging::Converging;
-use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_cluster::judging::{Converging, none_is_recovering};
+use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -107,7 +107,7 @@ impl Recovering for HomeRegion {
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {
-        Self::has_converged(view)
-            && view.running().all(|(_, replica)| replica.durable.doubt.is_none())
+        none_is_recovering(view)
+            && expect_that(Self::has_converged(view), "all replicas hold the same data")
     }
 }

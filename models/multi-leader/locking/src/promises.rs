@@ -5,8 +5,8 @@ use crate::check::predicates::{Moment, is_free};
 use crate::check::properties::*;
 use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::judging::{Converging, Remembering};
-use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_cluster::judging::{Converging, none_is_recovering};
+use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -102,9 +102,15 @@ impl Recovering for Locking {
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {
-        let is_settled = |(_, replica): (_, &crate::Replica)| {
-            !Self::is_in_doubt(replica) && replica.durable.decided.is_empty()
-        };
-        Self::has_converged(view) && is_free(view) && view.running().all(is_settled)
+        none_is_recovering(view)
+            && expect_that(Self::has_converged(view), "all replicas hold the same data")
+            && expect_that(is_free(view), "every lock is released")
+            && view.running().all(|(id, replica)| {
+                let is_done = replica.durable.decided.is_empty();
+                expect_that(
+                    is_done,
+                    format_args!("every replica acknowledges the decisions of {id}"),
+                )
+            })
     }
 }

@@ -28,19 +28,23 @@ pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
 /// What it does or omits.
 pub fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
     let replica = step.replicas().and_then(|(was, _)| voter(was));
-    // The duty to ignore it leaves nothing for a theorem to judge.
+    // A stale message that has no effect leaves nothing for a theorem to judge.
     let is_stale = step.message().zip(replica).is_some_and(|((from, message), replica)| {
         from != step.me && duties::is_stale(message, replica)
     });
+    let is_ignored = is_stale
+        && step.replicas().is_some_and(|(was, is)| was == is)
+        && step.sent.is_empty()
+        && step.replies.is_empty();
     let waits = replica
         .is_some_and(|it| matches!(&it.role, Role::Leader(leader) if !leader.reads.is_empty()));
     let reads = waits
         || matches!(step.input, Some(Input::Request { request, .. }) if !request.operation.is_update());
-    if !is_stale
+    if !is_ignored
         && step.protocol.has_proved_settings()
         && (!reads || step.protocol.reads_as_proved())
     {
         SingleLeader::proof_allows(step)?;
     }
-    duties::are_done(step)
+    step.postconditions(duties::are_done)
 }

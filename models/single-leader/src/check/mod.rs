@@ -14,3 +14,4 @@ mod describe;
 mod narrate;
 mod refusals;
 mod violations;
+mod restatements;

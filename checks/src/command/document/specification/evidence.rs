@@ -4,10 +4,10 @@
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;
 
-use super::sources::Sources;
 use crate::catalog::{Entry, Family};
 use crate::describe::faults;
 use crate::report::{cell, markdown_table};
+use crate::syntax::Syntax;
 
 /// The faults under which a theorem is cited for nodes. It holds for any number of each.
 const FAULTS: Environment =
@@ -22,7 +22,7 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
             let elsewhere = if promise.is_generated() {
                 "Left to the generated worlds."
             } else if alone.iter().any(|world| world.property(name).is_ok()) {
-                "Explored with [each replica alone](../alone.md)."
+                "Explored by the [single-replica check](../alone.md)."
             } else {
                 "In no quick scenario."
             };
@@ -66,7 +66,7 @@ fn explored(family: &Family, property: &str) -> Option<String> {
 }
 
 /// A table of the safeguards: where each is, and a counterexample without it.
-pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Sources) -> String {
+pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Syntax) -> String {
     let rows = P::SAFEGUARDS.iter().zip(P::ABOUT_SAFEGUARDS).zip(&family.safeguards);
     let rows = rows.map(|((safeguard, about), name)| {
         let asked = format!("Safeguard::{safeguard:?})");

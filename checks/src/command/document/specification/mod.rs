@@ -3,7 +3,6 @@
 
 mod evidence;
 mod rules;
-mod sources;
 mod theorems;
 mod types;
 
@@ -13,9 +12,8 @@ use holdfast_family::family::Protocols;
 
 use crate::catalog::Family;
 use crate::error::Failure;
+use crate::syntax::Syntax;
 use rules::Rules;
-use sources::Sources;
-pub(super) use sources::files_below;
 
 /// The number of nodes whose settings are specified.
 const NODES: u8 = 3;
@@ -45,7 +43,7 @@ pub(super) fn declared(
     path: &str,
     names: &[String],
 ) -> Result<String, Failure> {
-    let sources = Sources::read(root, path)?;
+    let sources = Syntax::read(root, path)?;
     if what == "fields" { types::fields(&sources, names) } else { types::referred(&sources, names) }
 }
 
@@ -58,7 +56,7 @@ pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result
 }
 
 fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<String, Failure> {
-    let sources = Sources::read(root, &format!("models/{protocol}/src/machine"))?;
+    let sources = Syntax::read(root, &format!("models/{protocol}/src/machine"))?;
     let deployment = P::deployment().expect("nodes run it");
     let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
     match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {

@@ -14,8 +14,8 @@
 
 use std::collections::BTreeMap;
 
-use super::sources::{Function, Sources};
 use crate::error::Failure;
+use crate::syntax::{Function, Syntax, rule_heading};
 
 /// Handlers that only pass an input on.
 const DISPATCHERS: [&str; 3] = ["on_message", "on_timeout", "on_request"];
@@ -35,7 +35,7 @@ struct Rule<'a> {
 
 impl<'a> Rules<'a> {
     /// Collects the rules. Each input and each handler has to have one, and each rule that is named has to exist.
-    pub(super) fn of(sources: &'a Sources) -> Result<Self, Failure> {
+    pub(super) fn of(sources: &'a Syntax) -> Result<Self, Failure> {
         let mut all = Self { rules: BTreeMap::new(), differences: Vec::new() };
         for handler in &sources.functions {
             let sections: Vec<_> = handler.comment.split(String::is_empty).collect();
@@ -43,17 +43,18 @@ impl<'a> Rules<'a> {
                 let Some((heading, lines)) = section.split_first() else { continue };
                 if heading == "# Other settings" {
                     all.differences.extend(items(lines).into_iter().map(|item| (item, handler)));
-                } else if let Some(heading) = heading.strip_prefix("# Rule ") {
-                    let (name, title) = heading.split_once(": ").unwrap_or_default();
+                } else if let Some((name, title)) = rule_heading(heading) {
                     let next = sections.get(at + 1).and_then(|next| next.first());
                     let scenario =
                         next.and_then(|it| it.strip_prefix("Taken in `")?.strip_suffix("`."));
                     let rule = Rule { title, steps: items(lines), handler, scenario };
-                    let number = number(name).filter(|_| !rule.steps.is_empty());
+                    let number =
+                        number(name).filter(|_| !title.is_empty() && !rule.steps.is_empty());
                     if number.is_none_or(|number| all.rules.insert(number, rule).is_some()) {
                         let file = handler.file.display();
-                        let said =
-                            format!("{file}: rule {heading} needs steps, and a number of its own");
+                        let said = format!(
+                            "{file}: rule {name} needs a title, steps, and a number of its own"
+                        );
                         return Err(Failure::Usage(said));
                     }
                 }
@@ -65,7 +66,7 @@ impl<'a> Rules<'a> {
         Ok(all)
     }
 
-    fn check_inputs(&self, sources: &Sources) -> Result<(), Failure> {
+    fn check_inputs(&self, sources: &Syntax) -> Result<(), Failure> {
         let mut inputs = vec!["On start".to_owned(), "On request".to_owned()];
         for (of, kind) in [("Message", "message"), ("Timer", "timer")] {
             let variants = sources.find(of)?.members.iter();
@@ -143,7 +144,7 @@ impl<'a> Rules<'a> {
 }
 
 /// A function whose name says that it handles an input has a rule, is part of one, or belongs to other settings.
-fn check_handlers(sources: &Sources) -> Result<(), Failure> {
+fn check_handlers(sources: &Syntax) -> Result<(), Failure> {
     let is_handler =
         |it: &&Function| it.name.starts_with("on_") && !DISPATCHERS.contains(&&*it.name);
     let has_rule = |it: &Function| {
@@ -189,7 +190,7 @@ mod tests {
         /// # Other settings\n/// - `echo off`: no answer.\nfn on_ping() {}";
 
     fn listed(text: &str, setting: &str) -> Result<String, String> {
-        let mut sources = Sources::default();
+        let mut sources = Syntax::default();
         sources.add(Path::new("a.rs"), text).expect("it is Rust");
         let rules = Rules::of(&sources).map_err(|failure| failure.to_string())?;
         rules.differences(&[setting.to_owned()]).map_err(|failure| failure.to_string())?;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use super::sources::{Member, Sources, Type, listed};
 use crate::error::Failure;
 use crate::report::{cell, markdown_table};
+use crate::syntax::{Member, Syntax, Type, listed};
 
 /// Types that the page on formats describes in words.
 const PRIMITIVE: [&str; 4] = ["Bytes", "Map", "Sequence", "Entries"];
 
 /// A row for each field or variant. `Type:a,b` selects only these, with the first sentence of each, and `Type!a,b` all others.
-pub(super) fn fields(sources: &Sources, selections: &[String]) -> Result<String, Failure> {
+pub(super) fn fields(sources: &Syntax, selections: &[String]) -> Result<String, Failure> {
     let mut rows = Vec::new();
     for selection in selections {
         let (name, named) = selection.split_once([':', '!']).unwrap_or((selection, ""));
@@ -35,7 +35,7 @@ pub(super) fn fields(sources: &Sources, selections: &[String]) -> Result<String,
 }
 
 /// A row for each type of `sources` that `roots` refer to, directly or not, and for each root that begins with `+`.
-pub(super) fn referred(sources: &Sources, roots: &[String]) -> Result<String, Failure> {
+pub(super) fn referred(sources: &Syntax, roots: &[String]) -> Result<String, Failure> {
     let open = roots.iter().map(|root| sources.find(root.trim_start_matches('+')));
     let mut open = open.collect::<Result<Vec<_>, _>>()?;
     let mut found: BTreeMap<&str, &Type> = BTreeMap::new();

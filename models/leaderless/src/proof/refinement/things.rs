@@ -95,6 +95,7 @@ impl<'a> Things<'a> {
         quorum
     }
 
+    #[track_caller]
     pub(super) fn show(&mut self, side: Side, relation: &str, things: &[Thing]) {
         self.account.show(side, relation, things);
     }
@@ -104,11 +105,13 @@ impl<'a> Things<'a> {
     }
 
     /// The replica takes `action`.
+    #[track_caller]
     pub(super) fn take(&mut self, action: &str, arguments: &[Thing]) {
         self.account.take(action, &[&[self.me], arguments].concat());
     }
 
     /// The replica does not take the obliged `action`.
+    #[track_caller]
     pub(super) fn omit(&mut self, action: &str, arguments: &[Thing]) {
         self.account.omit(action, &[&[self.me], arguments].concat());
     }

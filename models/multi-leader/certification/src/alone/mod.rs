@@ -16,5 +16,7 @@ use crate::Certification;
 
 /// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
 pub const STEPS_ARE_RIGHT: Property<Certification> = Property::right_steps(|view| {
-    view.every_step(|step| Certification::proof_allows(step).and_then(|()| duties::are_done(step)))
+    view.every_step(|step| {
+        Certification::proof_allows(step).and_then(|()| step.postconditions(duties::are_done))
+    })
 });

@@ -15,6 +15,7 @@ use holdfast_single_leader::{Remembered, SingleLeader};
 impl Narrate for Certification {
     derived_kinds!();
 
+    const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (Subject::Loss, ABOUT_ACKNOWLEDGED),
         (Subject::Transactions, ABOUT_TRANSACTIONS),

@@ -4,7 +4,7 @@
 use super::predicates::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};
 use crate::Certification;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
-use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
@@ -126,8 +126,9 @@ properties! { for Certification;
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
         view.every_running(|_, _, replica| {
-            (replica.leads() || replica.ends.is_empty())
-                && !replica.pending.keys().any(|author| replica.asked.contains_key(author))
+            let is_both = replica.pending.keys().any(|author| replica.asked.contains_key(author));
+            expect_that(replica.leads() || replica.ends.is_empty(), "only the leader has open questions in `ends`")
+                && expect_that(!is_both, "no request is in both `pending` and `asked`")
         })
     });
 }

@@ -29,5 +29,5 @@ fn is_right(step: &Handled<'_, Convergent>) -> Result<(), String> {
     {
         Convergent::theorem_allows(step)?;
     }
-    duties::are_done(step)
+    step.postconditions(duties::are_done)
 }

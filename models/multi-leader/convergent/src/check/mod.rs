@@ -5,3 +5,4 @@ pub mod witnesses;
 pub(crate) mod predicates;
 pub(crate) mod elements;
 pub(crate) mod narrate;
+mod restatements;

@@ -16,6 +16,7 @@ use holdfast_contract::vocabulary::Outcome;
 impl Narrate for Convergent {
     derived_kinds!();
 
+    const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (
             Subject::Loss,

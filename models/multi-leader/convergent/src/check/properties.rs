@@ -12,7 +12,7 @@ use super::predicates::{
 };
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys};
-use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
 common_properties! { for Convergent;
@@ -172,20 +172,23 @@ properties! { for Convergent;
         view.running().all(|(id, replica)| {
             let durable = &replica.durable;
             let is_applied = |dot| durable.delivered.contains(dot);
-            durable.taken <= durable.delivered.counter(id)
-                && durable.delivered.is_subset(&durable.seen)
-                && durable.events.iter().all(|(dot, event)| event.dot == *dot && is_applied(*dot))
-                && replica.waiting.keys().all(|dot| !is_applied(*dot))
-                && durable.cells.iter().all(|(_, cell)| {
-                    cell.register.versions().iter().all(|version| is_applied(version.dot))
-                        && cell.set.additions().all(is_applied)
-                        && cell.text.elements().all(|element| element.name.time <= durable.time)
-                })
-                && match view.protocol().set {
-                    SetRule::Elements | SetRule::Additions => durable.removed.is_empty(),
-                    SetRule::Tombstones => durable.removed.iter().all(|(_, by)| is_applied(*by)),
-                    SetRule::Context => durable.removed.iter().all(|(dot, _)| !is_applied(*dot)),
-                }
+            let events_fit = durable.events.iter().all(|(dot, event)| event.dot == *dot && is_applied(*dot));
+            let cells_fit = durable.cells.iter().all(|(_, cell)| {
+                cell.register.versions().iter().all(|version| is_applied(version.dot))
+                    && cell.set.additions().all(is_applied)
+                    && cell.text.elements().all(|element| element.name.time <= durable.time)
+            });
+            let removals_fit = match view.protocol().set {
+                SetRule::Elements | SetRule::Additions => durable.removed.is_empty(),
+                SetRule::Tombstones => durable.removed.iter().all(|(_, by)| is_applied(*by)),
+                SetRule::Context => durable.removed.iter().all(|(dot, _)| !is_applied(*dot)),
+            };
+            expect_that(durable.taken <= durable.delivered.counter(id), "a replica has applied its own updates")
+                && expect_that(durable.delivered.is_subset(&durable.seen), "`seen` includes every applied update")
+                && expect_that(events_fit, "each kept update is applied, and stored under its own dot")
+                && expect_that(replica.waiting.keys().all(|dot| !is_applied(*dot)), "no buffered update is applied")
+                && expect_that(cells_fit, "the stored values come from applied updates")
+                && expect_that(removals_fit, "`removed` holds what the rule for sets needs")
         })
     });
 

@@ -23,5 +23,5 @@ fn is_right(step: &Handled<'_, HomeRegion>) -> Result<(), String> {
     if step.protocol.steps_as_proved() && step.before.doubts == step.after.doubts {
         HomeRegion::proof_allows(step)?;
     }
-    duties::are_done(step)
+    step.postconditions(duties::are_done)
 }

@@ -12,6 +12,7 @@ use holdfast_contract::vocabulary::Key;
 impl Narrate for HomeRegion {
     derived_kinds!();
 
+    const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
 

@@ -7,7 +7,7 @@ use crate::HomeRegion;
 use holdfast_cluster::judging::{
     acknowledged_total, asked_at_most, counted, durable_of, keys, only_counts,
 };
-use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_cluster::{Property, common_properties, expect_that, properties};
 
 common_properties! { for HomeRegion;
     MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
@@ -141,15 +141,15 @@ properties! { for HomeRegion;
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {
         view.running().all(|(id, replica)| {
             let durable = &replica.durable;
-            durable.entries.iter().all(|(number, entry)| {
-                *number == entry.number
-                    && *number <= durable.applied(id)
-                    && entry.time <= durable.time
-            }) && durable.records.iter().all(|(_, record)| {
-                record.versions.keys().all(|stamp| {
-                    stamp.time <= durable.time && stamp.epoch <= record.epoch
-                })
-            }) && notices_silence(view, id, replica)
+            let entries_fit = durable.entries.iter().all(|(number, entry)| {
+                *number == entry.number && *number <= durable.applied(id) && entry.time <= durable.time
+            });
+            let records_fit = durable.records.iter().all(|(_, record)| {
+                record.versions.keys().all(|stamp| stamp.time <= durable.time && stamp.epoch <= record.epoch)
+            });
+            expect_that(entries_fit, "each kept entry is applied, under its own number and not after the region's time")
+                && expect_that(records_fit, "no version is later than the region's time or its key's epoch")
+                && expect_that(notices_silence(view, id, replica), "a region has armed the timers that detect silence")
         })
     });
 

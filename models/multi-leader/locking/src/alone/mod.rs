@@ -23,5 +23,5 @@ fn is_right(step: &Handled<'_, Locking>) -> Result<(), String> {
     if disks.all(|disk| disk.doubt.is_none()) {
         Locking::proof_allows(step)?;
     }
-    duties::are_done(step)
+    step.postconditions(duties::are_done)
 }

@@ -12,6 +12,7 @@ use holdfast_contract::vocabulary::ReplicaId;
 impl Narrate for Locking {
     derived_kinds!();
 
+    const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
 

@@ -41,6 +41,7 @@ impl Step<'_, '_> {
         }
     }
 
+    #[track_caller]
     fn omit(&mut self, action: &str, arguments: &[Thing]) {
         self.things.account.omit(action, &[&[self.things.me], arguments].concat());
     }

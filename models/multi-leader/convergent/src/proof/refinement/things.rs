@@ -107,6 +107,7 @@ impl<'a> Things<'a> {
     }
 
     /// The replica takes `action`.
+    #[track_caller]
     pub(super) fn take(&mut self, action: &str, arguments: &[Thing]) {
         self.account.take(action, &[&[self.me], arguments].concat());
     }

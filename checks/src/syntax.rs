@@ -1,5 +1,10 @@
 //! Types and functions of a folder of sources, with their comments.
 
+#![cfg_attr(
+    not(feature = "documents"),
+    allow(dead_code, reason = "only specifications list types")
+)]
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -11,39 +16,43 @@ use crate::files::{self, failed};
 
 /// What the files of a folder declare, in the order of their names.
 #[derive(Default)]
-pub(super) struct Sources {
-    pub(super) types: Vec<Type>,
-    pub(super) functions: Vec<Function>,
+pub(crate) struct Syntax {
+    pub(crate) types: Vec<Type>,
+    pub(crate) functions: Vec<Function>,
 }
 
 /// A struct or an enum.
-pub(super) struct Type {
-    pub(super) name: String,
-    pub(super) about: String,
-    pub(super) is_enum: bool,
-    pub(super) members: Vec<Member>,
+pub(crate) struct Type {
+    pub(crate) name: String,
+    pub(crate) about: String,
+    pub(crate) is_enum: bool,
+    pub(crate) members: Vec<Member>,
 }
 
 /// A field with its type, or a variant with its fields. Fields of tuples have no names.
-pub(super) struct Member {
-    pub(super) name: String,
-    pub(super) content: String,
-    pub(super) about: String,
+pub(crate) struct Member {
+    pub(crate) name: String,
+    pub(crate) content: String,
+    pub(crate) about: String,
 }
 
 /// A function or method.
-pub(super) struct Function {
-    pub(super) name: String,
+pub(crate) struct Function {
+    pub(crate) name: String,
     /// Its file, from the root of the project.
-    pub(super) file: PathBuf,
+    pub(crate) file: PathBuf,
+    /// The line of its name.
+    pub(crate) line: usize,
     /// The lines of its comment.
-    pub(super) comment: Vec<String>,
-    pub(super) body: String,
+    pub(crate) comment: Vec<String>,
+    pub(crate) body: String,
+    /// The first line of its body.
+    body_line: usize,
 }
 
-impl Sources {
+impl Syntax {
     /// Reads the file or folder `path` below `root`.
-    pub(super) fn read(root: &Path, path: &str) -> Result<Self, Failure> {
+    pub(crate) fn read(root: &Path, path: &str) -> Result<Self, Failure> {
         let mut sources = Self::default();
         for file in files_below(&root.join(path), "rs")? {
             sources.add(file.strip_prefix(root).unwrap_or(&file), &files::read(&file)?)?;
@@ -51,14 +60,16 @@ impl Sources {
         Ok(sources)
     }
 
-    pub(super) fn add(&mut self, file: &Path, text: &str) -> Result<(), Failure> {
+    pub(crate) fn add(&mut self, file: &Path, text: &str) -> Result<(), Failure> {
         let syntax = syn::parse_file(text)
             .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
         let function = |name: &syn::Ident, attributes: &[Attribute], body: &syn::Block| Function {
             name: name.to_string(),
             file: file.to_owned(),
+            line: name.span().start().line,
             comment: comment(attributes),
             body: source(body),
+            body_line: body.span().start().line,
         };
         for item in &syntax.items {
             if let Item::Struct(of) = item {
@@ -92,17 +103,37 @@ impl Sources {
         self.types.push(Type { name: name.to_string(), about: summary(of), is_enum, members });
     }
 
-    pub(super) fn find(&self, name: &str) -> Result<&Type, Failure> {
+    pub(crate) fn find(&self, name: &str) -> Result<&Type, Failure> {
         let found = self.types.iter().find(|known| known.name == name);
         found.ok_or_else(|| Failure::Usage(format!("no type is called {name}")))
     }
 }
 
 impl Function {
+    /// The number and the title of each rule in its comment.
+    pub(crate) fn rules(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.comment.iter().filter_map(|line| rule_heading(line))
+    }
+
+    /// The first line of its body that names `variant` by its path, as in `Message::Vote`.
+    pub(crate) fn line_naming(&self, variant: &str) -> Option<usize> {
+        let path = format!("::{variant}");
+        let names_it = |line: &str| {
+            line.split(&path).skip(1).any(|rest| !rest.starts_with(char::is_alphanumeric))
+        };
+        self.body.lines().position(names_it).map(|at| self.body_line + at)
+    }
+
     /// A link to it, from a specification.
-    pub(super) fn link(&self) -> String {
+    pub(crate) fn link(&self) -> String {
         format!("[`{}`](../../{})", self.name, self.file.display())
     }
+}
+
+/// The number and the title in a line such as `# Rule 2.5: On request`. A heading without a colon has an empty title.
+pub(crate) fn rule_heading(line: &str) -> Option<(&str, &str)> {
+    let heading = line.strip_prefix("# Rule ")?;
+    Some(heading.split_once(": ").unwrap_or((heading, "")))
 }
 
 /// The file `path`, or the files below it that end with `extension`, sorted.
@@ -124,7 +155,7 @@ pub(crate) fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>, 
 }
 
 /// Fields in their order: `epoch: Epoch, granted: bool`.
-pub(super) fn listed(fields: &[Member]) -> String {
+pub(crate) fn listed(fields: &[Member]) -> String {
     let field = |Member { name, content, .. }: &Member| {
         if name.is_empty() { content.clone() } else { format!("{name}: {content}") }
     };

@@ -1,0 +1,88 @@
+//! Messages, timers and field values that a stage of the run never delivered.
+
+use std::fmt;
+
+use holdfast_cluster::traffic::Form;
+
+use super::locate::Locate;
+
+/// A stage of a run that has to deliver everything that a protocol sends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    /// The single-replica check.
+    SingleReplica,
+    /// The scenarios of the table and the generated ones.
+    Scenarios,
+}
+
+/// Something that a stage never delivered.
+#[derive(Clone, Debug)]
+pub(crate) struct Gap {
+    pub(crate) family: &'static str,
+    pub(crate) stage: Stage,
+    pub(crate) form: Form,
+    /// Whether the code was seen to send it, or declares it. Otherwise the field only ever had its blank value.
+    pub(crate) is_produced: bool,
+}
+
+/// As `NEVER_DELIVERED` lists it.
+impl fmt::Display for Gap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let stage = match self.stage {
+            Stage::SingleReplica => "single-replica",
+            Stage::Scenarios => "scenarios",
+        };
+        write!(f, "{stage}: {}", self.form)
+    }
+}
+
+impl Gap {
+    /// What is missing, and where to add it.
+    pub(crate) fn explained(&self, locator: &dyn Locate) -> String {
+        let stage = match self.stage {
+            Stage::SingleReplica => "The single-replica check",
+            Stage::Scenarios => "The scenarios",
+        };
+        let missing = match &self.form {
+            Form::Message(kind) => format!("delivered the message `{kind}`"),
+            Form::Timer(kind) => format!("fired the timer `{kind}`"),
+            Form::Field { field, value } => {
+                let although = if self.is_produced { ", although the code sends one" } else { "" };
+                format!("delivered a message in which `{field}` is {value}{although}")
+            }
+        };
+        format!("{stage} of {} never {missing}. {}", self.family, self.remedy(locator))
+    }
+
+    fn remedy(&self, locator: &dyn Locate) -> String {
+        let at = |place: Option<String>| place.map(|it| format!(", at {it}")).unwrap_or_default();
+        match (self.stage, &self.form) {
+            (Stage::Scenarios, _) => {
+                let table = locator.path(self.family, "scenarios").map(|it| format!(" to {it}"));
+                format!(
+                    "Add a scenario{} whose settings and faults reach it.",
+                    table.unwrap_or_default()
+                )
+            }
+            (Stage::SingleReplica, Form::Timer(_)) => {
+                let worlds = at(locator.function(self.family, "alone", "worlds"));
+                format!("Add a single-replica scenario in which the timer is armed{worlds}.")
+            }
+            (Stage::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
+                let places = match form {
+                    Form::Field { field, .. } => locator.naming(
+                        self.family,
+                        "alone",
+                        field.split('.').next().unwrap_or(field),
+                    ),
+                    Form::Message(_) | Form::Timer(_) => Vec::new(),
+                };
+                if places.is_empty() {
+                    let inputs = at(locator.function(self.family, "alone", "inputs"));
+                    return format!("Let the simulated peers send it, in `Peers::inputs`{inputs}.");
+                }
+                format!("Let the simulated peers vary the field, in {}.", places.join(" or "))
+            }
+        }
+    }
+}

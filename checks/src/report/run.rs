@@ -1,0 +1,123 @@
+//! All results of one run. The exit code and the headline come from here, so that every format agrees with them.
+
+use super::alone::Isolated;
+use super::differences::{Difference, Gravity, differences};
+use super::gaps::Gap;
+use super::locate::Locate;
+use super::theorems::Attempt;
+use super::{Outcome, Surveyed, status};
+use crate::partition::Partition;
+use crate::verdict::Status;
+
+/// The results of a run.
+#[derive(Debug, Default)]
+pub(crate) struct Results<'a> {
+    pub(crate) scenarios: Vec<Outcome<'a>>,
+    pub(crate) isolated: Vec<Isolated>,
+    pub(crate) surveys: Vec<Surveyed>,
+    /// The scenarios that were explored again without dropping obsolete messages, and that did not pass then.
+    pub(crate) relaxed: Vec<Outcome<'a>>,
+    pub(crate) theorems: Vec<Attempt>,
+    pub(crate) gaps: Vec<Gap>,
+    /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its family.
+    pub(crate) excused: Vec<String>,
+    /// Whether `--fail-fast` or Ctrl-C has ended the run, so that scenarios may be missing here.
+    pub(crate) has_stopped: bool,
+    /// Whether Ctrl-C has ended the run before some stage began.
+    pub(crate) is_cut_short: bool,
+    /// A sentence for each scenario with many more states than before.
+    pub(crate) explosions: Vec<String>,
+    /// The part of the run that was explored, unless all of it was.
+    pub(crate) partition: Option<Partition>,
+}
+
+impl<'a> Results<'a> {
+    /// The results of these scenarios alone.
+    pub(crate) fn of(scenarios: &[Outcome<'a>]) -> Self {
+        Self { scenarios: scenarios.to_vec(), ..Self::default() }
+    }
+
+    /// The scenarios of the tables, followed by the single-replica, generated and relaxed ones that did not pass.
+    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
+        let isolated = self.isolated.iter().flat_map(|it| &it.failed);
+        let generated = self.surveys.iter().flat_map(|it| &it.failed);
+        self.scenarios.iter().chain(isolated).chain(generated).chain(&self.relaxed)
+    }
+
+    /// The worst status of all results.
+    pub(crate) fn status(&self) -> Status {
+        let statuses = [
+            status(&self.scenarios),
+            status(&self.relaxed),
+            if self.gaps.is_empty() { Status::Fine } else { Status::Differs },
+            if self.is_cut_short { Status::Truncated } else { Status::Fine },
+        ];
+        let statuses = statuses.into_iter().chain(self.isolated.iter().map(Isolated::status));
+        let statuses = statuses.chain(self.surveys.iter().map(Surveyed::status));
+        statuses.chain(self.theorems.iter().map(Attempt::status)).max().unwrap_or(Status::Fine)
+    }
+
+    /// The differences of all scenarios: the gravest first, and of these the one with the shortest trace.
+    pub(crate) fn differences(&self) -> Vec<Difference<'_>> {
+        differences(self.outcomes())
+    }
+
+    pub(crate) fn refuted(&self) -> impl Iterator<Item = &Attempt> {
+        self.theorems.iter().filter(|it| it.status() == Status::Differs)
+    }
+
+    /// Sentences about what was never exercised, and where to add it.
+    pub(crate) fn unexercised(&self, locator: &dyn Locate) -> Vec<String> {
+        let gaps = self.gaps.iter().map(|gap| gap.explained(locator));
+        gaps.chain(self.surveys.iter().filter_map(Surveyed::never_acting)).collect()
+    }
+
+    /// Sentences about all that is not as claimed, except the verdicts of scenarios.
+    pub(crate) fn other_findings(&self, locator: &dyn Locate) -> Vec<String> {
+        let open = self.theorems.iter().filter(|it| it.status() != Status::Fine).map(|it| {
+            format!("The theorem {} is {}. {}", it.theorem.name, it.verdict(), it.reasons(locator).join(" "))
+        });
+        open.chain(self.unexercised(locator)).chain(self.surveys.iter().filter_map(Surveyed::lost)).collect()
+    }
+
+    /// The gravities that occur among `differences` and the other results, the gravest first.
+    pub(crate) fn gravities(&self, differences: &[Difference<'_>]) -> Vec<Gravity> {
+        let mut all: Vec<_> = differences.iter().map(|it| it.gravity).collect();
+        all.extend(self.refuted().map(|_| Gravity::Proof));
+        all.extend(self.unexercised(&()).iter().map(|_| Gravity::Unexercised));
+        all.extend(self.surveys.iter().filter_map(Surveyed::lost).map(|_| Gravity::Gone));
+        all.sort();
+        all.dedup();
+        all
+    }
+
+    /// Whether every search that could have found harm has run to its end.
+    pub(crate) fn is_complete(&self) -> bool {
+        !self.has_stopped
+            && self.outcomes().all(|it| it.judgement.truncated().is_none())
+            && self.theorems.iter().all(|it| it.status() != Status::Truncated)
+    }
+
+    /// The first line of a report, unless everything is as claimed.
+    pub(crate) fn headline(&self) -> Option<String> {
+        let Some(&gravity) = self.gravities(&self.differences()).first() else {
+            let open =
+                "Not decided: a search or a proof ended early. Nothing was found broken so far.";
+            return (self.status() != Status::Fine).then(|| open.to_owned());
+        };
+        let changed = "Behaviour changed, and no guarantee was found broken.";
+        let mut headline = match gravity {
+            Gravity::Panic | Gravity::Guarantee => return Some(format!("✗ {}.", gravity.heading())),
+            Gravity::Proof | Gravity::Unexercised => format!("✗ {}.", gravity.heading()),
+            Gravity::Behaviour => changed.to_owned(),
+            Gravity::Gone | Gravity::Length => format!("{changed} {}.", gravity.heading()),
+        };
+        // Only whole clusters can show that a guarantee is broken.
+        if self.scenarios.is_empty() && self.surveys.is_empty() {
+            headline += " No whole cluster was explored.";
+        } else if !self.is_complete() {
+            headline += " Some searches ended early.";
+        }
+        Some(headline)
+    }
+}

@@ -1,0 +1,11 @@
+//! The properties that restate this protocol's rules or representation. See `Narrate::RESTATEMENTS`.
+
+use super::properties;
+use crate::Convergent;
+use holdfast_cluster::Property;
+
+pub(super) const ALL: &[Property<Convergent>] = &[
+    properties::PARTS_FIT_TOGETHER,
+    properties::DISKS_HOLD_WHAT_IS_APPLIED,
+    properties::REQUESTS_ARE_KNOWN_WITH_THEIR_UPDATES,
+];

@@ -1,0 +1,12 @@
+//! The properties that restate this protocol's rules or representation. See `Narrate::RESTATEMENTS`.
+
+use super::properties;
+use crate::Locking;
+use holdfast_cluster::Property;
+
+pub(super) const ALL: &[Property<Locking>] = &[
+    properties::PARTS_FIT_TOGETHER,
+    properties::DISKS_HOLD_WHAT_IS_APPLIED,
+    properties::ONLY_THE_OLDER_WAIT,
+    properties::DECISIONS_ARE_FORGOTTEN_IN_THE_END,
+];
