@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 use holdfast_cluster::{Tier, Verdict};
+use holdfast_space::explore::Reductions;
 
 use crate::catalog::{Entry, Family};
 use crate::explore::{Sought, Supervisor, Trace};
@@ -44,7 +45,12 @@ pub(crate) fn explore(
         let (sought, ticket) =
             (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
         let traffic = traffic.filter(|_| world.tier == Tier::Quick);
-        world.judgement(world.cluster.explore_recording((&sought, false), 1, &ticket, traffic))
+        world.judgement(world.cluster.explore_with(
+            (&sought, Reductions::Symmetry),
+            1,
+            &ticket,
+            traffic,
+        ))
     };
     let numbered: Vec<_> = worlds.iter().enumerate().collect();
     let explored = on_threads(&numbered, resources.threads, |(at, world)| {

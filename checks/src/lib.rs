@@ -12,6 +12,7 @@
 //! | Each replica is explored alone, then the scenarios, then the generated worlds | `alone.rs`, `scenarios.rs`, [`generated`] |
 //! | Each of these is a job; the search of the package `holdfast-search` visits its states | [`schedule`], [`explore`] |
 //! | Its findings are compared with the claimed verdicts | [`verdict`] |
+//! | A scenario that is too large is explored with smaller bounds, and by random walks | `fallback.rs` |
 //! | The theorems are proved, and messages that no search delivered are collected | `theorems.rs`, `deliveries.rs` |
 //! | All results give one exit code and one headline, in every format | `report/run.rs` |
 //! | Differences are ordered by their gravity, located in the sources, and summed up | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
@@ -30,6 +31,7 @@ pub mod decide;
 mod deliveries;
 pub mod describe;
 mod explorer;
+mod fallback;
 mod files;
 mod filter;
 pub mod generated;
@@ -153,8 +155,8 @@ pub fn run(words: impl IntoIterator<Item = OsString>) -> ExitCode {
     // Removes colours if the output is no terminal.
     let mut out = anstream::AutoStream::auto(std::io::stdout().lock());
     let executed = command_line.execute(&mut out);
-    let flushed = out.flush();
-    match executed.and_then(|status| Ok(flushed.map(|()| status)?)) {
+    let flushed = command::unless_hung_up(out.flush().map_err(Into::into));
+    match executed.and_then(|status| flushed.map(|()| status)) {
         Ok(status) => ExitCode::from(status.exit_code()),
         Err(failure) => {
             if failure.is_worth_a_word() {

@@ -47,7 +47,7 @@ pub struct Limits {
     /// The time limit of each scenario [default: 2m; 1h for thorough ones].
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) time: Option<Duration>,
-    /// Explores every state, without symmetry reduction.
+    /// Explores every state, without symmetry reduction and without merging.
     #[arg(long)]
     pub(crate) full: bool,
 }

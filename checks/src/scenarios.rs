@@ -7,7 +7,7 @@ use holdfast_cluster::traffic::Traffic;
 
 use crate::catalog::{Entry, is_own};
 use crate::deliveries::Deliveries;
-use crate::explore::{Sought, Storage, Supervisor};
+use crate::explore::{Merging, Reductions, Sought, Storage, Supervisor};
 use crate::report::Outcome;
 use crate::report::differences::has_harm;
 use crate::report::gaps::Stage;
@@ -19,6 +19,12 @@ use crate::verdict::{Judgement, Kind, Status};
 /// `--time` replaces that with a limit for each.
 const RELAXED: Allowance =
     Allowance::Shared { time: Duration::from_secs(15), once_violated: Duration::from_secs(5) };
+
+/// The time for all quick scenarios that have exploded. `--time` replaces it with a limit for each.
+const EXPLODED: Duration = Duration::from_secs(30);
+
+/// The reductions of `check run`, unless `--full` is given.
+pub(crate) const REDUCTIONS: Reductions = Reductions::Merging(Merging::USUAL);
 
 /// How `check run` explores scenarios.
 #[derive(Clone)]
@@ -41,6 +47,10 @@ impl Caller for Batch<'_> {
         has_harm(self.entries[job], judgement)
     }
 
+    fn reductions(&self) -> Reductions {
+        REDUCTIONS
+    }
+
     fn traffic(&self, job: usize) -> Option<&Traffic> {
         // Only the quick tier counts, so that the result is the same with any other tier beside it.
         let entry = Some(self.entries[job]).filter(|it| it.tier == Tier::Quick)?;
@@ -60,12 +70,33 @@ impl Exploring<'_> {
         entries: &[&'a Entry],
         observer: &mut dyn Observer,
     ) -> Vec<Outcome<'a>> {
+        self.run(entries, &jobs(entries, self.limits), observer)
+    }
+
+    /// Explores scenarios that have exploded. The quick ones share their time, so that the run ends however many there are.
+    pub(crate) fn explore_exploded<'a>(
+        &self,
+        entries: &[&'a Entry],
+        observer: &mut dyn Observer,
+    ) -> Vec<Outcome<'a>> {
+        let mut jobs = jobs(entries, self.limits);
+        for (job, entry) in jobs.iter_mut().zip(entries) {
+            if self.limits.time.is_none() && entry.tier == Tier::Quick {
+                job.time = Allowance::Shared { time: EXPLODED, once_violated: EXPLODED };
+            }
+        }
+        self.run(entries, &jobs, observer)
+    }
+
+    fn run<'a>(
+        &self,
+        entries: &[&'a Entry],
+        jobs: &[Job<'_>],
+        observer: &mut dyn Observer,
+    ) -> Vec<Outcome<'a>> {
         let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
         let batch = Batch { entries, deliveries: self.deliveries };
-        outcomes(
-            entries,
-            schedule::run_for(&batch, &jobs(entries, self.limits), resources, observer),
-        )
+        outcomes(entries, schedule::run_for(&batch, jobs, resources, observer))
     }
 
     /// Looks for harm that a wrong `is_obsolete` has hidden: the scenarios among `explored` that dropped a message with an
@@ -89,7 +120,9 @@ impl Exploring<'_> {
         if self.limits.time.is_none() {
             jobs.iter_mut().for_each(|job| job.time = RELAXED);
         }
-        let mut outcomes = outcomes(&entries, schedule::run(&jobs, self.resources(&entries)));
+        let batch = Batch { entries: &entries, deliveries: &Deliveries::default() };
+        let mut outcomes =
+            outcomes(&entries, schedule::run_for(&batch, &jobs, self.resources(&entries), &mut ()));
         outcomes.retain(|it| it.judgement.status() != Status::Fine);
         outcomes
     }

@@ -183,10 +183,11 @@ fn the_json_report_has_every_property_with_the_path_to_its_violation() {
 }
 
 #[test]
-fn the_junit_report_has_a_case_for_each_property() {
+fn the_junit_report_has_a_case_for_each_property_and_theorem() {
     let properties = |format| check(&["run", FAILOVER, "--format", format]).out;
     let json: Value = serde_json::from_str(&properties("json")).expect("the report is JSON");
-    let expected = json["scenarios"][0]["properties"].as_array().map_or(0, Vec::len);
+    let count = |list: &Value| list.as_array().map_or(0, Vec::len);
+    let expected = count(&json["scenarios"][0]["properties"]) + count(&json["theorems"]);
     assert_eq!(junit_counts(&properties("junit")), [expected, 0, 0]);
 }
 
@@ -203,10 +204,12 @@ fn junit_counts(xml: &str) -> [usize; 3] {
 #[test]
 fn the_markdown_report_has_rows_of_equal_length() {
     let run = check(&["run", FAILOVER, "--format", "markdown"]);
-    let rows: Vec<_> = run.out.lines().filter(|line| line.starts_with('|')).collect();
-    assert!(rows.len() > 2, "{}", run.out);
-    for row in &rows {
-        assert_eq!(row.matches('|').count(), rows[0].matches('|').count(), "{row}");
+    let tables: Vec<_> = run.out.split("\n\n").filter(|part| part.starts_with('|')).collect();
+    assert_eq!(tables.len(), 2, "one of the scenario, and one of the theorems: {}", run.out);
+    for table in tables {
+        let mut cells = table.lines().map(|row| row.matches('|').count());
+        let heads = cells.next();
+        assert!(table.lines().count() > 2 && cells.all(|row| Some(row) == heads), "{table}");
     }
 }
 
@@ -223,7 +226,8 @@ fn a_search_without_time_or_memory_is_truncated_and_never_passes() {
         let json: Value = serde_json::from_str(&run("json")).expect("the report is JSON");
         assert_eq!(json["status"], "truncated");
         let [tests, failures, errors] = junit_counts(&run("junit"));
-        assert!(tests > 0 && (errors, failures) == (tests, 0));
+        let theorems = json["theorems"].as_array().map_or(0, Vec::len);
+        assert!(errors > 0 && (errors, failures) == (tests - theorems, 0));
         run("markdown");
         assert_eq!(check(&["explain", FAILOVER, limit[0], limit[1]]).code, 3, "{limit:?}");
     }
@@ -262,4 +266,27 @@ fn every_shell_gets_completions_for_every_command() {
         }
     }
     assert_refused(&["completions", "tcsh"], &["tcsh", "bash"]);
+}
+
+#[test]
+fn a_scenario_that_is_too_large_is_covered_with_smaller_bounds_and_stays_undecided() {
+    // It has ten million states.
+    let scenario = [
+        "run",
+        "promise-outlives-its-lease-at-length",
+        "--tier",
+        "all",
+        "--full",
+        "--time",
+        "500ms",
+    ];
+    let run = check(&[&scenario[..], &["--format", "json"]].concat());
+    assert_eq!(run.code, 3, "{}{}", run.out, run.err);
+    let report: Value = serde_json::from_str(&run.out).expect("the report is JSON");
+    let smaller = &report["too_large"][0]["smaller"];
+    assert_ne!(smaller["environment"]["faults"], report["scenarios"][0]["environment"]["faults"]);
+    assert!(
+        smaller["edit"][0].as_str().is_some_and(|edit| edit.starts_with("Environment")),
+        "{smaller}"
+    );
 }

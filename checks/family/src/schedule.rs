@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::traffic::Traffic;
+use holdfast_space::explore::Reductions;
 
 use crate::explore::{
     Cause, End, Explorable, Exploration, Patience, Sought, Storage, Supervisor, Ticket,
@@ -114,6 +115,11 @@ pub trait Caller: Sync {
     fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
         let _ = job;
         judgement.status() >= Status::Differs
+    }
+
+    /// The reductions of every job, unless [`Resources::whole`] is set.
+    fn reductions(&self) -> Reductions {
+        Reductions::Symmetry
     }
 
     /// Where the messages and timers of a job are recorded, if anywhere.
@@ -222,8 +228,14 @@ impl Round<'_> {
                 let ticket = self.supervisor.watch(self.patience(index));
                 let _ = tell.send(Event::Started(index, Arc::clone(&ticket)));
                 let (threads, sought) = (self.threads_for_one(), job.sought());
-                let (whole, traffic) = (self.resources.whole, self.caller.traffic(index));
-                job.cluster.explore_recording((&sought, whole), threads, &ticket, traffic)
+                let reductions =
+                    if self.resources.whole { Reductions::None } else { self.caller.reductions() };
+                job.cluster.explore_with(
+                    (&sought, reductions),
+                    threads,
+                    &ticket,
+                    self.caller.traffic(index),
+                )
             }
         };
         let judgement = Judgement::new(exploration, job.claims.iter().copied());

@@ -13,6 +13,7 @@
 //! | `step/` | the successors and verdicts of a state |
 //! | `store/` | visited states, in memory and on disk |
 //! | `symmetry/` | one state for all that differ by names |
+//! | `merge/` | one state for all that differ by their messages in flight |
 //! | `liveness/` | cycles, after a complete search |
 //! | [`walk`] | random walks |
 //! | [`team`], `scale_out/` | one search by several processes |
@@ -21,6 +22,7 @@ mod store;
 mod step;
 mod symmetry;
 mod liveness;
+mod merge;
 mod search;
 pub mod error;
 pub mod found;
@@ -39,8 +41,9 @@ mod together;
 mod toy;
 pub mod walk;
 
+pub use merge::{Inboxes, Merging};
 pub use search::checkpoint::may_resume;
-pub use search::search;
+pub use search::{search, search_merging};
 pub use space::{NewSpace, Space};
 pub use step::expand::TICK;
 pub use store::intern::{Answers, Interner};

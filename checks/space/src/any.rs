@@ -9,26 +9,28 @@ use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
-use holdfast_cluster::{Act, Body, Choice, Cost, Film, Frame, Symmetry, acts, costs, preparation};
+use holdfast_cluster::{
+    Act, Body, Choice, Cost, Film, Frame, Kind, Symmetry, acts, costs, preparation,
+};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
 use holdfast_search::silence::{locating_panics, message, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
-use holdfast_search::{search, search_together};
+use holdfast_search::{search, search_merging, search_together};
 use stateright::Model;
 
 use crate::action::{next_state, possible};
-use crate::explore::{Explorable, Shrunk};
+use crate::explore::{Explorable, Reductions, Shrunk};
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
 use crate::parts::Parts;
-use crate::shrunk::shrunk;
+use crate::shrunk::{shrunk, smaller};
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
 use crate::traffic::record;
-use crate::walk::{Walked, Walking, Walks};
+use crate::walk::{Walked, Walking, Walks, replayed};
 use audited::Audited;
 
 /// The number of computed steps and judgements that the walks of one call share.
@@ -92,23 +94,29 @@ impl AnyCluster {
 
 impl Explorable for AnyCluster {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.explore_recording((sought, false), threads, ticket, None)
+        self.explore_with((sought, Reductions::Symmetry), threads, ticket, None)
     }
 
-    fn explore_recording(
+    fn explore_with(
         &self,
-        (sought, is_whole): (&Sought, bool),
+        (sought, reductions): (&Sought, Reductions),
         threads: usize,
         ticket: &Arc<Ticket>,
         traffic: Option<&Traffic>,
     ) -> Exploration {
         explore(&self.0, ticket, || {
             let mut cluster = self.memoised().0;
-            if is_whole {
+            if reductions == Reductions::None {
                 cluster.environment.symmetry = Symmetry::NONE;
             }
             let parts = Parts::new(&cluster);
-            let found = Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket);
+            let merging = match reductions {
+                Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
+                Reductions::None | Reductions::Symmetry => None,
+            };
+            let (found, is_merged) = search_merging((&parts, merging), sought, threads, ticket);
+            let mut found = Exploration::of(&parts, found, ticket);
+            found.coverage.extend(is_merged.then_some((Kind::MERGED, found.states)));
             traffic.inspect(|traffic| record(&parts, traffic));
             found
         })
@@ -147,7 +155,7 @@ impl Explorable for AnyCluster {
     }
 
     fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.explore_recording((sought, true), threads, ticket, None)
+        self.explore_with((sought, Reductions::None), threads, ticket, None)
     }
 
     fn explore_by_stateright(
@@ -192,9 +200,23 @@ impl Explorable for AnyCluster {
     }
 
     fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
-        let cluster = shrunk(&self.0, path)?;
-        let (environment, clients) = (cluster.environment, cluster.clients);
-        Some(Shrunk { environment, clients, cluster: Self(cluster).shared() })
+        shrunk(&self.0, path).map(with_its_bounds)
+    }
+
+    fn smaller(&self) -> Option<Shrunk> {
+        smaller(&self.0).map(with_its_bounds)
+    }
+
+    fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {
+        let smaller = Cluster {
+            environment: smaller.environment,
+            clients: smaller.clients,
+            ..self.0.clone()
+        };
+        unless_it_panics(|| {
+            let steps = follow(&smaller, path)?.into_iter().filter_map(|(_, action)| action);
+            replayed(&self.0, steps.collect(), property)
+        })
     }
 
     fn acts(&self, path: &[usize]) -> Option<Vec<Act>> {
@@ -281,6 +303,11 @@ impl Explorable for AnyCluster {
             Err(payload) => message(&*payload),
         }
     }
+}
+
+fn with_its_bounds(cluster: Cluster) -> Shrunk {
+    let (environment, clients) = (cluster.environment, cluster.clients);
+    Shrunk { environment, clients, cluster: AnyCluster(cluster).shared() }
 }
 
 fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {

@@ -8,6 +8,8 @@ use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Choice, Client, Cost, Environment, Film, Frame};
 use holdfast_contract::consistency::History;
+#[doc(hidden)]
+pub use holdfast_search::Merging;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
 use holdfast_search::supervisor::Ticket;
@@ -16,6 +18,18 @@ use holdfast_search::team::{Share, Team};
 pub use crate::found::{End, Exploration};
 use crate::trace::Trace;
 use crate::walk::{Walked, Walking};
+
+/// The reductions that a search may use.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reductions {
+    /// It visits every state.
+    None,
+    /// It visits one of the states that differ by names.
+    Symmetry,
+    /// Beside that, it may merge the states that differ by their messages in flight.
+    Merging(Merging),
+}
 
 /// A cluster that can be explored, with its protocol's type erased.
 pub trait Explorable: Send + Sync {
@@ -124,21 +138,19 @@ pub trait Explorable: Send + Sync {
         BTreeSet::new()
     }
 
-    /// Explores as [`Self::explore`] does, or as [`Self::explore_whole`] if `is_whole`, and adds the messages and timers of the
-    /// search to `traffic`. A black box adds none.
+    /// Explores with these `reductions`, and adds the messages and timers of the search to `traffic`. A black box adds none.
     #[doc(hidden)]
-    fn explore_recording(
+    fn explore_with(
         &self,
-        (sought, is_whole): (&Sought, bool),
+        (sought, reductions): (&Sought, Reductions),
         threads: usize,
         ticket: &Arc<Ticket>,
         traffic: Option<&Traffic>,
     ) -> Exploration {
         let _ = traffic;
-        if is_whole {
-            self.explore_whole(sought, threads, ticket)
-        } else {
-            self.explore(sought, threads, ticket)
+        match reductions {
+            Reductions::None => self.explore_whole(sought, threads, ticket),
+            Reductions::Symmetry | Reductions::Merging(_) => self.explore(sought, threads, ticket),
         }
     }
 
@@ -163,12 +175,26 @@ pub trait Explorable: Send + Sync {
         None
     }
 
+    /// The same cluster with one fault or one request less. Its runs are also runs of this one. `None` if it cannot be smaller.
+    #[doc(hidden)]
+    fn smaller(&self) -> Option<Shrunk> {
+        None
+    }
+
+    /// Takes the steps of `path`, which is a path of the cluster `smaller`, in this cluster. `None` unless they violate
+    /// `property` here too, or end in a panic if there is no `property`.
+    #[doc(hidden)]
+    fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {
+        let _ = (smaller, path, property);
+        None
+    }
+
     /// Serves Stateright's Explorer at `port` on this machine. Returns only an error.
     #[deprecated = "its page calls properties kept that it has not searched for; `check explore --plain` does not"]
     fn serve(&self, port: u16) -> String;
 }
 
-/// A cluster without the requests and faults that a path does not use.
+/// A cluster with fewer requests and faults than another.
 pub struct Shrunk {
     /// Its environment.
     pub environment: Environment,

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Choice, Cluster, Cost, Film, Frame, Narrate};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -11,7 +12,7 @@ use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 
 use crate::any::AnyCluster;
-use crate::explore::{Explorable, Exploration, Shrunk};
+use crate::explore::{Explorable, Exploration, Reductions, Shrunk};
 use crate::trace::Trace;
 use crate::walk::{Walked, Walking, Walks};
 
@@ -42,6 +43,7 @@ impl<P: Narrate> Explorable for Cluster<P> {
         fn frame(path: &[usize]) -> Option<Frame>;
         fn choices(path: &[usize]) -> Option<Vec<Choice>>;
         fn costs() -> Vec<Cost>;
+        fn explore_with(how: (&Sought, Reductions), threads: usize, ticket: &Arc<Ticket>, traffic: Option<&Traffic>) -> Exploration;
         fn serve(port: u16) -> String;
     }
 

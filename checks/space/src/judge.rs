@@ -1,6 +1,7 @@
 //! Judgements of properties, with the parts of the state that each depends on.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::atomic::Ordering;
 
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{self as cluster, Memory, View, Watch};
@@ -77,6 +78,7 @@ impl Parts {
         let looked_at = watches.each_ref().map(seen);
         // These states do not show whether the cluster is quiescent.
         if looked_at.iter().any(|seen| seen.quiescence) {
+            self.steps_read_quiescence.store(true, Ordering::Relaxed);
             let states: [State; 2] = [before, after].map(|row| self.join(row));
             let views = states.each_ref().map(|state| View::new(&self.judged, state));
             return (self.judged.broken_between(&views[0], &views[1]), false);

@@ -15,6 +15,7 @@ pub mod any;
 pub mod explore;
 mod faces;
 mod found;
+mod inboxes;
 mod judge;
 mod kinds;
 mod model;

@@ -6,6 +6,7 @@
 //! it once for each part, on a state with only that part.
 
 use std::hash::{Hash, Hasher};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 
 use holdfast_cluster::erased::Erased;
@@ -52,6 +53,10 @@ pub(crate) struct Parts {
     pub(crate) settled: Answers,
     /// The messages of a parcel that stay in flight to a replica, as an inbox, and violations that the others show.
     pub(crate) kept: Answers,
+    /// Merged inboxes and fronts.
+    pub(crate) unions: Answers,
+    /// Whether a property of steps has asked whether the cluster is quiescent.
+    pub(crate) steps_read_quiescence: AtomicBool,
     /// Remembered judgements of one or two replicas, by question and replica states.
     pub(crate) answers: Answers,
     pub(crate) questions: Interner<usize>,
@@ -153,6 +158,8 @@ impl Parts {
             taken: Answers::new(),
             settled: Answers::new(),
             kept: Answers::new(),
+            unions: Answers::new(),
+            steps_read_quiescence: AtomicBool::new(false),
             answers: Answers::new(),
             questions: Interner::new(),
             renamed: Renamed::new(),

@@ -1,4 +1,4 @@
-//! The part of a cluster that one path uses: its requests and faults, and no others.
+//! Clusters with fewer requests and faults: those that one path uses, or one less than before.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,6 +36,25 @@ pub(crate) fn shrunk(cluster: &Cluster, path: &[usize]) -> Option<Cluster> {
     let mut cluster = Cluster { environment, clients, ..cluster.clone() };
     cluster.environment.symmetry = cluster.widest_symmetry();
     Some(cluster)
+}
+
+/// `cluster` with one fault less. Once no limited fault is left, the longest script loses its last step instead. `None` if
+/// only one step is left.
+pub(crate) fn smaller(cluster: &Cluster) -> Option<Cluster> {
+    let environment = cluster.environment;
+    if let Some(one) = environment.faults.one_of_the_most_frequent() {
+        let environment = Environment { symmetry: environment.symmetry, ..used(environment, one) };
+        return Some(Cluster { environment, ..cluster.clone() });
+    }
+    let mut clients = cluster.clients.to_vec();
+    if clients.iter().map(|client| client.script.len()).sum::<usize>() <= 1 {
+        return None;
+    }
+    let longest = clients.iter_mut().max_by_key(|client| client.script.len())?;
+    longest.script = longest.script.split_last()?.1;
+    // The scripts may have been what made replicas or clients interchangeable.
+    let environment = Environment { symmetry: Symmetry::NONE, ..environment };
+    Some(Cluster { environment, clients: Vec::leak(clients), ..cluster.clone() })
 }
 
 /// For each client and step of its script, the replicas that the client asked.

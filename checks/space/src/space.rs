@@ -139,7 +139,14 @@ impl Space for Parts {
 
     /// The size of the tables in bytes, without the data that parts refer to.
     fn bytes(&self) -> usize {
-        let known = [&self.reaction_of, &self.taken, &self.settled, &self.kept, &self.answers];
+        let known = [
+            &self.reaction_of,
+            &self.taken,
+            &self.settled,
+            &self.kept,
+            &self.unions,
+            &self.answers,
+        ];
         known.iter().map(|known| known.bytes()).sum::<usize>()
             + self.places.bytes()
             + self.inboxes.bytes()

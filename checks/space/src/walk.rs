@@ -163,6 +163,16 @@ impl Goal {
     }
 }
 
+/// The trace of those among `steps` that `cluster` needs to violate `property`, or else to panic. `None` if they do not lead there.
+pub(crate) fn replayed(
+    cluster: &Cluster,
+    steps: Vec<Action>,
+    property: Option<usize>,
+) -> Option<Trace> {
+    let goal = property.map_or(Goal::Panic, Goal::OnTheWay);
+    Replay { cluster, goal, left: REPLAYED }.shortest(steps)
+}
+
 /// The steps of a walk, taken by the cluster itself.
 struct Replay<'a> {
     cluster: &'a Cluster,

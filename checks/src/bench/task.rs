@@ -10,10 +10,11 @@ use super::clock::watched;
 use super::floor::fill_a_set;
 use super::measurement::Measurement;
 use crate::catalog::{Entry, Family, entries, families, find};
+use crate::deliveries::Deliveries;
 use crate::error::Failure;
 use crate::explore::{End, Exploration, Sought, Storage, Supervisor, Ticket};
 use crate::resources::Limits;
-use crate::scenarios::explore;
+use crate::scenarios::{Exploring, REDUCTIONS};
 
 /// A measurement with its limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,7 +135,10 @@ impl Request {
         let families = families();
         let limits =
             Limits { memory: Some(self.memory), time: Some(self.time), ..Limits::default() };
-        let (outcomes, taken) = watched(|| explore(quick(&families).collect(), &limits, false));
+        let (entries, deliveries) = (Vec::from_iter(quick(&families)), &Deliveries::default());
+        let exploring =
+            Exploring { limits: &limits, fail_fast: false, storage: Storage::PLAIN, deliveries };
+        let (outcomes, taken) = watched(|| exploring.explore(&entries, &mut ()));
         let explored = || outcomes.iter().map(|outcome| &outcome.judgement);
         Measurement {
             truncated: explored().find_map(|judgement| judgement.truncated()),
@@ -163,10 +167,12 @@ impl Search {
     pub const IN_MEMORY: [Self; 3] =
         [Self::Engine { threads: 1 }, Self::Engine { threads: 2 }, Self::Compressed];
 
-    /// Explores until all verdicts are known, as `check run` does: with symmetry reduction, if the search has it.
+    /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and merging, if the search has them.
     fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
         match self {
-            Self::Engine { threads } => entry.cluster.explore(&Sought::Everything, threads, ticket),
+            Self::Engine { threads } => {
+                entry.cluster.explore_with((&Sought::Everything, REDUCTIONS), threads, ticket, None)
+            }
             Self::Compressed | Self::BreadthFirst | Self::DepthFirst => self.explore(entry, ticket),
         }
     }

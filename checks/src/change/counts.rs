@@ -12,7 +12,7 @@ use holdfast_family::generated::SEPARATOR;
 use super::Sources;
 use crate::catalog::Entry;
 use crate::error::Failure;
-use crate::explore::Exploration;
+use crate::explore::{Exploration, Ticket};
 use crate::files;
 use crate::report::generated::Loss;
 use crate::report::{Outcome, Surveyed};
@@ -43,6 +43,8 @@ pub(crate) struct Counts {
     plans: BTreeMap<String, (usize, Numbers)>,
     /// The states of each replica in this run.
     replicas: BTreeMap<&'static str, Numbers>,
+    /// The states and cores that each search of this run has visited.
+    visited: BTreeMap<&'static str, usize>,
 }
 
 #[derive(Debug)]
@@ -74,7 +76,7 @@ impl Counts {
         let (plans, recorded): (BTreeMap<_, _>, _) =
             text.lines().filter_map(line).partition(|(name, _)| is_plan(name));
         let plans = plans.into_iter().map(|(name, it)| (name, (it.states, it.deliveries)));
-        Self { recorded, plans: plans.collect(), replicas: BTreeMap::new() }
+        Self { recorded, plans: plans.collect(), ..Self::default() }
     }
 
     /// The features that `survey` covers in fewer combinations than recorded, the greatest loss first.
@@ -101,9 +103,11 @@ impl Counts {
         changed
     }
 
-    /// Notes how many states each replica had in a search. Of two searches, the larger one counts.
-    pub(super) fn observe(&mut self, entry: &Entry, replica_states: &[(String, usize)]) {
-        for (title, states) in replica_states {
+    /// Notes how many states a search and each of its replicas had. Of two searches, the larger one counts.
+    pub(super) fn observe(&mut self, entry: &Entry, ticket: &Ticket) {
+        let visited = self.visited.entry(entry.name).or_default();
+        *visited = ticket.states().max(*visited);
+        for (title, states) in ticket.replica_states() {
             let known = self.replicas.entry(entry.name).or_default();
             let known = known.entry(title.to_lowercase()).or_default();
             *known = *states.max(known);
@@ -111,13 +115,15 @@ impl Counts {
     }
 
     fn count(&self, entry: &Entry, judgement: &Judgement) -> Count {
-        let Exploration { states, coverage, .. } = &judgement.exploration;
-        let deliveries = coverage.iter().filter_map(|(kind, count)| match kind {
+        let exploration @ Exploration { states, .. } = &judgement.exploration;
+        let deliveries = exploration.steps_by_kind().filter_map(|(kind, count)| match kind {
             Kind::Message(kind) if *count > 0 => Some(((*kind).to_owned(), *count)),
             _ => None,
         });
         let replicas = self.replicas.get(entry.name).cloned().unwrap_or_default();
-        Count { states: *states, deliveries: deliveries.collect(), replicas }
+        // A merged search reports only its cores. Against that number, the same search would seem to explode in the next run.
+        let visited = self.visited.get(entry.name).filter(|_| exploration.is_merged());
+        Count { states: *visited.unwrap_or(states), deliveries: deliveries.collect(), replicas }
     }
 
     /// The states that a search is expected to have. A new scenario is what its author waits for.
@@ -249,7 +255,12 @@ mod tests {
             "{HEAD}{}\t40000\tappend 10\tnot appended 9000\tstates of replica 0 900\tstates of replica 1 20\n",
             entry.name
         ));
-        counts.observe(entry, &[("Replica 0".to_owned(), 3_000), ("Replica 1".to_owned(), 2_000)]);
+        let ticket = crate::explore::Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
+        ticket.report_replica_states(vec![
+            ("Replica 0".to_owned(), 3_000),
+            ("Replica 1".to_owned(), 2_000),
+        ]);
+        counts.observe(entry, &ticket);
         let told = |states| {
             let coverage =
                 vec![(Kind::Message("append"), 50_000), (Kind::Message("not appended"), 90_000)];

@@ -186,21 +186,33 @@ fn of_stages(before: &Value, now: &Value) -> Vec<String> {
 }
 
 /// The results cannot show whether an edit to the code of a check has weakened it, so every such edit is listed.
-fn of_sources<'a>(changed: impl Iterator<Item = &'a Path>, read: impl Fn(&Path) -> String) -> Vec<String> {
+fn of_sources<'a>(
+    changed: impl Iterator<Item = &'a Path>,
+    read: impl Fn(&Path) -> String,
+) -> Vec<String> {
     let mut edited = BTreeMap::<_, Vec<_>>::new();
     let is_code = |file: &&Path| {
-        file.extension().is_some_and(|it| it == "rs") && !file.iter().any(|it| it == "tests" || it == "narrate.rs")
+        file.extension().is_some_and(|it| it == "rs")
+            && !file.iter().any(|it| it == "tests" || it == "narrate.rs")
     };
     for file in changed.filter(is_code) {
-        let by_path = CHECKS.iter().find(|(name, _)| file.iter().any(|it| Path::new(it).file_stem() == Some(name.as_ref())));
+        let by_path = CHECKS.iter().find(|(name, _)| {
+            file.iter().any(|it| Path::new(it).file_stem() == Some(name.as_ref()))
+        });
         // A small package may keep its properties beside its handlers.
-        let has_properties = || ["Property", "properties!"].iter().any(|it| read(file).contains(it));
-        let holds = by_path.map(|(_, holds)| *holds).or_else(|| has_properties().then_some("files with properties"));
+        let has_properties =
+            || ["Property", "properties!"].iter().any(|it| read(file).contains(it));
+        let holds = by_path
+            .map(|(_, holds)| *holds)
+            .or_else(|| has_properties().then_some("files with properties"));
         if let Some((holds, name)) = holds.zip(file.to_str()) {
             edited.entry(holds).or_default().push(name);
         }
     }
-    edited.into_iter().map(|(holds, files)| format!("Review the edits to {holds}: {}.", some_of(&files))).collect()
+    edited
+        .into_iter()
+        .map(|(holds, files)| format!("Review the edits to {holds}: {}.", some_of(&files)))
+        .collect()
 }
 
 fn some_of(names: &[&str]) -> String {
@@ -267,7 +279,9 @@ mod tests {
             ["p/src/machine/vote.rs", "p/src/alone/duties/mod.rs", "p/src/check/narrate.rs"];
         let listed = of_sources(files.into_iter().map(Path::new), |_| String::new());
         assert_eq!(listed, ["Review the edits to postconditions: p/src/alone/duties/mod.rs."]);
-        let listed = of_sources([Path::new("src/protocol.rs")].into_iter(), |_| "Property::invariant".to_owned());
+        let listed = of_sources([Path::new("src/protocol.rs")].into_iter(), |_| {
+            "Property::invariant".to_owned()
+        });
         assert_eq!(listed, ["Review the edits to files with properties: src/protocol.rs."]);
     }
 }

@@ -268,3 +268,9 @@ fn commands_with(command: &mut clap::Command, name: &str) -> Vec<String> {
     let below = command.get_subcommands_mut().flat_map(|below| commands_with(below, name));
     own.into_iter().chain(below).collect()
 }
+
+/// A reader that has left, as in `check | head`, is no error, and must not hide the status of the results.
+pub(crate) fn unless_hung_up(written: Result<(), Failure>) -> Result<(), Failure> {
+    written
+        .or_else(|failure| if matches!(failure, Failure::Hangup) { Ok(()) } else { Err(failure) })
+}

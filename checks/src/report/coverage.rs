@@ -25,7 +25,7 @@ pub fn covered<'a: 'b, 'b>(
 ) -> Vec<Covered<'a>> {
     let mut all: Vec<Covered<'a>> = Vec::new();
     for Outcome { entry, judgement } in outcomes {
-        for (kind, steps) in &judgement.exploration.coverage {
+        for (kind, steps) in judgement.exploration.steps_by_kind() {
             let place = all.iter().position(|covered| covered.kind == *kind).unwrap_or_else(|| {
                 all.push(Covered { kind: *kind, steps: 0, scenarios: Vec::new() });
                 all.len() - 1

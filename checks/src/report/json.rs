@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::alone::Isolated;
 use super::diagnosis::Diagnosed;
 use super::differences::{Difference, Gravity};
+use super::fallback::Fallback;
 use super::locate::Locate;
 use super::theorems::Attempt;
 use super::{Outcome, Results, Surveyed};
@@ -41,6 +42,9 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
     });
     if !results.surveys.is_empty() {
         report["generated"] = results.surveys.iter().map(survey).collect();
+    }
+    if !results.fallbacks.is_empty() {
+        report["too_large"] = results.fallbacks.iter().map(Fallback::json).collect();
     }
     if !results.isolated.is_empty() {
         report["alone"] = results.isolated.iter().map(alone).collect();
@@ -104,7 +108,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
             json!({ "message": message, "trace": told(trace.as_ref()), "diagnosis": diagnosis_of(None) })
         }
     };
-    let coverage = exploration.coverage.iter().map(|(kind, steps)| (kind.to_string(), *steps));
+    let coverage = exploration.steps_by_kind().map(|(kind, steps)| (kind.to_string(), *steps));
     let costs = entry.cluster.costs().into_iter().map(|cost| {
         let round_trips = cost.delays as f64 / 2.0;
         let amounts =
@@ -119,6 +123,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
         "question": entry.question,
         "status": word(judgement.status()),
         "states": exploration.states,
+        "merged": exploration.is_merged(),
         "orbits": exploration.orbits,
         "depth": exploration.depth,
         "steps": exploration.generated,

@@ -6,6 +6,7 @@ mod coverage;
 pub(crate) mod diagnosis;
 mod diagram;
 pub(crate) mod differences;
+pub(crate) mod fallback;
 mod finding;
 mod fitted;
 pub(crate) mod gaps;

@@ -2,6 +2,7 @@
 
 use super::alone::Isolated;
 use super::differences::{Difference, Gravity, differences};
+use super::fallback::Fallback;
 use super::gaps::Gap;
 use super::locate::Locate;
 use super::theorems::Attempt;
@@ -17,6 +18,8 @@ pub(crate) struct Results<'a> {
     pub(crate) surveys: Vec<Surveyed>,
     /// The scenarios that were explored again without dropping obsolete messages, and that did not pass then.
     pub(crate) relaxed: Vec<Outcome<'a>>,
+    /// What was covered of the scenarios that are too large to finish.
+    pub(crate) fallbacks: Vec<Fallback<'a>>,
     pub(crate) theorems: Vec<Attempt>,
     pub(crate) gaps: Vec<Gap>,
     /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its family.
@@ -75,9 +78,16 @@ impl<'a> Results<'a> {
     /// Sentences about all that is not as claimed, except the verdicts of scenarios.
     pub(crate) fn other_findings(&self, locator: &dyn Locate) -> Vec<String> {
         let open = self.theorems.iter().filter(|it| it.status() != Status::Fine).map(|it| {
-            format!("The theorem {} is {}. {}", it.theorem.name, it.verdict(), it.reasons(locator).join(" "))
+            format!(
+                "The theorem {} is {}. {}",
+                it.theorem.name,
+                it.verdict(),
+                it.reasons(locator).join(" ")
+            )
         });
-        open.chain(self.unexercised(locator)).chain(self.surveys.iter().filter_map(Surveyed::lost)).collect()
+        open.chain(self.unexercised(locator))
+            .chain(self.surveys.iter().filter_map(Surveyed::lost))
+            .collect()
     }
 
     /// The gravities that occur among `differences` and the other results, the gravest first.
@@ -89,6 +99,12 @@ impl<'a> Results<'a> {
         all.sort();
         all.dedup();
         all
+    }
+
+    /// Whether the checks that connect the theorems with the code have all passed.
+    pub(crate) fn is_refinement_checked(&self) -> bool {
+        self.outcomes().all(|it| it.judgement.status() != Status::Truncated)
+            && self.differences().iter().all(|it| !it.gravity.is_violation())
     }
 
     /// Whether every search that could have found harm has run to its end.
@@ -107,7 +123,9 @@ impl<'a> Results<'a> {
         };
         let changed = "Behaviour changed, and no guarantee was found broken.";
         let mut headline = match gravity {
-            Gravity::Panic | Gravity::Guarantee => return Some(format!("✗ {}.", gravity.heading())),
+            Gravity::Panic | Gravity::Guarantee => {
+                return Some(format!("✗ {}.", gravity.heading()));
+            }
             Gravity::Proof | Gravity::Unexercised => format!("✗ {}.", gravity.heading()),
             Gravity::Behaviour => changed.to_owned(),
             Gravity::Gone | Gravity::Length => format!("{changed} {}.", gravity.heading()),

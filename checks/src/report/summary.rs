@@ -65,21 +65,17 @@ pub(super) fn write(
         paragraph(Tone::Open, &said, width, out)?;
         writeln!(out)?;
     }
+    results.fallbacks.iter().try_for_each(|it| it.write(remarks.locator, width, out))?;
     alone::write(isolated, width, out)?;
     if !scenarios.is_empty() {
         if !isolated.is_empty() {
             writeln!(out)?;
         }
         families(scenarios, width, out)?;
-        verdict(scenarios, took, width, out)?;
+        verdict(results, took, width, out)?;
     }
     generated::write(surveys, *partition, width, out)?;
-    theorems::write(
-        &results.theorems,
-        differences.iter().all(|it| !it.gravity.is_violation()),
-        width,
-        out,
-    )?;
+    theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
     if let Some(partition) = partition {
         let said = format!(
             "This is partition {partition}: it says nothing of the scenarios and theorems of the others."
@@ -303,16 +299,18 @@ fn row(name: &str, outcomes: &[Outcome<'_>]) -> [String; 5] {
 }
 
 fn verdict(
-    outcomes: &[Outcome<'_>],
+    results: &Results<'_>,
     took: Duration,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    // If another stage has failed, the scenarios alone must not sound like a verdict on the protocol.
+    let (outcomes, is_fine) = (&*results.scenarios, results.status() == Status::Fine);
     let after = format!(" after {}", seconds(took));
     let differs = count(outcomes, Status::Differs) + count(outcomes, Status::Panicked);
     let truncated = count(outcomes, Status::Truncated);
     let (total, verb) = scenarios(outcomes.len(), "is", "are");
-    let mut said = if status(outcomes) == Status::Fine {
+    let mut said = if is_fine {
         format!(
             "{total} {verb} as claimed{after}: every guarantee holds or breaks where it should, in every order of \
              messages and faults within the bounds."
@@ -321,7 +319,7 @@ fn verdict(
         format!("{} of {total} as claimed{after}", thousands(count(outcomes, Status::Fine)))
     };
     let merges = outcomes.iter().filter_map(|outcome| outcome.judgement.merges_tested()).max();
-    if let Some(merges) = merges.filter(|_| status(outcomes) == Status::Fine) {
+    if let Some(merges) = merges.filter(|_| is_fine) {
         said.pop();
         said += &format!(", if the digest is complete: up to {} merges tested.", thousands(merges));
     }

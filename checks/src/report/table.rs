@@ -9,8 +9,8 @@ use super::diagnosis::Diagnosed;
 use super::differences::Difference;
 use super::locate::Locate;
 use super::{
-    Outcome, Results, alone, by_section, columns, count, generated, rule, status,
-    terminal_width, theorems, trace, width, wrap_whole,
+    Outcome, Results, alone, by_section, columns, count, generated, rule, status, terminal_width,
+    theorems, trace, width, wrap_whole,
 };
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
@@ -72,13 +72,13 @@ pub(super) fn write(
     for outcome in outcomes {
         unexpected(outcome, locator, out)?;
     }
-    summary(outcomes, out)?;
     let width = width();
+    results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
+    summary(outcomes, out)?;
     alone::write_whole_runs(&results.isolated, width, out)?;
     alone::write(&results.isolated, width, out)?;
     generated::write(&results.surveys, results.partition, width, out)?;
-    let is_covered = results.differences().iter().all(|it| !it.gravity.is_violation());
-    theorems::write(&results.theorems, is_covered, width, out)?;
+    theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
     for said in results.other_findings(locator).into_iter().chain(results.headline()) {
         writeln!(out, "\n{}", wrap_whole(&said, width).join("\n"))?;
     }
@@ -138,7 +138,8 @@ fn section(outcomes: &[Outcome<'_>]) -> String {
 
 /// The number of states, and of those that symmetry reduction has left.
 fn states(exploration: &Exploration) -> String {
-    let states = thousands(exploration.states);
+    let states =
+        thousands(exploration.states) + if exploration.is_merged() { " merged" } else { "" };
     match exploration.orbits {
         Some(orbits) => format!("{states} in {} orbits", thousands(orbits)),
         None => states,

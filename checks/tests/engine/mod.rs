@@ -2,6 +2,7 @@
 
 mod graph;
 mod liveness;
+mod merging;
 mod random;
 mod reductions;
 mod scenarios;

@@ -93,6 +93,13 @@ impl<P: Protocol> Cluster<P> {
         self.protocol.isolation()?.downcast_ref()
     }
 
+    /// Whether the cluster explores one replica among simulated peers.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_single_replica(&self) -> bool {
+        self.isolation().is_some()
+    }
+
     /// Whether `replica` is no machine, since another one is explored alone.
     pub(super) fn is_peer(&self, replica: ReplicaId) -> bool {
         self.isolation().is_some_and(|it| it.me != replica)

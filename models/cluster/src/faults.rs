@@ -23,6 +23,15 @@ macro_rules! fault_budget {
                 [$(self.$fault),+]
             }
 
+            /// One fault of the kind with the largest limited budget. `None` if every budget is zero or unlimited.
+            #[doc(hidden)]
+            #[must_use]
+            pub fn one_of_the_most_frequent(self) -> Option<Self> {
+                let kinds = [$((self.$fault, Self { $fault: 1, ..Self::NONE })),+];
+                let limited = kinds.into_iter().filter(|(count, _)| (1..Self::UNLIMITED).contains(count));
+                limited.max_by_key(|(count, _)| *count).map(|(_, one)| one)
+            }
+
             fn with(self, other: Self, each: impl Fn(u8, u8) -> u8) -> Self {
                 Self { $($fault: each(self.$fault, other.$fault)),+ }
             }

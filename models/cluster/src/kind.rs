@@ -50,6 +50,9 @@ pub enum Kind {
 impl Kind {
     /// The test of a merge by [`Narrate::audit`]. Another variant would break packages that match this type.
     pub const AUDIT: Self = Self::Message("(audit)");
+    /// Marks the coverage of a search that merging has decided. Its count is the number of cores.
+    #[doc(hidden)]
+    pub const MERGED: Self = Self::Message("(merged)");
 
     /// Every kind of step of a protocol, in the order in which they are listed. The end of faults is none of them: it is
     /// no event, but the start of what liveness is about.

@@ -121,6 +121,26 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         self.envelopes = Shared::new(envelopes);
     }
 
+    /// The messages of both networks, for a search that merges them. The order of a `Fifo` network is not kept.
+    ///
+    /// Where copies count, one copy stays one, and several become three. A delivery then leaves two, which the next merge
+    /// turns into three again, so several copies never run out.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn merged(&self, kind: NetworkKind, other: &Self) -> Self {
+        let mut runs =
+            [self, other].map(|it| it.envelopes.chunk_by(|one, next| one == next).peekable());
+        let mut envelopes = Vec::with_capacity(self.envelopes.len().max(other.envelopes.len()));
+        while let Some(least) = runs.iter_mut().filter_map(|it| it.peek().map(|run| &run[0])).min()
+        {
+            let copies =
+                runs.iter_mut().filter_map(|it| it.next_if(|run| run[0] == *least)).map(<[_]>::len);
+            let is_endless = copies.max() > Some(1) && kind != NetworkKind::Datagram;
+            envelopes.extend(std::iter::repeat_n(least.clone(), if is_endless { 3 } else { 1 }));
+        }
+        Self { envelopes: Shared::new(envelopes) }
+    }
+
     /// Removes `envelope`, where a message is delivered once.
     pub fn deliver(&mut self, kind: NetworkKind, envelope: &Shared<Envelope<M>>) {
         match kind {

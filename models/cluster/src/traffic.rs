@@ -154,7 +154,8 @@ fn add_value(field: &str, value: &Printed<'_>, around: &[Form], forms: &mut Form
     );
     if value.name.is_empty() || value.name == "Some" {
         // Elements have no field of their own. The numbers in a collection are mostly names or keys.
-        let told = value.parts.iter().filter(|(_, it)| value.name == "Some" || number_in(it).is_none());
+        let told =
+            value.parts.iter().filter(|(_, it)| value.name == "Some" || number_in(it).is_none());
         told.for_each(|(_, part)| add_value(&format!("{field}[]"), part, &path, forms));
     } else if number.is_none() {
         // A struct in a field of the message itself counts for that field: two messages may both carry a log id.

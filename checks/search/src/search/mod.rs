@@ -13,6 +13,7 @@
 
 pub(crate) mod checkpoint;
 pub(crate) mod latest;
+mod merging;
 pub(crate) mod persist;
 pub(crate) mod resume;
 pub(crate) mod round;
@@ -21,7 +22,9 @@ pub(crate) mod worker;
 use crate::found::{Found, Panic, Route, Row, Sought, Then};
 use crate::liveness::cycles::{self, Failure, Outcome};
 use crate::liveness::due::{Graph, Observer};
+use crate::merge::{Inboxes, Merging, Model};
 use crate::space::{Property, Space};
+use crate::step::expand::KINDS;
 use crate::step::judge::Judges;
 use crate::step::parts::Parts;
 use crate::storage::Kept;
@@ -33,17 +36,26 @@ use crate::symmetry::orbit::Representatives;
 use crate::symmetry::renamed::Symmetry;
 use crate::threads::Threads;
 use checkpoint::{Checkpoints, Progress};
+use merging::Turn;
 use round::{ROUND, Round};
 use worker::{Findings, NO_PROPERTY, Worker};
-
-/// Numbers of kinds of steps fit into a byte.
-pub(crate) const KINDS: usize = 256;
 
 /// The paths to violations and witnesses, and to a panic.
 type Told = (Vec<Option<Route>>, Option<Panic>);
 
 /// Searches `space`. Every path is the first of the shortest ones, for any number of threads.
 pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticket) -> Found {
+    search_merging((space, None), sought, threads, ticket).0
+}
+
+/// The same, but a large search takes turns with [merging](Merging), which may decide it sooner. Verdicts are the same, and paths
+/// are real and as short. Also returns whether merging has decided it. Then the states in the result are cores.
+pub fn search_merging(
+    (space, merging): (&dyn Space, Option<(&dyn Inboxes, Merging)>),
+    sought: &Sought,
+    threads: usize,
+    ticket: &Ticket,
+) -> (Found, bool) {
     let parts = Parts::of(space);
     let judges = Judges::new(parts);
     // A resumed search has to meet the same numbers in successors, and symmetry reduction would replace these.
@@ -77,14 +89,24 @@ pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticke
             ..Progress::default()
         },
         checkpoints: None,
+        merging: match merging.filter(|_| !is_whole && !ticket.storage().compressed) {
+            Some((inboxes, when)) => Turn::Waiting(
+                Model { parts, inboxes, judges: &judges, symmetry: symmetry.as_ref() },
+                when,
+            ),
+            None => Turn::Off,
+        },
     };
     let explored = search.begin(&first, ticket).and_then(|()| search.run(sought, &mut round));
     let is_explored = ticket.or_stop(explored).unwrap_or(false);
     // The last round may be incomplete.
     round.count(&mut search.progress.counts);
     drop(round.workers);
-    let exhausted = is_explored && search.judge_what_may_follow(&round.threads, ticket);
-    search.found(exhausted, ticket)
+    if !is_explored {
+        return search.found_with_merging(ticket);
+    }
+    let exhausted = search.judge_what_may_follow(&round.threads, ticket);
+    (search.found(exhausted, ticket), false)
 }
 
 /// The state of a search, with its results.
@@ -103,6 +125,7 @@ pub(crate) struct Search<'a> {
     /// The progress, with the findings so far.
     pub(crate) progress: Progress,
     pub(crate) checkpoints: Option<Checkpoints<'a>>,
+    merging: Turn<'a>,
 }
 
 impl Search<'_> {
@@ -116,6 +139,10 @@ impl Search<'_> {
             }
             if self.visited.len() == self.progress.level_end {
                 return Ok(true);
+            }
+            // The end of a level is the same for any number of threads.
+            if self.let_merging_take_its_turn(round) {
+                return Ok(false);
             }
             self.progress.depth += 1;
             self.progress.level_end = self.visited.len();

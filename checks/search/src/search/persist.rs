@@ -2,7 +2,8 @@
 
 use super::checkpoint::{Checkpoints, Progress, lock};
 use super::resume::replay;
-use crate::search::{KINDS, Search};
+use crate::search::Search;
+use crate::step::expand::KINDS;
 use crate::step::lessons::Successors;
 use crate::store::spill::Room;
 use crate::supervisor::{Cause, Ticket};

@@ -38,10 +38,12 @@ pub(crate) struct Expander<'a> {
     broken: Cache<u32>,
     /// Combinations of places, pair by pair.
     combinations: Cache<u32>,
+    /// Whether the rows are merged. A step that adds no message to a merged row may add one to a real state, so it counts.
+    is_merging: bool,
     is_hasty: bool,
     tick_kind: u8,
     /// The number of steps of each kind.
-    pub(crate) counts: Box<[usize; 256]>,
+    pub(crate) counts: Box<[usize; KINDS]>,
 }
 
 /// Messages that a step sends to one replica.
@@ -67,10 +69,16 @@ impl<'a> Expander<'a> {
             panics: Vec::new(),
             broken: Cache::new(1 << 13),
             combinations: Cache::new(1 << 13),
+            is_merging: false,
             is_hasty: parts.space.is_hasty(),
             tick_kind: parts.space.tick_kind(),
-            counts: Box::new([0; 256]),
+            counts: Box::new([0; KINDS]),
         }
+    }
+
+    /// An expander of merged rows.
+    pub(crate) fn merging(parts: Parts<'a>, judges: &'a Judges<'a>) -> Self {
+        Self { is_merging: true, ..Self::new(parts, judges) }
     }
 
     /// Expands `states` with these rows. Then `batch` has their successors, in the order of actions, with the
@@ -188,12 +196,12 @@ impl<'a> Expander<'a> {
     /// Lets the sent messages arrive.
     #[inline(always)]
     fn deliver<const N: usize>(&mut self, rows: &[u32], batch: &mut Batch) {
-        let Self { parts, effects, taken, letters, panics, .. } = self;
+        let Self { parts, effects, taken, letters, panics, is_merging, .. } = self;
         each(letters, panics, |at, Letter { parcel, to, counts_if_new }| {
             let row = batch.row_mut::<N>(at);
             let node = row[usize::from(*to)];
             let (arrived, breaks) = effects.arrive(*to, node, *parcel);
-            if *counts_if_new && arrived == node {
+            if *counts_if_new && arrived == node && !*is_merging {
                 let columns = parts.columns();
                 let parent = taken[at as usize].parent as usize * columns;
                 row.copy_from_slice(&rows[parent..parent + columns]);
@@ -259,14 +267,14 @@ impl<'a> Expander<'a> {
     #[inline(always)]
     fn judge<const N: usize>(&mut self, rows: &[u32], states: &mut [Expanded], batch: &mut Batch) {
         self.find_busy::<N>(rows, states, batch);
-        let Self { parts, judges, taken, broken, combinations, counts, .. } = self;
+        let Self { parts, judges, taken, broken, combinations, counts, is_merging, .. } = self;
         let columns = width::<N>(parts.columns());
         let replicas = columns - 2;
         let mut kept = 0;
         batch.complete::<N>(|at, row, _| {
             let mut step = taken[at];
             let before = &rows[step.parent as usize * columns..][..columns];
-            if are_same(&before[..=replicas], &row[..=replicas]) {
+            if are_same(&before[..=replicas], &row[..=replicas]) && !*is_merging {
                 return None;
             }
             let state = &mut states[step.parent as usize];
@@ -286,6 +294,9 @@ impl<'a> Expander<'a> {
         taken.truncate(kept);
     }
 }
+
+/// Numbers of kinds of steps fit into a byte.
+pub(crate) const KINDS: usize = 256;
 
 /// Stands for a charge that only removes the possibility of machine crashes.
 const OUT_OF_DANGER: u32 = u32::MAX;

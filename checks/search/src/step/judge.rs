@@ -93,6 +93,12 @@ impl<'a> Judges<'a> {
         (0..self.properties.len()).fold(0, |bits, index| bits | 1 << index)
     }
 
+    /// The properties that have asked of some state whether it is quiescent, as bits.
+    pub(crate) fn reading_quiescence(&self) -> u32 {
+        let reading = self.projections.iter().filter(|projection| projection.at.quiescence);
+        reading.fold(0, |bits, projection| bits | projection.properties.load(Ordering::Relaxed))
+    }
+
     /// The name of property `index`.
     pub(crate) const fn name(&self, index: u32) -> &'static str {
         self.properties[index as usize].name

@@ -54,6 +54,11 @@ impl<'a> Representatives<'a> {
 
     /// Replaces `row` by its representative.
     pub fn represent(&mut self, row: &mut [u32]) {
+        self.represent_by(row);
+    }
+
+    /// The same, and returns the renaming that leads there.
+    pub(crate) fn represent_by(&mut self, row: &mut [u32]) -> usize {
         self.look_at(row);
         let digests = |by: usize| self.images(by).map(|image| image.digest);
         let ids = |by: usize| self.images(by).map(|image| image.id);
@@ -63,6 +68,7 @@ impl<'a> Representatives<'a> {
         if let Some(by @ 1..) = first {
             self.rename(row, by);
         }
+        first.unwrap_or_default()
     }
 
     /// Applies renaming `by` to `row`. The violated properties in its last column have no names.

@@ -71,7 +71,11 @@ fn replica(fact: &Fact) -> Option<&str> {
 }
 
 /// Tells the shortest trace to what `entry` violates. Returns whether the search found it.
-pub(super) fn reached(entry: &Entry, limits: &Limits, out: &mut dyn Write) -> Result<Status, Failure> {
+pub(super) fn reached(
+    entry: &Entry,
+    limits: &Limits,
+    out: &mut dyn Write,
+) -> Result<Status, Failure> {
     let property = known_for(entry);
     let judgement = nearest(entry, property, limits);
     let judged = &judgement.judged[property];
@@ -82,5 +86,9 @@ pub(super) fn reached(entry: &Entry, limits: &Limits, out: &mut dyn Write) -> Re
         writeln!(out, "No trace was found: {} is {}.\n", judged.statement.name, judged.finding)?;
     }
     writeln!(out, "  {} explain {}  the same, drawn", crate::catalog::program(), entry.name)?;
-    Ok(if judged.is_fine() && judgement.status() != Status::Panicked { Status::Fine } else { judgement.status() })
+    Ok(if judged.is_fine() && judgement.status() != Status::Panicked {
+        Status::Fine
+    } else {
+        judgement.status()
+    })
 }

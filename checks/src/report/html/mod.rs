@@ -12,8 +12,8 @@ use crate::explore::Trace;
 use crate::verdict::{Finding, Judged, Statement};
 use trace::{Exhibit, Source};
 
-pub(crate) use overview::{list, site_of};
 pub use overview::site;
+pub(crate) use overview::{list, site_of};
 
 const CSS: &str = include_str!("report.css");
 

@@ -5,13 +5,13 @@ use std::fs;
 use std::path::Path;
 
 use super::{escaped, scenario, tone, whole};
-use crate::report::Results;
-use crate::report::locate::Locate;
 use crate::catalog::{Entry, families};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::filter::meant;
 use crate::literature::sources;
+use crate::report::Results;
+use crate::report::locate::Locate;
 use crate::report::{Outcome, count, known_for, states};
 use crate::units::thousands;
 use crate::verdict::{Finding, Statement, Status};
@@ -38,7 +38,11 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
 }
 
 /// The same for all results of a run. The index begins with the headline, and with the results that belong to no scenario.
-pub(crate) fn site_of(results: &Results<'_>, locator: &dyn Locate, folder: &Path) -> Result<(), Failure> {
+pub(crate) fn site_of(
+    results: &Results<'_>,
+    locator: &dyn Locate,
+    folder: &Path,
+) -> Result<(), Failure> {
     let outcomes: &[_] = &results.outcomes().cloned().collect::<Vec<_>>();
     let write =
         |name: &str, text: String| files::write(&folder.join(name).with_extension("html"), &text);

@@ -1,0 +1,197 @@
+//! What a run does about a scenario that is too large to finish. It explores the largest smaller version that it can finish,
+//! and takes random walks at the full bounds. That can find a violation, but it never verifies the scenario.
+
+use std::iter::successors;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::{Duration, Instant};
+
+use holdfast_cluster::Verdict;
+use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
+
+use crate::catalog::Entry;
+use crate::explore::{Cause, End, Shrunk, Sought, Supervisor, Trace, Walked, interrupt, silently};
+use crate::report::Outcome;
+use crate::report::fallback::{Fallback, Smaller};
+use crate::resources::Limits;
+use crate::scenarios::REDUCTIONS;
+use crate::schedule::on_threads;
+use crate::verdict::{Finding, Judged, Judgement, Status};
+
+/// The time limit of each smaller version, and of the walks.
+const TIME: Duration = Duration::from_secs(1);
+/// After this time, no further scenario is begun.
+const TOTAL: Duration = Duration::from_mins(1);
+const LONGEST_WALK: usize = 200;
+
+/// Covers what it can of those `outcomes` that ran out of time or memory. A violation becomes a finding of its scenario.
+pub(crate) fn cover<'o, 'a: 'o>(
+    outcomes: impl Iterator<Item = &'o mut Outcome<'a>>,
+    limits: &Limits,
+) -> Vec<Fallback<'a>> {
+    let is_too_large = |it: &&mut Outcome<'_>| {
+        it.judgement.status() == Status::Truncated
+            && matches!(
+                it.judgement.truncated(),
+                Some(Cause::Time | Cause::Memory | Cause::Parts | Cause::OnDisk)
+            )
+    };
+    let mut too_large: Vec<_> = outcomes.filter(is_too_large).collect();
+    let resources = limits.resources(too_large.iter().map(|it| it.entry.tier), false);
+    let (supervisor, time) =
+        (Supervisor::new(resources.memory), limits.time.map_or(TIME, |it| it.min(TIME)));
+    let begun = Instant::now();
+    let covered = on_threads(&too_large, resources.threads, |it| {
+        (begun.elapsed() < TOTAL)
+            .then(|| (largest_finished(it.entry, &supervisor, time), walk(it, &supervisor, time)))
+    });
+    let each = too_large.iter_mut().zip(covered).filter_map(|(outcome, covered)| {
+        let (smaller, walked) = covered?;
+        let (entry, states, walks) =
+            (outcome.entry, outcome.judgement.exploration.states, walked.walks);
+        let of_smaller = smaller.iter().flat_map(|it| confirmed(entry, it));
+        let violated =
+            walked.violated.into_iter().map(|(property, _, trace)| (Some(property), trace));
+        let panicked = walked.panicked.map(|(_, trace)| (None, trace));
+        of_smaller.chain(violated).chain(panicked).for_each(|it| take(&mut outcome.judgement, it));
+        let has_failed = outcome.judgement.status() > Status::Truncated;
+        Some(Fallback { entry, states, smaller, walks, has_failed })
+    });
+    each.collect()
+}
+
+/// A trace to the violation of the property with this index, or else to a panic.
+type Harm = (Option<usize>, Trace);
+
+/// Explores the smaller versions of `entry` from the smallest up, until one is too large or shows harm.
+fn largest_finished(entry: &Entry, supervisor: &Supervisor, time: Duration) -> Option<Smaller> {
+    let versions: Vec<Shrunk> =
+        successors(entry.cluster.smaller(), |it| it.cluster.smaller()).collect();
+    let mut largest = None;
+    for bounds in versions.into_iter().rev().take_while(|_| !interrupt::is_raised()) {
+        let ticket = supervisor.watch(time);
+        let explored =
+            bounds.cluster.explore_with((&Sought::Everything, REDUCTIONS), 1, &ticket, None);
+        let smaller = Smaller { bounds, judgement: entry.judgement(explored) };
+        if confirmed(entry, &smaller).next().is_some() {
+            return Some(smaller);
+        }
+        match smaller.judgement.exploration.end {
+            End::Exhausted => largest = Some(smaller),
+            End::Truncated(_) => break,
+            // For example, the preparation of the first state needs a fault that this version lacks.
+            End::Satisfied | End::Panicked { .. } => {}
+        }
+    }
+    largest
+}
+
+/// The harm in `smaller` that also happens at the full bounds. A violation that needs a spent budget does not.
+fn confirmed<'a>(
+    entry: &'a Entry,
+    Smaller { bounds, judgement }: &'a Smaller,
+) -> impl Iterator<Item = Harm> {
+    let promised = judgement.judged.iter().enumerate().filter(|(_, it)| is_promised(it));
+    let violations =
+        promised.filter_map(|(property, it)| Some((Some(property), it.trace.as_ref()?)));
+    let panic = match &judgement.exploration.end {
+        End::Panicked { trace, .. } => trace.as_ref().map(|trace| (None, trace)),
+        End::Exhausted | End::Satisfied | End::Truncated(_) => None,
+    };
+    violations.chain(panic).filter_map(|(property, trace)| {
+        Some((property, entry.cluster.replayed(bounds, &trace.path, property)?))
+    })
+}
+
+fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walked {
+    // A walk judges these two wherever it ends, but the scenario claims them only for a quiescent cluster.
+    let is_sought = |it: &Judged| {
+        is_promised(it) && ![MAKES_PROGRESS, REPLICAS_RECOVER].contains(&it.statement.name)
+    };
+    let judged = outcome.judgement.judged.iter().enumerate();
+    let sought: Vec<_> =
+        judged.filter(|(_, it)| is_sought(it)).map(|(property, _)| property).collect();
+    let walk =
+        || outcome.entry.cluster.walk(0..u64::MAX, LONGEST_WALK, &sought, &supervisor.watch(time));
+    // Walks drop no obsolete message. If `is_obsolete` is wrong, the scenario cannot repeat a walk, and no walk is reported.
+    silently(|| catch_unwind(AssertUnwindSafe(walk))).unwrap_or_default()
+}
+
+/// Whether it is a safety property that is claimed to hold.
+fn is_promised(judged: &Judged) -> bool {
+    judged.statement.kind.is_safety() && judged.claimed == Some(Verdict::Holds)
+}
+
+/// Adds `harm` to the findings, unless a shorter trace to the same violation is known.
+fn take(judgement: &mut Judgement, (property, trace): Harm) {
+    let Some(property) = property else {
+        let message = "a handler panics at the end of this trace".to_owned();
+        judgement.exploration.end = End::Panicked { message, trace: Some(trace) };
+        return;
+    };
+    let judged = &mut judgement.judged[property];
+    if judged.trace.as_ref().is_none_or(|known| trace.steps() < known.steps()) {
+        judged.finding =
+            Finding::new(judged.statement.kind, Some(&trace), &judgement.exploration.end);
+        judged.trace = Some(trace);
+    }
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use super::*;
+    use crate::catalog::{families, find};
+    use crate::explore::Exploration;
+
+    /// A scenario with a known counterexample, but with the claim that its properties hold.
+    fn overclaimed() -> Entry {
+        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
+        for (_, claim) in entry.claims.iter_mut().filter(|(it, _)| it.kind.is_safety()) {
+            *claim = Verdict::Holds;
+        }
+        entry
+    }
+
+    #[test]
+    fn each_smaller_version_has_one_fault_or_one_step_less() {
+        let size = |faults: holdfast_cluster::FaultBudget, clients: &[holdfast_cluster::Client]| {
+            let limited = faults.each().into_iter().filter(|it| *it != u8::MAX).map(usize::from);
+            limited.chain(clients.iter().map(|it| it.script.len())).sum::<usize>()
+        };
+        let entry = overclaimed();
+        let versions = successors(entry.cluster.smaller(), |it| it.cluster.smaller());
+        let sizes: Vec<_> = versions.map(|it| size(it.environment.faults, it.clients)).collect();
+        let whole = size(entry.environment.faults, entry.clients);
+        assert_eq!(sizes, Vec::from_iter((1..whole).rev()));
+    }
+
+    #[test]
+    fn a_violation_fails_the_scenario_with_a_trace_of_its_full_bounds() {
+        let entry = overclaimed();
+        let nothing = Exploration::partial(vec![None; entry.claims.len()]);
+        let mut outcome = Outcome { entry: &entry, judgement: entry.judgement(nothing) };
+        let covered = cover(std::iter::once(&mut outcome), &Limits::default());
+        assert!(covered[0].has_failed && outcome.judgement.status() == Status::Differs);
+        let mut judged = outcome.judgement.judged.iter().enumerate();
+        assert!(judged.all(|(at, it)| {
+            it.trace.iter().all(|it| entry.cluster.retrace(&it.path, at).is_some())
+        }));
+    }
+
+    #[test]
+    fn a_path_of_smaller_bounds_counts_only_if_it_violates_the_property_at_the_full_ones() {
+        let entry = overclaimed();
+        let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
+        let judgement = entry.judgement(entry.cluster.explore(&Sought::Everything, 1, &ticket));
+        let at = judgement
+            .judged
+            .iter()
+            .position(|it| it.finding.is_violation())
+            .expect("it loses a write");
+        let path = &judgement.judged[at].trace.as_ref().expect("a violation has a trace").path;
+        let bounds = entry.cluster.shrunk(path).expect("it has that path");
+        let shrunk = bounds.cluster.explore(&Sought::Everything, 1, &ticket).traces.swap_remove(at);
+        let path = shrunk.expect("it keeps what the violation needs").path;
+        assert!(entry.cluster.replayed(&bounds, &path, Some(at)).is_some());
+        assert!(entry.cluster.replayed(&bounds, &path[..path.len() - 1], Some(at)).is_none());
+    }
+}

@@ -1,0 +1,136 @@
+//! What was covered of a scenario that is too large to finish, and the edit that would record its smaller bounds.
+
+use std::io::{self, Write};
+
+use holdfast_cluster::Client;
+use serde_json::{Value, json};
+
+use super::locate::Locate;
+use super::{Tone, styled, wrap_whole};
+use crate::catalog::{Entry, program};
+use crate::describe::faults;
+use crate::explore::Shrunk;
+use crate::source;
+use crate::units::thousands;
+use crate::verdict::{Judgement, words};
+
+/// What was done instead of finishing a scenario.
+#[derive(Debug)]
+pub(crate) struct Fallback<'a> {
+    pub(crate) entry: &'a Entry,
+    /// The number of states that its search had visited.
+    pub(crate) states: usize,
+    /// The largest smaller version that was finished.
+    pub(crate) smaller: Option<Smaller>,
+    /// The number of random walks at the full bounds.
+    pub(crate) walks: u64,
+    /// Whether either has violated a claim or led to a panic.
+    pub(crate) has_failed: bool,
+}
+
+/// A scenario with fewer faults or requests, and its results.
+#[derive(Debug)]
+pub(crate) struct Smaller {
+    pub(crate) bounds: Shrunk,
+    pub(crate) judgement: Judgement,
+}
+
+impl Fallback<'_> {
+    pub(super) fn write(
+        &self,
+        locator: &dyn Locate,
+        width: usize,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let name = self.entry.name;
+        let heading = format!(
+            "{name} is not decided: its search ended after {} states.",
+            thousands(self.states)
+        );
+        for line in wrap_whole(&heading, width) {
+            writeln!(out, "{}", styled(Tone::Open, &line))?;
+        }
+        let edit = locator.row(self.entry).zip(self.smaller.as_ref()).filter(|_| !self.has_failed);
+        let advice = edit.iter().map(|(row, _)| {
+            format!("To record the smaller bounds, put this into the row at {row}, and run `{} --accept {name}`:", program())
+        });
+        for sentence in self.sentences().into_iter().chain(advice) {
+            writeln!(out, "  {}", wrap_whole(&sentence, width.saturating_sub(4)).join("\n    "))?;
+        }
+        if let Some((_, smaller)) = edit {
+            self.edit(smaller).iter().try_for_each(|source| writeln!(out, "      {source}"))?;
+        }
+        writeln!(out)
+    }
+
+    pub(super) fn json(&self) -> Value {
+        let smaller = self.smaller.as_ref().map(|it| {
+            let found = it.judgement.told().map(|it| (it.statement.name, it.finding.to_string()));
+            json!({
+                "environment": it.bounds.environment,
+                "requests": steps(it.bounds.clients),
+                "states": it.judgement.exploration.states,
+                "found": found.collect::<Value>(),
+                "edit": self.edit(it),
+            })
+        });
+        json!({ "scenario": self.entry.name, "smaller": smaller, "walks": self.walks })
+    }
+
+    fn sentences(&self) -> Vec<String> {
+        if self.has_failed {
+            return vec!["Its trace comes from smaller bounds or from a random walk, so a shorter one may exist.".to_owned()];
+        }
+        let mut sentences = match &self.smaller {
+            Some(smaller) => self.of_smaller(smaller),
+            None => vec!["No version with smaller bounds could be finished either.".to_owned()],
+        };
+        let walks = format!(
+            "{} random walks at the full bounds found no violation.",
+            thousands(self.walks as usize)
+        );
+        sentences.extend((self.walks > 0).then_some(walks));
+        sentences
+    }
+
+    fn of_smaller(&self, Smaller { bounds, judgement }: &Smaller) -> Vec<String> {
+        let mut explored = format!(
+            "A smaller version was finished, with {} states.",
+            thousands(judgement.exploration.states)
+        );
+        if bounds.environment.faults != self.entry.environment.faults {
+            let [fewer, all] = [&bounds.environment, &self.entry.environment].map(faults);
+            explored += &format!(" Its faults were: {fewer} (instead of: {all}).");
+        }
+        if bounds.clients != self.entry.clients {
+            let [fewer, all] = [bounds.clients, self.entry.clients].map(steps);
+            explored += &format!(" Its clients took {fewer} of their {all} steps.");
+        }
+        let others = judgement.told().filter(|it| !it.is_fine()).map(|it| {
+            format!(
+                "{}: {} (claimed: {})",
+                it.statement.name,
+                it.finding,
+                it.claimed.map(words).unwrap_or_default()
+            )
+        });
+        let found = match others.collect::<Vec<_>>().join("; ") {
+            others if others.is_empty() => "Every property is as claimed there.".to_owned(),
+            others => format!("The properties are as claimed there, except {others}."),
+        };
+        vec![explored, found]
+    }
+
+    /// The source of the environment and of the clients, as far as they differ from the row.
+    fn edit(&self, Smaller { bounds, .. }: &Smaller) -> Vec<String> {
+        let environment = (bounds.environment.faults != self.entry.environment.faults)
+            .then(|| source::environment(&bounds.environment));
+        let clients =
+            (bounds.clients != self.entry.clients).then(|| source::clients(bounds.clients));
+        environment.iter().chain(&clients).map(|it| it.lines(6, 0)).collect()
+    }
+}
+
+fn steps(clients: &[Client]) -> usize {
+    clients.iter().map(|client| client.script.len()).sum()
+}
