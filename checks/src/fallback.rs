@@ -9,11 +9,12 @@ use holdfast_cluster::Verdict;
 use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
 
 use crate::catalog::Entry;
-use crate::explore::{Cause, End, Shrunk, Sought, Supervisor, Trace, Walked, interrupt, silently};
+use crate::explore::{
+    Cause, End, Reductions, Shrunk, Sought, Supervisor, Trace, Walked, interrupt, silently,
+};
 use crate::report::Outcome;
 use crate::report::fallback::{Fallback, Smaller};
 use crate::resources::Limits;
-use crate::scenarios::REDUCTIONS;
 use crate::schedule::on_threads;
 use crate::verdict::{Finding, Judged, Judgement, Status};
 
@@ -39,20 +40,22 @@ pub(crate) fn cover<'o, 'a: 'o>(
     let resources = limits.resources(too_large.iter().map(|it| it.entry.tier), false);
     let (supervisor, time) =
         (Supervisor::new(resources.memory), limits.time.map_or(TIME, |it| it.min(TIME)));
-    let begun = Instant::now();
+    let (begun, reductions) = (Instant::now(), limits.reductions());
     let covered = on_threads(&too_large, resources.threads, |it| {
-        (begun.elapsed() < TOTAL)
-            .then(|| (largest_finished(it.entry, &supervisor, time), walk(it, &supervisor, time)))
+        (begun.elapsed() < TOTAL).then(|| {
+            (largest_finished(it.entry, reductions, &supervisor, time), walk(it, &supervisor, time))
+        })
     });
     let each = too_large.iter_mut().zip(covered).filter_map(|(outcome, covered)| {
-        let (smaller, walked) = covered?;
+        let ((smaller, of_smaller), walked) = covered?;
         let (entry, states, walks) =
             (outcome.entry, outcome.judgement.exploration.states, walked.walks);
-        let of_smaller = smaller.iter().flat_map(|it| confirmed(entry, it));
         let violated =
             walked.violated.into_iter().map(|(property, _, trace)| (Some(property), trace));
         let panicked = walked.panicked.map(|(_, trace)| (None, trace));
-        of_smaller.chain(violated).chain(panicked).for_each(|it| take(&mut outcome.judgement, it));
+        for harm in of_smaller.into_iter().chain(violated).chain(panicked) {
+            take(&mut outcome.judgement, harm);
+        }
         let has_failed = outcome.judgement.status() > Status::Truncated;
         Some(Fallback { entry, states, smaller, walks, has_failed })
     });
@@ -62,18 +65,25 @@ pub(crate) fn cover<'o, 'a: 'o>(
 /// A trace to the violation of the property with this index, or else to a panic.
 type Harm = (Option<usize>, Trace);
 
-/// Explores the smaller versions of `entry` from the smallest up, until one is too large or shows harm.
-fn largest_finished(entry: &Entry, supervisor: &Supervisor, time: Duration) -> Option<Smaller> {
+/// Explores the smaller versions of `entry` from the smallest up, until one is too large or shows harm. Returns the last
+/// one that was finished or showed harm, with that harm.
+fn largest_finished(
+    entry: &Entry,
+    reductions: Reductions,
+    supervisor: &Supervisor,
+    time: Duration,
+) -> (Option<Smaller>, Vec<Harm>) {
     let versions: Vec<Shrunk> =
         successors(entry.cluster.smaller(), |it| it.cluster.smaller()).collect();
     let mut largest = None;
     for bounds in versions.into_iter().rev().take_while(|_| !interrupt::is_raised()) {
         let ticket = supervisor.watch(time);
         let explored =
-            bounds.cluster.explore_with((&Sought::Everything, REDUCTIONS), 1, &ticket, None);
+            bounds.cluster.explore_with((&Sought::Everything, reductions), 1, &ticket, None);
         let smaller = Smaller { bounds, judgement: entry.judgement(explored) };
-        if confirmed(entry, &smaller).next().is_some() {
-            return Some(smaller);
+        let harm: Vec<_> = confirmed(entry, &smaller).collect();
+        if !harm.is_empty() {
+            return (Some(smaller), harm);
         }
         match smaller.judgement.exploration.end {
             End::Exhausted => largest = Some(smaller),
@@ -82,7 +92,7 @@ fn largest_finished(entry: &Entry, supervisor: &Supervisor, time: Duration) -> O
             End::Satisfied | End::Panicked { .. } => {}
         }
     }
-    largest
+    (largest, Vec::new())
 }
 
 /// The harm in `smaller` that also happens at the full bounds. A violation that needs a spent budget does not.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
 
-use crate::explore::Storage;
+use crate::explore::{Reductions, Storage};
 use crate::files::size_field;
 use crate::schedule::{Resources, cores};
 use crate::units::{duration, size};
@@ -74,6 +74,11 @@ impl Limits {
             fail_fast,
             storage: Storage::PLAIN,
         }
+    }
+
+    /// The reductions that a search may use.
+    pub(crate) const fn reductions(&self) -> Reductions {
+        if self.full { Reductions::None } else { Reductions::USUAL }
     }
 
     /// The time limit for a scenario of `tier`.

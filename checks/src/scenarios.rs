@@ -7,7 +7,7 @@ use holdfast_cluster::traffic::Traffic;
 
 use crate::catalog::{Entry, is_own};
 use crate::deliveries::Deliveries;
-use crate::explore::{Merging, Reductions, Sought, Storage, Supervisor};
+use crate::explore::{Reductions, Sought, Storage, Supervisor};
 use crate::report::Outcome;
 use crate::report::differences::has_harm;
 use crate::report::gaps::Stage;
@@ -22,9 +22,6 @@ const RELAXED: Allowance =
 
 /// The time for all quick scenarios that have exploded. `--time` replaces it with a limit for each.
 const EXPLODED: Duration = Duration::from_secs(30);
-
-/// The reductions of `check run`, unless `--full` is given.
-pub(crate) const REDUCTIONS: Reductions = Reductions::Merging(Merging::USUAL);
 
 /// How `check run` explores scenarios.
 #[derive(Clone)]
@@ -48,7 +45,7 @@ impl Caller for Batch<'_> {
     }
 
     fn reductions(&self) -> Reductions {
-        REDUCTIONS
+        Reductions::USUAL
     }
 
     fn traffic(&self, job: usize) -> Option<&Traffic> {

@@ -7,7 +7,7 @@ use std::thread;
 use std::time::Duration;
 
 use holdfast_check::catalog::{Entry, families, find};
-use holdfast_check::explore::{Cause, End, Exploration, Sought, Supervisor, Ticket};
+use holdfast_check::explore::{Cause, End, Exploration, Reductions, Sought, Supervisor, Ticket};
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
 use serde::{Deserialize, Serialize};
@@ -111,18 +111,19 @@ fn limit_memory() -> Result<(), String> {
 }
 
 fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Answer {
-    let explore = |sought: &Sought| {
+    let explore = |sought: &Sought, reductions| {
         let ticket = supervisor.watch(asked.time);
-        let exploration =
-            within(asked.states, &ticket, || entry.cluster.explore(sought, 1, &ticket));
+        let search = || entry.cluster.explore_with((sought, reductions), 1, &ticket, None);
+        let exploration = within(asked.states, &ticket, search);
         let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
         Judgement::new(exploration, claims)
     };
     let Some(fault) = asked.fault else {
         let mut cost = Reach::default();
         let reached = holdfast_switch::reached(|| {
+            // Merging would also reach code that no real run reaches.
             let Exploration { generated, states, time, .. } =
-                explore(&Sought::Everything).exploration;
+                explore(&Sought::Everything, Reductions::Symmetry).exploration;
             cost = Reach { steps: generated.unwrap_or_default(), states, time, ..Reach::default() };
         });
         let holdfast_switch::Reached { passed, matters } = reached;
@@ -134,7 +135,7 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Answer {
     });
     let kept = Sought::Any(kept.map(|(index, _)| index).collect());
     holdfast_switch::act(fault);
-    let judgement = explore(&kept);
+    let judgement = explore(&kept, Reductions::USUAL);
     holdfast_switch::act(0);
     judged(&judgement)
 }

@@ -31,6 +31,11 @@ pub enum Reductions {
     Merging(Merging),
 }
 
+impl Reductions {
+    /// The reductions of `check run`, unless `--full` is given.
+    pub const USUAL: Self = Self::Merging(Merging::USUAL);
+}
+
 /// A cluster that can be explored, with its protocol's type erased.
 pub trait Explorable: Send + Sync {
     /// Explores with `threads` threads until all sought findings are made, no state is left, or the ticket is

@@ -12,9 +12,9 @@ use super::measurement::Measurement;
 use crate::catalog::{Entry, Family, entries, families, find};
 use crate::deliveries::Deliveries;
 use crate::error::Failure;
-use crate::explore::{End, Exploration, Sought, Storage, Supervisor, Ticket};
+use crate::explore::{End, Exploration, Reductions, Sought, Storage, Supervisor, Ticket};
 use crate::resources::Limits;
-use crate::scenarios::{Exploring, REDUCTIONS};
+use crate::scenarios::Exploring;
 
 /// A measurement with its limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -170,9 +170,12 @@ impl Search {
     /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and merging, if the search has them.
     fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
         match self {
-            Self::Engine { threads } => {
-                entry.cluster.explore_with((&Sought::Everything, REDUCTIONS), threads, ticket, None)
-            }
+            Self::Engine { threads } => entry.cluster.explore_with(
+                (&Sought::Everything, Reductions::USUAL),
+                threads,
+                ticket,
+                None,
+            ),
             Self::Compressed | Self::BreadthFirst | Self::DepthFirst => self.explore(entry, ticket),
         }
     }

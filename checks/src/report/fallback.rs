@@ -5,8 +5,9 @@ use std::io::{self, Write};
 use holdfast_cluster::Client;
 use serde_json::{Value, json};
 
+use super::Tone;
 use super::locate::Locate;
-use super::{Tone, styled, wrap_whole};
+use super::prose::{indented, paragraph};
 use crate::catalog::{Entry, program};
 use crate::describe::faults;
 use crate::explore::Shrunk;
@@ -47,15 +48,13 @@ impl Fallback<'_> {
             "{name} is not decided: its search ended after {} states.",
             thousands(self.states)
         );
-        for line in wrap_whole(&heading, width) {
-            writeln!(out, "{}", styled(Tone::Open, &line))?;
-        }
+        paragraph(Tone::Open, &heading, width, out)?;
         let edit = locator.row(self.entry).zip(self.smaller.as_ref()).filter(|_| !self.has_failed);
         let advice = edit.iter().map(|(row, _)| {
             format!("To record the smaller bounds, put this into the row at {row}, and run `{} --accept {name}`:", program())
         });
         for sentence in self.sentences().into_iter().chain(advice) {
-            writeln!(out, "  {}", wrap_whole(&sentence, width.saturating_sub(4)).join("\n    "))?;
+            indented(&sentence, width, out)?;
         }
         if let Some((_, smaller)) = edit {
             self.edit(smaller).iter().try_for_each(|source| writeln!(out, "      {source}"))?;

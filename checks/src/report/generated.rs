@@ -8,7 +8,8 @@ use holdfast_cluster::Tier;
 use holdfast_family::generated::Coverage;
 use serde::Serialize;
 
-use super::{Outcome, Tone, columns, styled, wrap_whole};
+use super::prose::paragraph;
+use super::{Outcome, Tone, columns, styled};
 use crate::partition::Partition;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
@@ -112,9 +113,7 @@ pub(crate) fn write(
             sum(|of| of.coverage.idle.len()),
             sum(|of| of.coverage.too_large.len()),
         );
-        for line in wrap_whole(&said, width) {
-            writeln!(out, "{}", styled(Tone::of(status_of(tier)), &line))?;
-        }
+        paragraph(Tone::of(status_of(tier)), &said, width, out)?;
     }
     Ok(())
 }

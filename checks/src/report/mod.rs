@@ -18,6 +18,7 @@ mod junit;
 mod known_for;
 pub(crate) mod locate;
 mod markdown;
+mod prose;
 mod run;
 mod summary;
 mod table;

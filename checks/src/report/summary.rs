@@ -7,6 +7,7 @@ use super::diagnosis::Diagnosed;
 use super::differences::{Difference, Gravity};
 use super::known_for::known_for;
 use super::locate::Locate;
+use super::prose::{indented, paragraph};
 use super::{
     Outcome, Results, Surveyed, Tone, alone, by_family, columns, count, generated, rule, status,
     styled, theorems, trace, wrap_whole as wrap,
@@ -259,10 +260,6 @@ fn listed(
     if groups.is_empty() { Ok(()) } else { writeln!(out) }
 }
 
-fn indented(line: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
-    writeln!(out, "  {}", wrap(line, width.saturating_sub(4)).join("\n    "))
-}
-
 /// A line for each family: scenarios, states and time.
 fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
     let mut rows: Vec<_> = by_family(outcomes).map(|(name, family)| row(name, family)).collect();
@@ -389,13 +386,6 @@ fn next(
 fn is_open(outcome: &Outcome<'_>) -> bool {
     let ending = outcome.judgement.truncated();
     ending.is_some_and(|cause| cause != Ending::Interrupted && cause != Ending::Failure)
-}
-
-fn paragraph(tone: Tone, words: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
-    for line in wrap(words, width) {
-        writeln!(out, "{}", styled(tone, &line))?;
-    }
-    Ok(())
 }
 
 fn scenarios(count: usize, one: &'static str, many: &'static str) -> (String, &'static str) {

@@ -1,5 +1,4 @@
-//! Tests of merging against the full search. Scenarios above `Merging::USUAL.after` are compared by `check` itself, because their
-//! claims are the full search's verdicts and lengths.
+//! Tests of merging against the full search. Small scenarios are forced to merge. Large ones merge as they do in `check run`.
 
 use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -9,16 +8,21 @@ use holdfast_models::cluster::{Cluster, Narrate, NetworkKind, Property, Section,
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
 use proptest::prelude::*;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::random::{clusters, naive};
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::{least, part};
 use crate::support::supervised::supervised;
 
-fn merged(cluster: &dyn Explorable, threads: usize) -> Exploration {
-    let how = (&Sought::Everything, Reductions::Merging(Merging::EAGER));
+fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploration {
+    let how = (&Sought::Everything, Reductions::Merging(when));
     supervised(|ticket| cluster.explore_with(how, threads, ticket, None))
+}
+
+/// When a scenario of so many states begins to merge. Forced merging of a large one may reach far more cores than really exist.
+fn when(states: usize) -> Merging {
+    if states < Merging::USUAL.after { Merging::EAGER } else { Merging::USUAL }
 }
 
 /// For each property, the length of the shortest trace to its violation or witness.
@@ -36,8 +40,8 @@ fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
 #[test]
 fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
     let mut count = 0;
-    for (entry, full) in of_size(0..Merging::USUAL.after) {
-        let found = merged(&*entry.cluster, 1);
+    for (entry, full) in of_size(0..usize::MAX) {
+        let found = merged(&*entry.cluster, when(full.states), 1);
         assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
         assert_eq!(lengths(&found), lengths(&full), "{}", entry.name);
         assert!(are_real(&*entry.cluster, &found), "{}", entry.name);
@@ -50,7 +54,8 @@ fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
 fn merging_counts_the_same_with_any_number_of_threads() {
     let mut count = 0;
     for (entry, _) in of_size(20_000..60_000).take(12) {
-        let [alone, together] = [1, 3].map(|threads| merged(&*entry.cluster, threads));
+        let [alone, together] =
+            [1, 3].map(|threads| merged(&*entry.cluster, Merging::EAGER, threads));
         let counts = |it: &Exploration| (it.states, it.generated, it.depth, it.coverage.clone());
         assert_eq!(counts(&alone), counts(&together), "{}", entry.name);
         assert_eq!(alone.traces, together.traces, "{}", entry.name);
@@ -76,36 +81,41 @@ fn notes_its_core<P: Narrate>(view: &View<'_, P>) -> bool {
 }
 
 /// The number of cores that the full search reaches and merging misses. `None` if merging does not decide the cluster.
-fn missed_cores<P: Narrate>(mut cluster: Cluster<P>) -> Option<usize> {
+fn missed_cores<P: Narrate>(mut cluster: Cluster<P>, when: Merging) -> Option<usize> {
     cluster.properties = vec![Property::invariant("notes-its-core", "", notes_its_core::<P>)];
     // The two searches may choose different representatives.
     cluster.environment.symmetry = Symmetry::NONE;
-    supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
-    let real = CORES.take();
-    let (is_merged, reached) = (merged(&cluster, 1).is_merged(), CORES.take());
-    assert!(!real.is_empty(), "the search judges on another thread");
-    is_merged.then(|| real.difference(&reached).count())
+    let (is_merged, reached) = (merged(&cluster, when, 1).is_merged(), CORES.take());
+    is_merged.then(|| {
+        supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
+        let real = CORES.take();
+        assert!(!real.is_empty(), "the search judges on another thread");
+        real.difference(&reached).count()
+    })
 }
 
 /// Returns the number of scenarios that were compared.
-fn compare_cores<P: Narrate>(sections: &'static [Section<P>], small: &FxHashSet<&str>) -> usize {
+fn compare_cores<P: Narrate>(
+    sections: &'static [Section<P>],
+    sizes: &FxHashMap<&str, usize>,
+) -> usize {
     let scenarios = sections.iter().flat_map(|section| section.scenarios);
-    let missed = scenarios
-        .filter(|it| small.contains(it.name))
-        .filter_map(|it| Some((it.name, missed_cores(Cluster::new(it))?)));
+    let missed = scenarios.filter_map(|it| {
+        Some((it.name, missed_cores(Cluster::new(it), when(*sizes.get(it.name)?))?))
+    });
     missed.map(|(name, missed)| assert_eq!(missed, 0, "{name}")).count()
 }
 
 #[test]
 fn merging_reaches_every_core_of_a_scenario() {
-    let small = of_size(0..Merging::USUAL.after).map(|(entry, _)| entry.name).collect();
-    let count = compare_cores(single_leader::scenarios::SECTIONS, &small)
-        + compare_cores(leaderless::scenarios::SECTIONS, &small)
-        + compare_cores(convergent::scenarios::SECTIONS, &small)
-        + compare_cores(home_region::scenarios::SECTIONS, &small)
-        + compare_cores(locking::scenarios::SECTIONS, &small)
-        + compare_cores(certification::scenarios::SECTIONS, &small)
-        + compare_cores(sharded::scenarios::SECTIONS, &small);
+    let sizes = of_size(0..usize::MAX).map(|(entry, full)| (entry.name, full.states)).collect();
+    let count = compare_cores(single_leader::scenarios::SECTIONS, &sizes)
+        + compare_cores(leaderless::scenarios::SECTIONS, &sizes)
+        + compare_cores(convergent::scenarios::SECTIONS, &sizes)
+        + compare_cores(home_region::scenarios::SECTIONS, &sizes)
+        + compare_cores(locking::scenarios::SECTIONS, &sizes)
+        + compare_cores(certification::scenarios::SECTIONS, &sizes)
+        + compare_cores(sharded::scenarios::SECTIONS, &sizes);
     assert!(count > least(200, ONE_IN), "only {count} scenarios were compared");
 }
 
@@ -119,10 +129,10 @@ proptest! {
         // With these two properties, merging has to give way to the full search.
         cluster.properties.retain(|it| reads_quiescence || !["rest-is-at-one", "all-is-quiet"].contains(&it.name));
         let full = supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
-        let found = merged(&cluster, 1);
+        let found = merged(&cluster, Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));
         prop_assert_eq!(std::mem::discriminant(&found.end), std::mem::discriminant(&full.end));
         prop_assert!(are_real(&cluster, &found));
-        prop_assert_eq!(missed_cores(cluster).unwrap_or_default(), 0);
+        prop_assert_eq!(missed_cores(cluster, Merging::EAGER).unwrap_or_default(), 0);
     }
 }
