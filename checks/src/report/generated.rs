@@ -30,6 +30,10 @@ pub(crate) struct Surveyed {
     pub(crate) claims: BTreeMap<&'static str, usize>,
     /// The other worlds.
     pub(crate) failed: Vec<Outcome<'static>>,
+    /// The number of states beyond which a scenario is dropped.
+    pub(crate) most_states: Option<usize>,
+    /// The names of the dropped scenarios. They count nowhere else, except in `time`.
+    pub(crate) dropped: Vec<&'static str>,
     /// The features that are covered less than when a change was last accepted.
     pub(crate) losses: Vec<Loss>,
 }
@@ -46,6 +50,24 @@ pub(crate) struct Loss {
 const MOST_LOSSES: usize = 6;
 
 impl Surveyed {
+    /// A survey before its first scenario.
+    pub(crate) fn new(family: &'static str, tier: Tier, most_states: Option<usize>) -> Self {
+        Self {
+            family,
+            tier,
+            coverage: Coverage::default(),
+            worlds: 0,
+            kept: 0,
+            states: 0,
+            time: Duration::ZERO,
+            claims: BTreeMap::new(),
+            failed: Vec::new(),
+            most_states,
+            dropped: Vec::new(),
+            losses: Vec::new(),
+        }
+    }
+
     pub(crate) fn status(&self) -> Status {
         let is_tested = self.coverage.never_acting.is_empty() && self.losses.is_empty();
         super::status(&self.failed).max(if is_tested { Status::Fine } else { Status::Differs })
@@ -107,13 +129,25 @@ pub(crate) fn write(
              are too large.",
             sum(|of| of.kept),
             sum(|of| of.worlds),
-            if partition.is_some() { "All partitions together cover" } else { "They cover" },
+            if partition.is_some() { "All partitions together cover up to" } else { "They cover" },
             sum(|of| of.coverage.covered),
             tier[0].combinations(),
             sum(|of| of.coverage.idle.len()),
             sum(|of| of.coverage.too_large.len()),
         );
         paragraph(Tone::of(status_of(tier)), &said, width, out)?;
+        if let Some(most) =
+            tier[0].most_states.filter(|_| tier.iter().any(|it| !it.dropped.is_empty()))
+        {
+            let said = format!(
+                "{} further scenarios were dropped, because each has over {} states. They verify nothing, and their {} count as too large. \
+                 --format json lists their names.",
+                sum(|of| of.dropped.len()),
+                thousands(most),
+                tier[0].combinations(),
+            );
+            paragraph(Tone::Open, &said, width, out)?;
+        }
     }
     Ok(())
 }

@@ -193,6 +193,7 @@ fn survey(survey: &Surveyed) -> Value {
         "status": word(survey.status()),
         "worlds": worlds,
         "as_promised": kept,
+        "dropped": survey.dropped,
         "claims": survey.claims,
         "states": states,
         "seconds": time.as_secs_f64(),

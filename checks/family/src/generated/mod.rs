@@ -31,6 +31,7 @@ use crate::family::Protocols;
 use events::Event;
 use features::Set;
 use generator::{Generator, Judging, Typed};
+use plan::Chosen;
 use trial::{Memos, Trial};
 
 /// The title of the section that generated worlds stand in.
@@ -59,15 +60,28 @@ pub struct Plan {
     pub coverage: Coverage,
     of: Generated,
     tier: Tier,
-    worlds: Vec<(Set, Trial)>,
+    worlds: Vec<Chosen>,
 }
 
 impl Plan {
     /// The worlds, made one at a time: the thorough tier has too many to keep.
     pub fn worlds(&self) -> impl Iterator<Item = Entry> {
-        self.worlds.iter().filter_map(|(set, trial)| {
-            self.of.0.entry(*set, trial, self.tier, Judging::Promised).ok()
+        self.worlds.iter().filter_map(|it| {
+            self.of.0.entry(it.features, &it.trial, self.tier, Judging::Promised).ok()
         })
+    }
+
+    /// The coverage without the scenarios called `dropped`. The combinations that were counted for them become too large.
+    #[must_use]
+    pub fn coverage_without(&self, dropped: &[&str]) -> Coverage {
+        let features = self.of.0.features();
+        let sets =
+            dropped.iter().filter_map(|name| features.read(name.split_once(SEPARATOR)?.1).ok());
+        let (sets, mut coverage) = (BTreeSet::from_iter(sets), self.coverage.clone());
+        for world in self.worlds.iter().filter(|it| sets.contains(&it.features)) {
+            world.covers.iter().for_each(|combination| coverage.withdraw(*combination, features));
+        }
+        coverage
     }
 }
 

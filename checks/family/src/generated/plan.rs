@@ -56,17 +56,40 @@ pub struct Coverage {
     pub never_acting: Vec<&'static str>,
 }
 
+/// A generated scenario that the plan has chosen.
+#[derive(Debug)]
+pub(super) struct Chosen {
+    pub(super) features: Set,
+    pub(super) trial: Trial,
+    /// The combinations that count as covered because of this scenario.
+    pub(super) covers: Vec<Set>,
+}
+
+impl Coverage {
+    /// Counts a covered `combination` as too large instead.
+    pub(super) fn withdraw(&mut self, combination: Set, features: &Features) {
+        self.covered -= 1;
+        for feature in combination {
+            self.covered_with.entry(features.all()[feature].name).and_modify(|count| *count -= 1);
+        }
+        self.too_large.push(features.spelt(combination));
+    }
+}
+
 /// The worlds of a tier, and what they cover. The thorough tier also has the pairs that are too large for the quick one.
 /// After Ctrl-C, the plan is incomplete.
-pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<(Set, Trial)>, Coverage) {
+pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<Chosen>, Coverage) {
     match tier {
         Tier::Quick => Planner::new(generator, &PAIRS).plan(|_| true),
         Tier::Thorough => {
             let (mut worlds, _) =
                 Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > PAIRS.heaviest);
-            let (more, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
-            let large: BTreeSet<_> = worlds.iter().map(|(world, _)| *world).collect();
-            worlds.extend(more.into_iter().filter(|(world, _)| !large.contains(world)));
+            let (of_triples, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
+            let known: BTreeSet<_> = of_triples.iter().map(|it| it.features).collect();
+            worlds.retain(|it| !known.contains(&it.features));
+            // The coverage of this tier counts triples only.
+            worlds.iter_mut().for_each(|it| it.covers.clear());
+            worlds.extend(of_triples);
             (worlds, coverage)
         }
     }
@@ -90,8 +113,9 @@ struct Planner<'a> {
     /// The trials so far, with their number of runs.
     tried: BTreeSet<(Set, u64)>,
     memos: Memos,
-    kept: BTreeSet<Set>,
-    worlds: Vec<(Set, Trial)>,
+    /// For each chosen set of features, its index in `worlds`.
+    kept: BTreeMap<Set, usize>,
+    worlds: Vec<Chosen>,
     covered: BTreeSet<Set>,
     acted: Set,
     idle: Vec<Set>,
@@ -118,7 +142,7 @@ impl<'a> Planner<'a> {
             promises: BTreeMap::new(),
             tried: BTreeSet::new(),
             memos: Memos::default(),
-            kept: BTreeSet::new(),
+            kept: BTreeMap::new(),
             worlds: Vec::new(),
             covered: BTreeSet::new(),
             acted: Set::EMPTY,
@@ -133,7 +157,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Covers the combinations whose smallest worlds have a weight that `is_wanted`.
-    fn plan(mut self, is_wanted: impl Fn(i8) -> bool) -> (Vec<(Set, Trial)>, Coverage) {
+    fn plan(mut self, is_wanted: impl Fn(i8) -> bool) -> (Vec<Chosen>, Coverage) {
         let features = self.features;
         let mut combinations = self.all.subsets(self.limits.strength);
         combinations.retain(|it| is_wanted(features.weight(self.smallest(*it))));
@@ -302,6 +326,7 @@ impl<'a> Planner<'a> {
         if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {
             return;
         }
+        let mut covers = Vec::new();
         for acted in &trial.acted {
             self.acted = self.acted.union(*acted);
             let settings = world.difference(self.events).difference(self.lean);
@@ -319,11 +344,14 @@ impl<'a> Planner<'a> {
                 {
                     self.close(combination);
                     self.covered.insert(combination);
+                    covers.push(combination);
                 }
             }
         }
-        if self.kept.insert(world) {
-            self.worlds.push((world, trial));
-        }
+        let at = *self.kept.entry(world).or_insert_with(|| {
+            self.worlds.push(Chosen { features: world, trial, covers: Vec::new() });
+            self.worlds.len() - 1
+        });
+        self.worlds[at].covers.extend(covers);
     }
 }
