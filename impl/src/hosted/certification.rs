@@ -3,9 +3,7 @@
 use holdfast_models::multi_leader::certification::{Certification, Message, Replica, Timer};
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_models::vocabulary::{
-    Executed, Operation, Refusal, ReplicaId, ReplicaSet, Request, Terms, Timed,
-};
+use holdfast_models::vocabulary::{Executed, Refusal, ReplicaId, ReplicaSet, Request};
 
 use super::single_leader::LONGEST_LOG;
 use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service, Snapshot};
@@ -129,31 +127,10 @@ impl Hosted for Certification {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Request { operation, terms, token, .. } = request;
-        let Terms { write_quorum, read_quorum, context } = terms;
-        let is_usual = write_quorum.is_none()
-            && read_quorum.is_none()
-            && context.as_ref().is_none_or(|context| context.is_empty());
-        if !is_usual || token.0 >= LONGEST_LOG {
-            return Err(Refusal::Unsupported);
-        }
-        match operation {
-            Operation::Read { .. }
-            | Operation::Write { .. }
-            | Operation::Delete { .. }
-            | Operation::Add { .. }
-            | Operation::CompareAndSet { .. }
-            | Operation::Take { .. }
-            | Operation::Transact { .. } => Ok(()),
-            Operation::Custom(_) if Timed::of(operation).is_some() => Ok(()),
-            // `Clear` would conflict with concurrent writes to unknown keys; a register holds one value; the cluster
-            // file names the members; and only replicas certify.
-            Operation::Clear
-            | Operation::Edit { .. }
-            | Operation::AddReplica(_)
-            | Operation::RemoveReplica(_)
-            | Operation::Certify(_)
-            | Operation::Custom(_) => Err(Refusal::Unsupported),
+        if request.token.0 < LONGEST_LOG && self.supports(request) {
+            Ok(())
+        } else {
+            Err(Refusal::Unsupported)
         }
     }
 

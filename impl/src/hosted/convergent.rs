@@ -1,10 +1,10 @@
 //! Multi-leader replication with convergence, on a node.
 
 use holdfast_models::multi_leader::convergent::{
-    Convergent, Delivery, Message, Propagation, RegisterRule, Replica, Timer, bytes_of,
+    Convergent, Message, Propagation, Replica, Timer, bytes_of,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Context, Edit, Operation, Refusal, ReplicaId, Request, Terms};
+use holdfast_models::vocabulary::{Context, Refusal, ReplicaId, Request};
 
 use super::cells::CellObserver;
 use super::plausible::Plausible;
@@ -87,34 +87,10 @@ impl Hosted for Convergent {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Request { operation, terms, .. } = request;
-        let Terms { write_quorum, read_quorum, context } = terms;
-        let is_usual = write_quorum.is_none() && read_quorum.is_none();
-        let nothing = Context::default();
-        let known = context.as_ref().unwrap_or(&nothing);
-        let could_be =
-            Plausible { policy: self }.context(known) && known.is_within(u64::MAX, MOST_GAPS);
-        let is_possible = match operation {
-            // Only siblings can be overwritten one by one.
-            Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. } => {
-                known.is_empty() || self.register == RegisterRule::KeepAll
-            }
-            // Without causal delivery, an element would be dropped whose neighbours have not arrived.
-            Operation::Edit { edit: Edit::Insert { .. } | Edit::Erase { .. }, .. } => {
-                self.propagation == Propagation::States || self.delivery == Delivery::Causal
-            }
-            // Two replicas could let conflicting updates pass at the same time.
-            Operation::CompareAndSet { .. }
-            // No replica knows all keys, and each key is replicated by itself.
-            | Operation::Clear
-            | Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => false,
-            Operation::Read { .. }
-            | Operation::Add { .. }
-            | Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. }
-            | Operation::AddReplica(_)
-            | Operation::RemoveReplica(_) => true,
-        };
-        if is_usual && could_be && is_possible { Ok(()) } else { Err(Refusal::Unsupported) }
+        let is_plausible = request.terms.context.iter().all(|context| {
+            Plausible { policy: self }.context(context) && context.is_within(u64::MAX, MOST_GAPS)
+        });
+        if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }
 
     fn observe(&self, replica: &Replica, observer: &mut CellObserver) -> Observation {

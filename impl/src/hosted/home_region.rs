@@ -4,7 +4,7 @@ use holdfast_models::multi_leader::home_region::{
     Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Epoch, Operation, Refusal, ReplicaId, Request, Terms};
+use holdfast_models::vocabulary::{Epoch, Refusal, ReplicaId, Request};
 
 use super::{Contents, Coordination, Facts, Hosted, Observation, RegionFacts, Service};
 use crate::bounds::CLIENTS_OF_A_REPLICA;
@@ -97,29 +97,10 @@ impl Hosted for HomeRegion {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Request { operation, terms, token, .. } = request;
-        let Terms { write_quorum, read_quorum, context } = terms;
-        let is_usual = write_quorum.is_none()
-            && read_quorum.is_none()
-            && context.as_ref().is_none_or(|context| context.is_empty());
-        if !is_usual || token.0.0 >= LATEST {
-            return Err(Refusal::Unsupported);
-        }
-        match operation {
-            Operation::Read { .. }
-            | Operation::Write { .. }
-            | Operation::Delete { .. }
-            | Operation::Add { .. }
-            | Operation::CompareAndSet { .. }
-            | Operation::Take { .. } => Ok(()),
-            // Other keys have other homes, a register holds one value, and the cluster file names the members.
-            Operation::Clear
-            | Operation::Edit { .. }
-            | Operation::Transact { .. }
-            | Operation::Certify(_)
-            | Operation::Custom(_)
-            | Operation::AddReplica(_)
-            | Operation::RemoveReplica(_) => Err(Refusal::Unsupported),
+        if request.token.0.0 < LATEST && self.supports(request) {
+            Ok(())
+        } else {
+            Err(Refusal::Unsupported)
         }
     }
 

@@ -1,10 +1,10 @@
 //! Leaderless replication on a node.
 
 use holdfast_models::leaderless::{
-    Agreement, Cell, Leaderless, Message, Patience as Given, Register, Replica, Timer,
+    Cell, Leaderless, Message, Patience as Given, Register, Replica, Timer,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Operation, Refusal, ReplicaId, Request, Terms, Version};
+use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
 
 use super::observer::Observer;
 use super::{Contents, Coordination, Facts, Hosted, Observation, RegisterFacts, Service};
@@ -127,48 +127,12 @@ impl Hosted for Leaderless {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Request { operation, terms, .. } = request;
-        let Terms { write_quorum, read_quorum, context } = terms;
-        let is_possible = |quorum: &Option<u8>| {
-            quorum.is_none_or(|quorum| {
-                (1..=self.copies).contains(&quorum) && self.agreement == Agreement::Nothing
-            })
-        };
-        let is_known = context.as_ref().is_none_or(|context| {
-            let nothing = context.is_empty();
-            nothing
-                || self.keeps_siblings()
-                    && context.replicas().all(|id| id.0 < self.replicas)
+        let is_plausible = request.terms.context.iter().all(|context| {
+            context.is_empty()
+                || context.replicas().all(|id| id.0 < self.replicas)
                     && context.is_within(LATEST_UPDATE, MOST_GAPS)
         });
-        if !is_possible(write_quorum) || !is_possible(read_quorum) || !is_known {
-            return Err(Refusal::Unsupported);
-        }
-        match (operation, self.agreement) {
-            // Two concurrent ones could read the same value and both write: one update would be lost.
-            (Operation::Add { .. } | Operation::CompareAndSet { .. }, Agreement::Nothing) => {
-                Err(Refusal::Unsupported)
-            }
-            // Each key has replicas of its own.
-            (Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_), _) => {
-                Err(Refusal::Unsupported)
-            }
-            (
-                Operation::Add { .. } | Operation::CompareAndSet { .. },
-                Agreement::Conditional | Agreement::Everything,
-            )
-            | (
-                Operation::Read { .. }
-                | Operation::Write { .. }
-                | Operation::Delete { .. }
-                | Operation::Take { .. }
-                | Operation::Clear
-                | Operation::Edit { .. }
-                | Operation::AddReplica(_)
-                | Operation::RemoveReplica(_),
-                _,
-            ) => Ok(()),
-        }
+        if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }
 
     fn observe(&self, replica: &Replica, observer: &mut Observer) -> Observation {
@@ -199,7 +163,8 @@ const LOOKS: u32 = 4;
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{Key, RequestId};
+    use holdfast_models::leaderless::Agreement;
+    use holdfast_models::vocabulary::{Key, Operation, RequestId, Terms};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Transaction};
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Operation, Refusal, ReplicaId, Request, Terms};
+use holdfast_models::vocabulary::{Refusal, ReplicaId, Request};
 
 use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Service};
 use crate::config::{Patience, Timers};
@@ -80,30 +80,7 @@ impl Hosted for Locking {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Request { operation, terms, .. } = request;
-        let Terms { write_quorum, read_quorum, context } = terms;
-        let is_usual = write_quorum.is_none()
-            && read_quorum.is_none()
-            && context.as_ref().is_none_or(|context| context.is_empty());
-        if !is_usual {
-            return Err(Refusal::Unsupported);
-        }
-        match operation {
-            Operation::Read { .. }
-            | Operation::Write { .. }
-            | Operation::Delete { .. }
-            | Operation::Add { .. }
-            | Operation::CompareAndSet { .. }
-            | Operation::Take { .. } => Ok(()),
-            // A transaction locks one key, a register holds one value, and the cluster file names the members.
-            Operation::Clear
-            | Operation::Edit { .. }
-            | Operation::Transact { .. }
-            | Operation::Certify(_)
-            | Operation::Custom(_)
-            | Operation::AddReplica(_)
-            | Operation::RemoveReplica(_) => Err(Refusal::Unsupported),
-        }
+        if self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }
 
     fn observe(&self, replica: &Replica, (): &mut ()) -> Observation {

@@ -9,9 +9,7 @@ use holdfast_models::single_leader::{
     AckRule, Controller, Message, Monitor, Participant, Persistence, Remembered, Replica, Role,
     SingleLeader, Timer,
 };
-use holdfast_models::vocabulary::{
-    Operation, Refusal, ReplicaId, ReplicaSet, Request, StateMachine, Terms, Timed,
-};
+use holdfast_models::vocabulary::{Refusal, ReplicaId, ReplicaSet, Request, StateMachine};
 
 pub(super) use plausible::LONGEST_LOG;
 use plausible::{is_plausible, names_possible_members};
@@ -198,19 +196,8 @@ impl Hosted for SingleLeader {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let Terms { write_quorum, read_quorum, context } = &request.terms;
-        let is_forced =
-            request.terms.is_forced() && matches!(request.operation, Operation::RemoveReplica(_));
-        let is_usual = write_quorum.is_none()
-            && (read_quorum.is_none() || is_forced)
-            && context.as_ref().is_none_or(|context| context.is_empty());
-        let is_possible = match &request.operation {
-            // Only replicas certify.
-            Operation::Certify(_) => false,
-            Operation::Custom(_) => Timed::of(&request.operation).is_some(),
-            operation => names_possible_members(operation),
-        };
-        if is_usual && is_possible { Ok(()) } else { Err(Refusal::Unsupported) }
+        let is_plausible = names_possible_members(&request.operation);
+        if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }
 
     fn observe(&self, participant: &Participant, (): &mut ()) -> Observation {

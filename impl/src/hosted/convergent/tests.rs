@@ -1,7 +1,9 @@
-use holdfast_models::multi_leader::convergent::{Change, Event, Limit, Stamp, Told, Want};
+use holdfast_models::multi_leader::convergent::{
+    Change, Delivery, Event, Limit, RegisterRule, Stamp, Told, Want,
+};
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    Author, ClientId, Dot, Key, Map, Place, RequestId, Timestamp, Value,
+    Author, ClientId, Dot, Edit, Key, Map, Operation, Place, RequestId, Terms, Timestamp, Value,
 };
 
 use super::*;

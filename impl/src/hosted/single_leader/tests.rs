@@ -2,8 +2,8 @@
 
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId, Timestamp,
-    Token, Value,
+    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId, Terms,
+    Timestamp, Token, Value,
 };
 
 use super::plausible::is_plausible_entry;

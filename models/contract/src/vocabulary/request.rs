@@ -47,6 +47,18 @@ pub struct Terms {
 }
 
 impl Terms {
+    /// Whether the request chooses no quorum and names no update in a context.
+    #[must_use]
+    pub fn are_default(&self) -> bool {
+        self.write_quorum.is_none() && self.read_quorum.is_none() && !self.have_context()
+    }
+
+    /// Whether the request has a context that names an update.
+    #[must_use]
+    pub fn have_context(&self) -> bool {
+        self.context.as_ref().is_some_and(|context| !context.is_empty())
+    }
+
     /// The configured options, for a client with this causal context.
     #[must_use]
     pub fn knowing(context: Context) -> Self {

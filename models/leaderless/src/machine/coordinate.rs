@@ -23,7 +23,7 @@ impl Turn<'_> {
     /// 3. Add it to `pending` as `Asking`. Send `Ask` to the other homes, and arm `Resend` and `Deadline`. A home
     ///    counts its own register as an `Answer`.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `n N`, `replicas N`: the homes of a key are the first n replicas of its preference list.
@@ -194,7 +194,7 @@ impl Turn<'_> {
     /// 1. Repeat the message of each request, and of a recovery, to the replicas that have not answered. Arm the timer
     ///    while any waits.
     ///
-    /// Taken in `timer-of-another-request`.
+    /// On the first page.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -250,7 +250,7 @@ impl Turn<'_> {
     /// 1. Answer each overdue request: an update that it is storing, or proposing for agreement, with `Indeterminate`,
     ///    any other with `Unavailable`. Arm the timer while any waits.
     ///
-    /// Taken in `read-with-two-of-three-down`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `partial failed`: 2.8 answers such an update with `Unavailable`, too.

@@ -3,6 +3,7 @@
 pub(crate) mod state;
 pub(crate) mod message;
 pub(crate) mod step;
+mod admission;
 pub(crate) mod coordinate;
 pub(crate) mod version;
 pub(crate) mod write;

@@ -36,7 +36,7 @@ impl Turn<'_> {
     /// # Rule 2.2: On message `Ask`
     /// 1. Send `Answer` with the key's register, which may be empty.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -56,7 +56,7 @@ impl Turn<'_> {
     /// 4. Otherwise execute the update on the found value. Answer at once if it writes nothing. Else *store* its value,
     ///    or a tombstone, with the version (the found `time` + 1, `incarnation`, the request, this replica).
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: enough others were faster.

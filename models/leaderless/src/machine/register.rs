@@ -106,7 +106,7 @@ impl Turn<'_> {
     /// # Rule 1.2: *Hold* a register
     /// 1. Of it and the one in `registers`, keep that of the higher version. Persist a change.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins, or the one

@@ -33,7 +33,7 @@ impl Protocol for Leaderless {
     /// 1. After a crash, add 1 to `incarnation`. Persist.
     /// 2. Arm the timers of hints, tombstones and anti-entropy, where the settings have them.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     ///
     /// # Rule 3.6: Doubt the disk, at a start
     /// 1. If something is missing that was synced, and there are other replicas: first set `doubt` = a new nonce, and

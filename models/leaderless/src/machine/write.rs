@@ -49,7 +49,7 @@ impl Turn<'_> {
     /// 1. The request is `Storing`. Send `Store` to the other homes, and arm `Resend` and `Deadline`. A home *holds*
     ///    the register, and counts that as a `Stored`.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     pub(crate) fn store(
         &mut self,
         author: Author,
@@ -84,7 +84,7 @@ impl Turn<'_> {
     /// # Rule 2.5: On message `Store`, at a home
     /// 1. *Hold* the register, and answer `Stored` with the versions of the message.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         if !self.is_current(from, tag) {
             return;
@@ -102,7 +102,7 @@ impl Turn<'_> {
     /// # Rule 2.6: On message `Stored`, while the request is `Storing` these versions
     /// 1. Count the sender. With w homes, answer the client, and move the request from `pending` to `answered`.
     ///
-    /// Taken in `query-and-write-back`.
+    /// On the first page.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Storing { register, holders, .. })

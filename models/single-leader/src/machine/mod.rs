@@ -3,6 +3,7 @@
 pub(crate) mod state;
 pub(crate) mod message;
 mod step;
+mod admission;
 pub(crate) mod turn;
 pub(crate) mod replication;
 mod election;

@@ -66,7 +66,7 @@ impl<'a> Turn<'a> {
     /// 2. Take a later epoch: clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A former
     ///    leader clears `leader`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
         if epoch > self.replica.durable.epoch {
             self.replica.durable.epoch = epoch;
@@ -89,7 +89,7 @@ impl<'a> Turn<'a> {
     /// 1. A leader drops the message. A candidate becomes a follower, and persists the sender as its `vote`.
     /// 2. The sender is `leader`, and `contact` is `Heard`. Arm `Suspect`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
         if !self.observe_epoch(epoch) {
             return false;

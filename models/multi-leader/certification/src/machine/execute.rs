@@ -21,7 +21,7 @@ impl Turn<'_> {
     /// 3. Otherwise add it to `pending`, and send `Submit` to the known leader: the snapshot, its conditions, its
     ///    writes, its outcome, and the written keys as `compared`.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `certificate reads-and-writes`: `compared` has every key that the operation names.

@@ -3,6 +3,7 @@
 pub(crate) mod state;
 pub(crate) mod message;
 pub(crate) mod step;
+mod admission;
 pub(crate) mod request;
 pub(crate) mod execute;
 pub(crate) mod expiry;

@@ -22,7 +22,7 @@ impl Turn<'_> {
     /// 1. Send the known leader `Submit` for the first `batch` requests in `pending`, and with a barrier `End` for as
     ///    many in `asked` without an `end`. Arm the timer.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     pub(crate) fn on_repeat(&mut self) {
         let at_once = usize::from(self.policy.log.batch);
         let pending = self.replica.pending.iter().take(at_once);
@@ -43,7 +43,7 @@ impl Turn<'_> {
     /// 1. Give the log the request `Certify`, in the name of its client. Each replica that applies it refuses it with
     ///    `Conflict` if a key in `compared` was written after the snapshot, or a condition in `unchanged` fails.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
@@ -76,7 +76,7 @@ impl Turn<'_> {
     /// 1. If replicas in `ends` wait for this request, forget them, and send them `EndsAt` with the reply's token
     ///    unless it is a refusal. Drop any other reply.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         let Some(asking) = self.replica.ends.remove(&author) else { return };

@@ -20,7 +20,7 @@ impl Turn<'_> {
     ///    from both.
     /// 3. Add it to `asked`, with its token as `seen`.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `snapshot barrier`: 2.1 also sends `End` to the leader, and 2.2 executes a request only once `exposed` has
@@ -117,7 +117,7 @@ impl Turn<'_> {
     ///    outcome. If it has a later one, drop the request.
     /// 2. *Execute* each other request in `asked` once `exposed` has reached its `seen`.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;

@@ -28,7 +28,7 @@ impl Protocol for Certification {
     /// # Rule 1.1: On start
     /// 1. Start the log, by the single leader's rules. Arm `Repeat`.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     fn start(
         &self,
         me: ReplicaId,
@@ -138,12 +138,12 @@ impl<'a> Turn<'a> {
     /// 1. Give it to the log. Its effects are this replica's, except for its replies. A replica that does not lead
     ///    clears `ends`.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     ///
     /// # Rule 1.3: On timer `Log`
     /// 1. Give it to the log, as a message is.
     ///
-    /// Taken in `leader-crashes-and-comes-back`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `replicas N`: the replicas of the log.

@@ -23,7 +23,7 @@ impl Turn<'_> {
     /// 2. *Apply* the others, and each waiting event as soon as it is due.
     /// 3. If any was applied, persist, and answer a message of `batch` events with `Have`.
     ///
-    /// Taken in `all-versions-are-kept`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `delivery fifo`, `delivery any`: an event waits only for its maker's earlier ones, or for none.
@@ -97,7 +97,7 @@ impl Turn<'_> {
     /// 2. Change the key's cell, by the rule of its data type. Record its request in `answered`, unless a later one is
     ///    there, and keep it in `events`.
     ///
-    /// Taken in `all-versions-are-kept`.
+    /// On the first page.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
         let keeps = self.policy.propagation == Propagation::Events

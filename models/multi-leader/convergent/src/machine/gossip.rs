@@ -8,7 +8,7 @@ impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
     /// 1. Send `Have` with `delivered` to the replicas that send to this one, and arm the timer.
     ///
-    /// Taken in `crashed-replica-catches-up`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `propagation states`: 1.3 and 2.3 send `State` (5.1) in place of `Events` and `Have`, which are dropped. No
@@ -47,7 +47,7 @@ impl Turn<'_> {
     ///    it has or gets with them, if there are any.
     /// 2. Drop the events that every receiver of this replica is known to have, and persist that.
     ///
-    /// Taken in `crashed-replica-catches-up`.
+    /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: it receives updates from other replicas.

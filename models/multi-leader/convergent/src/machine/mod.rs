@@ -3,6 +3,7 @@
 pub(crate) mod state;
 pub(crate) mod message;
 pub(crate) mod step;
+mod admission;
 pub(crate) mod event;
 pub(crate) mod coalesce;
 pub(crate) mod update;

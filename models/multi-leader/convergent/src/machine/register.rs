@@ -83,7 +83,7 @@ impl Register {
     /// 2. A version knows the dots in its past that are not in `beside`. To apply one: skip it if a sibling is it or
     ///    knows it. Otherwise drop the siblings that it knows, and add it.
     ///
-    /// Taken in `all-versions-are-kept`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: one version is kept, that with the

@@ -26,7 +26,7 @@ impl Protocol for Convergent {
     /// # Rule 1.1: On start
     /// 1. Persist the first state, and arm `Gossip`.
     ///
-    /// Taken in `all-versions-are-kept`.
+    /// On the first page.
     fn start(
         &self,
         me: ReplicaId,

@@ -27,7 +27,7 @@ impl Turn<'_> {
     /// 2. A register shows the value of the sibling with the highest dot that is no deletion. A client that sends a
     ///    context gets all siblings, and for a register or text the context `delivered`.
     ///
-    /// Taken in `one-client-one-replica`.
+    /// On the first page.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -55,7 +55,7 @@ impl Turn<'_> {
     /// 6. For a register or text, the client's context gains the dot, and becomes `delivered` if it covers the whole
     ///    key. Otherwise that of a register keeps only the dots of siblings.
     ///
-    /// Taken in `all-versions-are-kept`.
+    /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&client)

@@ -14,7 +14,7 @@ impl Turn<'_> {
     ///    of `time` and the others' `closed`.
     /// 3. Answer with the key's latest version, and its time as the token.
     ///
-    /// Taken in `red-packet-at-its-home`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `read home`: a read is routed as an update is, without a takeover, and only the home answers.

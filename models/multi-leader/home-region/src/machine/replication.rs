@@ -35,7 +35,7 @@ impl Turn<'_> {
     /// 3. Raise the key's (`epoch`, `home`) to (the entry's epoch, the maker of a `Put` or the target of a `Move`).
     ///    Record its requests in `answered`, unless later ones are there.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -87,7 +87,7 @@ impl Turn<'_> {
     /// 1. *Apply* each entry that is the next of the sender's log, and drop the others.
     /// 2. If any was applied, persist, and answer a message of `batch` entries with `Have`.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `batch N`: the most entries in one message.
@@ -117,7 +117,7 @@ impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
     /// 1. Send each other region `Have`, and arm the timer.
     ///
-    /// Taken in `slow-region-gets-what-it-lacks`.
+    /// On the first page.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
@@ -140,7 +140,7 @@ impl Turn<'_> {
     /// 2. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
     /// 3. Answer `Entries` with up to `batch` own entries after `m.applied`, if there are any.
     ///
-    /// Taken in `slow-region-gets-what-it-lacks`.
+    /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));

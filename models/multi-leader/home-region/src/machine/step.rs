@@ -29,7 +29,7 @@ impl Protocol for HomeRegion {
     /// # Rule 1.1: On start
     /// 1. Persist the first state, and arm `Gossip`.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     fn start(
         &self,
         me: ReplicaId,
@@ -120,12 +120,12 @@ impl Turn<'_> {
     /// # Rule 1.5: On message `Forward`
     /// 1. Handle it as a client's request.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     ///
     /// # Rule 1.6: On message `Answer`
     /// 1. Give the reply to the client.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
             // ignored: there is no such other region.

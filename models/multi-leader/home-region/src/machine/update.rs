@@ -20,7 +20,7 @@ impl Turn<'_> {
     /// 3. The key's home *decides*. Another region refuses with `Unavailable` if the request was forwarded for a later
     ///    epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `disaster take-over`: a region that suspects the home (4.1) makes an entry `Move` to itself, in the key's next
@@ -65,7 +65,7 @@ impl Turn<'_> {
     /// 2. *Apply* it, keep it in `entries`, persist, and send it to all others as `Entries`.
     /// 3. Answer with its time as the token. Every answer to a forwarded request goes as `Answer` to the region `by`.
     ///
-    /// Taken in `homes-crash`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `homing follows-writers`: after a forwarded update, 1.4 also makes an entry `Move` to the region `by`, in the

@@ -19,7 +19,7 @@ impl Turn<'_> {
     /// 3. Add 1 to `time`, and persist. Add the transaction (`time`, this replica) to `pending`, and send `Lock` to
     ///    this replica alone.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if let Some(outcome) = self.known_outcome(client, request.id) {
             if let Some(outcome) = outcome {
@@ -100,7 +100,7 @@ impl Turn<'_> {
     ///    `Locked`.
     /// 3. Execute the operation on the own value: that is the change. Send each replica `Prepare`, with its grant.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         if pending.change.is_some() {
@@ -162,7 +162,7 @@ impl Turn<'_> {
     /// 1. Count the sender. Once all are prepared, move the transaction to `decided`, persist, answer the client, and
     ///    send all `Decided` with `commit`.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_prepared(&mut self, from: ReplicaId, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         pending.prepared = pending.prepared.with(from);
@@ -186,7 +186,7 @@ impl Turn<'_> {
     /// # Rule 2.4: On message `Refused`, for a pending transaction
     /// 1. *Abort* with `Locked`.
     ///
-    /// Taken in `whoever-finds-a-lock-dies`.
+    /// On the first page.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
         self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
     }
@@ -198,7 +198,7 @@ impl Turn<'_> {
     /// 1. Drop the transaction from `pending`, answer its client, and send all `Decided` without `commit`. Nothing is
     ///    persisted.
     ///
-    /// Taken in `whoever-finds-a-lock-dies`.
+    /// On the first page.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {
         let Some(pending) = self.replica.pending.remove(&transaction) else { return };
         if let Some(outcome) = outcome {

@@ -15,7 +15,7 @@ impl Turn<'_> {
     /// 3. If the key is neither locked nor prepared, add the transaction to `waiting`, and *pass the key on*.
     /// 4. Otherwise it waits if it is older than the holder, and gets `Refused` if not.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `conflict wait`, `conflict die`: in 3.1 and 3.2 a transaction always waits, or never.
@@ -100,7 +100,7 @@ impl Turn<'_> {
     /// 2. Lock the key for it, and send `Granted` with `grants`. All other waiting transactions are younger, and get
     ///    `Refused`.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn pass_on(&mut self, key: &Key) {
         let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
         let Some(next) = waiting.pop_first() else { return };

@@ -13,7 +13,7 @@ impl Turn<'_> {
     /// 2. Answer `Refused` unless the transaction holds the lock by `m.grant`. Otherwise replace the lock by an entry
     ///    in `prepared`, persist, and answer `Prepared`.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_prepare(
         &mut self,
         transaction: Transaction,
@@ -49,7 +49,7 @@ impl Turn<'_> {
     /// 2. Otherwise *release* it: it waits no longer, and a lock of it is passed on.
     /// 3. With `m.commit`, answer `Applied`.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_decided(&mut self, transaction: Transaction, key: &Key, commit: bool) {
         let durable = &mut self.replica.durable;
         let is_prepared = durable.is_prepared(transaction, key);

@@ -11,7 +11,7 @@ impl Turn<'_> {
     /// 2. Repeat `Lock`, `Prepare` and committed `Decided` to the replicas that have not answered. Send `Inquire` for
     ///    each transaction that is prepared, holds a lock, or waits here.
     ///
-    /// Taken in `blocked-until-the-coordinator-is-back`.
+    /// On the first page.
     pub(crate) fn on_repeat(&mut self) {
         let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
         for (transaction, pending) in pending {
@@ -54,7 +54,7 @@ impl Turn<'_> {
     /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
     /// 1. Answer `Decided`, with `commit` exactly if it is in `decided`.
     ///
-    /// Taken in `blocked-until-the-coordinator-is-back`.
+    /// On the first page.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
             // ignored: it is not decided.
@@ -70,7 +70,7 @@ impl Turn<'_> {
     /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
     /// 1. Count the sender in `heard`. Once all have applied it, drop it, and persist.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
             // ignored: all have.
@@ -96,7 +96,7 @@ impl Turn<'_> {
     /// # Rule 3.6: On timer `Silence`
     /// 1. Arm the timer. *Release* each transaction of the silent coordinator, unless it is prepared.
     ///
-    /// Taken in `silence-is-noticed-each-time`.
+    /// On the first page.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
         self.effects.arm.push(Timer::Silence(silent));
         for (transaction, key) in self.involved() {

@@ -29,7 +29,7 @@ impl Protocol for Locking {
     /// # Rule 1.1: On start
     /// 1. Persist the first state. Arm `Repeat`, and `Silence` for each other replica.
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas. All take part in every update.
@@ -135,7 +135,7 @@ impl<'a> Turn<'a> {
     /// 2. Drop a message about a transaction unless it comes from its coordinator (`Lock`, `Prepare`, `Decided`) or
     ///    arrives there (all others).
     ///
-    /// Taken in `locks-on-datagrams`.
+    /// On the first page.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -191,7 +191,7 @@ impl<'a> Turn<'a> {
     /// 1. `Transact` is `Unsupported`. Refuse with `Locked` if the key is in `prepared`. Otherwise answer with its
     ///    value.
     ///
-    /// Taken in `reads-keep-away-from-promises`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `read heedless`: 1.3 answers although the key is prepared.

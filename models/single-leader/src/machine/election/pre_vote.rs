@@ -40,7 +40,7 @@ impl Turn<'_> {
     /// # Rule 2.2: On message `PreVote`
     /// 1. Answer `PreVoted`, unless it leads, `contact` is `Heard`, or its last mark is above `m.last`.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         self.tell_epoch(from, epoch);
         if !self.policy.elects_by_majority()
@@ -64,7 +64,7 @@ impl Turn<'_> {
     /// # Rule 2.3: On message `PreVoted`
     /// 1. While `contact` is `Missed`, count the sender. With a majority, itself included, *stand*.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
         if !self.observe_epoch(epoch) {
             return;
@@ -96,7 +96,7 @@ impl Leading<'_> {
     /// 1. If `heard` and itself are a majority, clear `heard` and arm the timer. Otherwise become a follower of no
     ///    leader, and arm `Suspect`.
     ///
-    /// Taken in `unheard-leader-leaves`.
+    /// On the first page.
     pub(crate) fn on_check_quorum(&mut self) {
         let heard = std::mem::replace(&mut self.leader.heard, ReplicaSet::EMPTY).with(self.me);
         if self.can_decide(heard) || !self.policy.has(Safeguard::UnheardLeaderLeaves) {

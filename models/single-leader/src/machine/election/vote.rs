@@ -18,7 +18,7 @@ impl Turn<'_> {
     /// 1. Become a follower whose `contact` is `Missed`. Send `PreVote`, in the present epoch, to the other members,
     ///    and arm `Suspect`. An only member *stands*.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed.
@@ -81,7 +81,7 @@ impl Turn<'_> {
     /// 1. Add 1 to `epoch`, vote for itself, clear `contact`, become a candidate, and persist.
     /// 2. Send `RequestVote` to the other members, and arm `Suspect`. An only member has won.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.become_candidate(electorate);
         let epoch = self.replica.durable.epoch;
@@ -122,7 +122,7 @@ impl Turn<'_> {
     /// 1. A follower persists the sender as its `vote` and answers `Vote` with `granted`, unless it has voted for
     ///    another, or its last mark is above `m.last`. A refusal is not sent.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.has_left(from, last) {
             // ignored: it would depose the leader again and again.
@@ -214,7 +214,7 @@ impl Turn<'_> {
     /// 1. A candidate counts the sender if `m.granted`. With a majority it has won: it *leads*, with `epoch_start` =
     ///    its last position + 1, and *appends* `NewEpoch`.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
         if !self.observe_epoch(epoch) {
             return;
@@ -288,7 +288,7 @@ impl Turn<'_> {
     /// 1. Become `leader`. `tip` is the store after the whole log, `synced` the last position, and each `next` the one
     ///    after. Arm `Heartbeat` and `CheckQuorum`.
     ///
-    /// Taken in `pre-vote-elects`.
+    /// On the first page.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
         let last = self.replica.durable.log.last_position();
         let exposed = &self.replica.exposed;

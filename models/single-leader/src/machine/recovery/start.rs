@@ -11,7 +11,7 @@ impl Turn<'_> {
     /// 1. Persist epoch 1, with replica 0 as `vote`, and an empty `snapshot` with the first members.
     /// 2. Replica 0 *leads*, with `epoch_start` = 0. The others *follow* it.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -31,7 +31,7 @@ impl Turn<'_> {
     /// 1. Begin as a follower of no known leader, with `snapshot` as `exposed` and its position as `commit_position`.
     ///    Arm `Suspect`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`,

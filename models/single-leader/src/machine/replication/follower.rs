@@ -17,7 +17,7 @@ impl Turn<'_> {
     ///    p), and apply the log up to there to `exposed`.
     /// 4. Answer `Appended` with p.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn on_append(
         &mut self,
         from: ReplicaId,
@@ -182,7 +182,7 @@ impl Turn<'_> {
     /// 1. Answer `NotAppended`. `resume` is the last position before `m.previous` whose epoch is at most that of
     ///    `m.previous`, or else the base; empty if `m.previous` is at the base.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `truncation high-watermark`: unless its log is too short, 3.5 truncates after `commit_position`, and resumes

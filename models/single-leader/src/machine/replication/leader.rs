@@ -65,7 +65,7 @@ impl Leading<'_> {
     /// 3. Otherwise refuse `Edit` and `Custom` as `Unsupported`. Else add the client to `pending`, and *append*
     ///    `Update`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         let known = self.leader.tip.answered(client).filter(|last| last.request >= request.id);
         if let Some(last) = known
@@ -150,7 +150,7 @@ impl Leading<'_> {
     ///    then raise `synced`.
     /// 2. *Commit*, and *replicate* to all others.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `persistence before-ack`: 3.2 syncs before anything is sent, and the leader counts its whole log in 3.7.
@@ -213,7 +213,7 @@ impl Leading<'_> {
     /// 1. Send `Append` with the mark before `next`, up to `batch` entries from `next` on, and `commit_position`. Move
     ///    `next` past them.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `batch N`: the most entries in one `Append`.
@@ -250,7 +250,7 @@ impl Leading<'_> {
     ///    `matched` has grown and entries are unsent, *replicate* to it.
     /// 3. *Commit*.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
         let last = self.replica.durable.log.last_position();
         let Some(progress) = self.heard_from(from, incarnation) else { return };
@@ -298,7 +298,7 @@ impl Leading<'_> {
     ///    raise `commit_position` to it.
     /// 2. Apply the log up to there to `exposed`, and answer the committed updates in `pending`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `visibility appended`: `exposed` follows the whole log, at leaders and followers.
@@ -358,7 +358,7 @@ impl Leading<'_> {
     /// # Rule 3.9: On timer `Heartbeat`, at a leader
     /// 1. Set each `next` back to `matched` + 1, *replicate* to all others, and arm the timer.
     ///
-    /// Taken in `deaf-leader`.
+    /// On the first page.
     ///
     /// # Other settings
     /// - `election appointed`: 3.9 also sends `Propose` with the open proposal, or else with `in_sync`.
@@ -386,7 +386,7 @@ impl Leading<'_> {
     /// 1. Without `m.resume`, send the follower a snapshot. Otherwise, unless that is below `matched`, set `next` =
     ///    min(`m.resume`, the last position) + 1, and *replicate* to it.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     pub(crate) fn on_not_appended(
         &mut self,
         from: ReplicaId,
@@ -413,7 +413,7 @@ impl Leading<'_> {
     /// # Rule 3.10: Before the rule of a follower's answer
     /// 1. Add the sender to `heard`. Drop the answer if the sender has no `Progress`.
     ///
-    /// Taken in `leader-awaits-its-own-disk`.
+    /// On the first page.
     ///
     /// # Rule 6.8: Notice a follower's return, at a leader
     /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` whose `incarnation` is below the known one. Take a
