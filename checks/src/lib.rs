@@ -46,6 +46,8 @@ pub mod seeded;
 pub mod staleness;
 mod syntax;
 mod theorems;
+#[doc(hidden)]
+pub mod vectors;
 
 /// The lines that differ from a commit.
 pub mod changed {

@@ -13,6 +13,8 @@ use crate::units::thousands;
 
 const FILE: &str = "checks/recorded/seeded.json";
 
+const DETECTIONS: &str = "checks/recorded/detections.json";
+
 const REACHED: &str = "checks/recorded/reached.tsv";
 const HEAD: &str = "# Scenario, and the functions that it reaches and most others do not. `seed-faults --record` writes this file.\n";
 
@@ -26,7 +28,7 @@ pub struct Seeded(pub BTreeMap<String, Tally>);
 pub struct Tally {
     /// The number of faults that were tried.
     pub tried: usize,
-    /// Those that a scenario notices.
+    /// Those that a scenario or a test vector detects.
     pub noticed: usize,
     /// Those that only a unit test notices.
     #[serde(default)]
@@ -82,6 +84,33 @@ impl Seeded {
             thousands(harmless),
             thousands(sum(Tally::unexplained))
         )
+    }
+}
+
+/// How the mutants of one protocol were detected.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Detections {
+    /// The number of mutants that were seen to break a guarantee or a proof, or to panic.
+    pub harmful: usize,
+    /// The number of mutants that a test vector detects, whether or not they are harmful.
+    pub by_vectors: usize,
+}
+
+impl Detections {
+    fn read(root: &Path) -> Result<BTreeMap<String, Self>, Failure> {
+        Ok(files::read_json(&root.join(DETECTIONS))?.unwrap_or_default())
+    }
+
+    /// Records the detections of these protocols, and keeps those of the others.
+    ///
+    /// # Errors
+    /// If the file cannot be read, understood or written.
+    pub fn record(root: &Path, new: BTreeMap<String, Self>) -> Result<(), Failure> {
+        let mut all = Self::read(root)?;
+        all.extend(new);
+        files::write_json(&root.join(DETECTIONS), &all)
     }
 }
 

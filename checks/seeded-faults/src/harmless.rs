@@ -1,12 +1,13 @@
 //! Faults that survive and do no harm, each with the reason: `harmless.toml`.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use holdfast_check::faults::about;
 use serde::Deserialize;
 
-use crate::protocols::protocol;
+use crate::protocols::{Scope, protocol};
 use holdfast_mutants::Fault;
 
 const FILE: &str = "checks/seeded-faults/harmless.toml";
@@ -40,6 +41,21 @@ impl Harmless {
         toml::from_str(&text).map_err(|error| format!("{}: {error}", file.display()))
     }
 
+    /// A sentence for each entry of a protocol in `scope` that explains none of the faults that may still be `undetected`.
+    pub(crate) fn needless<'a>(
+        &self,
+        scope: &Scope,
+        undetected: impl Iterator<Item = &'a Fault>,
+    ) -> Vec<String> {
+        let undetected =
+            BTreeSet::from_iter(undetected.map(|it| (protocol(&it.file), it.description())));
+        let in_scope = self.harmless.iter().filter(|it| scope.has(&it.protocol));
+        let entries =
+            in_scope.flat_map(|it| it.faults.iter().map(|name| (&*it.protocol, name.clone())));
+        let needless = entries.filter(|entry| !undetected.contains(entry));
+        needless.map(|(protocol, name)| format!("{FILE}: delete {name:?} of {protocol}. That fault is detected, or no longer exists.")).collect()
+    }
+
     /// Why `fault` does no harm, if that is known.
     pub(crate) fn why(&self, fault: &Fault) -> Option<&str> {
         let name = fault.description();
@@ -47,5 +63,31 @@ impl Harmless {
             self.harmless.iter().filter(|explained| explained.protocol == protocol(&fault.file));
         let mut known = of_protocol.filter(|explained| explained.faults.contains(&name));
         known.next().map(|explained| &*explained.why)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_is_needless_unless_it_explains_an_undetected_fault_of_its_protocol() {
+        let text =
+            "[[harmless]]\nprotocol = 'locking'\nwhy = ''\nfaults = ['start: a', 'start: b']";
+        let harmless: Harmless = toml::from_str(text).expect("it is a list");
+        let fault = |folder: &str, what: &str| Fault {
+            id: what.to_owned(),
+            what: what.to_owned(),
+            file: format!("models/{folder}/src/machine/step.rs").into(),
+            function: "start".to_owned(),
+            lines: 1..=2,
+            is_derived: true,
+        };
+        let undetected = [fault("multi-leader/locking", "a"), fault("leaderless", "b")];
+        let needless = |name: &str| {
+            harmless.needless(&Scope::of(&[name.to_owned()]).expect(name), undetected.iter())
+        };
+        assert!(matches!(&needless("locking")[..], [only] if only.contains("start: b")));
+        assert!(needless("leaderless").is_empty());
     }
 }

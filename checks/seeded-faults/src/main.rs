@@ -11,33 +11,36 @@ mod harmless;
 mod process;
 mod protocols;
 mod reached;
+mod replaying;
 mod report;
-mod rules;
 mod selection;
 mod trial;
 mod unit_tests;
+mod vectors;
 mod worker;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
 use holdfast_check::faults::about;
 use holdfast_check::schedule::cores;
-use holdfast_check::seeded::Seeded;
+use holdfast_check::seeded::{Detections, Seeded};
 use holdfast_check::units::duration;
-use holdfast_mutants::{Fault, Seeding, Written};
+use holdfast_mutants::{Fault, Seeding, Sources, Written};
 
 use harmless::Harmless;
 use process::WORK;
+use protocols::Scope;
 use reached::Reached;
 use report::{Results, Told};
 use selection::Selection;
-use trial::{Effort, try_all, try_alone};
+use trial::{Effort, Trials, try_alone};
 use unit_tests::Findings;
+use vectors::Vectors;
 
 use holdfast_allocator as _;
 
@@ -51,7 +54,7 @@ const EXAMPLES: &str = "Examples:
 
 Exit codes:
   0  every fault was detected, is known to be harmless, or changes no step of any explored state
-  1  a fault survived
+  1  a fault survived, or harmless.toml has an entry that is no longer needed
   2  a fault does not apply or does not compile, or something could not be read or written";
 
 /// Seeds faults into the protocols, and prints the scenario that notices each.
@@ -79,9 +82,13 @@ struct CommandLine {
     /// Lists the faults instead of trying them.
     #[arg(long)]
     list: bool,
-    /// Tries no faults: tests that the scenario of each rule of the specifications reaches its handler.
+    /// Tries no faults: tests that the test vectors run every rule of the specifications.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults"])]
     rules: bool,
+    /// Adds test vectors for the faults that the published ones miss, and notes the rules of every step. Delete a protocol's
+    /// file first to choose all its cases afresh.
+    #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults", "rules"])]
+    vectors: bool,
     /// Prints only the faults that survived, and the summary.
     #[arg(long)]
     survivors: bool,
@@ -117,63 +124,113 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let mut handlers = handlers::handlers(&root)?;
     handlers.retain(|file| scope.includes(file));
     let written = listed.iter().filter(|fault| scope.includes(&fault.file)).map(Written::from);
-    let threads = command_line.threads.unwrap_or_else(cores);
-    let rules = command_line.rules.then(|| rules::read(&root, &handlers)).transpose()?;
     let seeding = Seeding::new(&root, handlers, written.collect());
-    if let Some(rules) = rules {
-        let (sources, program) = copy::build(&root, &seeding, &scope)?;
-        let named = Vec::from_iter(BTreeSet::from_iter(rules.iter().map(|rule| &*rule.scenario)));
-        let reached = Reached::of(&program, &named, threads, command_line.time)?;
-        let told = rules::tell(&rules, &reached, &sources.faults, &mut io::stdout().lock());
-        return told.map_err(|error| error.to_string());
-    }
-    let unbuilt = seeding.unbuilt()?;
-    let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
-    if command_line.list || faults.is_empty() {
-        return report::list(&faults, &mut io::stdout().lock()).map_err(|error| error.to_string());
+    if !command_line.rules && !command_line.vectors {
+        let unbuilt = seeding.unbuilt()?;
+        let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
+        if command_line.list || faults.is_empty() {
+            let code = report::list(&faults, &mut io::stdout().lock())
+                .map_err(|error| error.to_string())?;
+            return Ok(
+                code.max(tell_needless(&Harmless::read(&root)?, &scope, &unbuilt, |_| false))
+            );
+        }
     }
     let (sources, program) = copy::build(&root, &seeding, &scope)?;
-    let faults = selection.select(&root, &sources)?;
-    let scenarios = selection::scenarios(&scope, faults.all());
-    let scenarios: Vec<_> = scenarios.iter().map(|name| &**name).collect();
-    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
-    let reached = Reached::of(&program, &scenarios, threads, effort.time)?;
-    if command_line.record {
-        let rare = reached.rare_functions(&sources.faults);
-        rare.record(&root).map_err(|failure| failure.to_string())?;
+    let threads = command_line.threads.unwrap_or_else(cores);
+    let vectors = Vectors::all(&scope, &root, (&program, &sources.faults), threads);
+    if !command_line.rules && !command_line.vectors {
+        return try_faults(command_line, (&root, &scope), (&sources, &program), &vectors);
     }
-    let (harmless, mut unit_tests) = (Harmless::read(&root)?, Findings::read(&root)?);
+    let mut is_complete = true;
+    for vectors in &vectors {
+        if command_line.vectors {
+            println!("{}", vectors.extend()?);
+        }
+        is_complete &= vectors.tell_unreached_rules(&mut io::stdout().lock())?;
+    }
+    Ok(u8::from(!is_complete))
+}
+
+/// Tries the selected faults of `sources`, which are compiled into `program`. Returns the exit code.
+fn try_faults(
+    command_line: &CommandLine,
+    (root, scope): (&Path, &Scope),
+    (sources, program): (&Sources, &Path),
+    vectors: &[Vectors<'_>],
+) -> Result<u8, String> {
+    let (selection, threads) =
+        (&command_line.selection, command_line.threads.unwrap_or_else(cores));
+    let faults = selection.select(root, sources)?;
+    let mut by_vectors = BTreeMap::new();
+    for vectors in vectors {
+        by_vectors.extend(vectors.detected(faults.switched.iter().map(|(number, _)| *number))?);
+    }
+    let scenarios = selection::scenarios(scope, faults.all());
+    let wanted: Vec<_> = scenarios.iter().map(|name| &**name).collect();
+    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
+    let reached = Reached::of(program, &wanted, threads, effort.time)?;
+    let (harmless, mut unit_tests) = (Harmless::read(root)?, Findings::read(root)?);
     let needs_all = |fault: &Fault| {
         let is_explained = harmless.why(fault).or_else(|| unit_tests.test(fault)).is_some();
         !is_explained && (command_line.exhaustive || selection.is_written())
     };
-    let switched = (&faults.switched[..], &sources.faults);
-    let fates = try_all(&program, &reached, &scenarios, switched, effort, needs_all)?;
+    let trials = Trials {
+        program,
+        reached: &reached,
+        wanted: &wanted,
+        all: &sources.faults,
+        by_vectors: &by_vectors,
+        effort,
+    };
+    let fates = trials.try_all(&faults.switched, needs_all)?;
     if command_line.record {
+        reached
+            .rare_functions(&sources.faults)
+            .record(root)
+            .map_err(|failure| failure.to_string())?;
         let tried = faults.switched.iter().zip(&fates);
         let survivors = tried.filter(|(_, fate)| !fate.is_noticed()).map(|(fault, _)| *fault);
-        unit_tests.renew(&root, faults.all(), &survivors.collect::<Vec<_>>(), threads)?;
-        unit_tests.write(&root)?;
+        unit_tests.renew(root, faults.all(), &survivors.collect::<Vec<_>>(), threads)?;
+        unit_tests.write(root)?;
     }
     let mut results = Results {
         unit_tests: &unit_tests,
         tried: faults.switched.iter().map(|(_, fault)| *fault).zip(fates).collect(),
         unusable: Vec::new(),
         harmless: &harmless,
+        by_vectors: by_vectors.keys().map(|number| &*sources.faults[number].id).collect(),
     };
     for (fault, listed) in &faults.alone {
         eprintln!("{}: a build of its own", fault.id);
-        if let Some(why) = copy::build_with(&root, listed, &scope, &sources)? {
+        if let Some(why) = copy::build_with(root, listed, scope, sources)? {
             results.unusable.push((fault, why));
             continue;
         }
-        let scenarios = selection::scenarios(&scope, [fault]);
-        results.tried.push((fault, try_alone(&program, &reached, &scenarios, effort)?));
+        let scenarios = selection::scenarios(scope, [fault]);
+        results.tried.push((fault, try_alone(program, &reached, &scenarios, effort)?));
     }
     if command_line.record && selection.is_all_derived() {
-        let new = Seeded(results.tallies());
-        Seeded::record(&root, new).map_err(|failure| failure.to_string())?;
+        let recorded = Seeded::record(root, Seeded(results.tallies()));
+        recorded
+            .and_then(|()| Detections::record(root, results.detections()))
+            .map_err(|failure| failure.to_string())?;
     }
     let told = if command_line.survivors { Told::Survivors } else { Told::All };
-    results.tell(told, &mut io::stdout().lock()).map_err(|error| error.to_string())
+    let code = results.tell(told, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
+    Ok(code.max(tell_needless(&harmless, scope, sources, |fault| results.is_detected(fault))))
+}
+
+/// Prints the entries of `harmless` that explain no undetected fault of `sources`. Returns the exit code.
+fn tell_needless(
+    harmless: &Harmless,
+    scope: &Scope,
+    sources: &Sources,
+    is_detected: impl Fn(&Fault) -> bool,
+) -> u8 {
+    let all = sources.faults.values().chain(sources.alone.iter().map(|(fault, _)| fault));
+    let needless =
+        harmless.needless(scope, all.filter(|it| harmless.why(it).is_some() && !is_detected(it)));
+    needless.iter().for_each(|sentence| eprintln!("{sentence}"));
+    u8::from(!needless.is_empty())
 }

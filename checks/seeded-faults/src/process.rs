@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use holdfast_check::faults::about;
 
-use crate::worker::{Answer, Asked};
+use crate::worker::{Answer, Question};
 
 /// The argument that makes this program a worker.
 pub(crate) const WORK: &str = "work";
@@ -52,14 +52,14 @@ impl Worker {
 
     /// # Errors
     /// If the program cannot be started, or answers something else.
-    pub(crate) fn ask(&mut self, asked: &Asked) -> Result<Heard, String> {
+    pub(crate) fn ask(&mut self, question: &Question, time: Duration) -> Result<Heard, String> {
         if self.running.is_none() {
             self.running = Some(Running::start(&self.program)?);
         }
         let Some(running) = &mut self.running else { return Ok(Heard::End) };
-        let line = serde_json::to_string(asked).map_err(|error| error.to_string())?;
+        let line = serde_json::to_string(question).map_err(|error| error.to_string())?;
         let heard = match writeln!(running.questions, "{line}") {
-            Ok(()) => running.answers.recv_timeout(asked.time + PATIENCE),
+            Ok(()) => running.answers.recv_timeout(time + PATIENCE),
             Err(_) => Err(RecvTimeoutError::Disconnected),
         };
         match heard {

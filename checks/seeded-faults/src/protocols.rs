@@ -37,7 +37,12 @@ impl Scope {
 
     /// Whether the faults of `file` are tried.
     pub(crate) fn includes(&self, file: &Path) -> bool {
-        self.0.contains(&protocol(file))
+        self.has(protocol(file))
+    }
+
+    /// Whether the faults of the protocol with this name are tried.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.0.contains(&name)
     }
 
     /// The features that compile the protocols.

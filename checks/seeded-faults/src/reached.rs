@@ -12,7 +12,7 @@ use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 
 use crate::process::{Heard, Worker, in_parallel};
-use crate::worker::{Answer, Asked, Reach};
+use crate::worker::{Answer, Asked, Question, Reach};
 
 /// How many times more states a scenario may have with a fault. Some faults multiply them.
 const GROWTH: usize = 4;
@@ -57,7 +57,7 @@ impl Reached {
         let found = in_parallel(threads, &missing, worker, |worker, name| {
             let scenario = (**name).to_owned();
             let asked = Asked { scenario, fault: None, states: usize::MAX, time };
-            match worker.ask(&asked)? {
+            match worker.ask(&Question::Scenario(asked), time)? {
                 Heard::Answer(Answer::Reached(reach)) => Ok(reach),
                 other => Err(format!("{name} without a fault: {other:?}")),
             }

@@ -1,9 +1,9 @@
 //! The results in words.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-use holdfast_check::seeded::Tally;
+use holdfast_check::seeded::{Detections, Tally};
 
 use crate::harmless::Harmless;
 use crate::protocols::protocol;
@@ -17,7 +17,7 @@ use holdfast_mutants::Fault;
 pub(crate) enum Told {
     /// Every fault.
     All,
-    /// Those that survived, or were noticed by numbers of steps only.
+    /// Those that survived, or showed no harm and failed no check that restates a rule.
     Survivors,
 }
 
@@ -40,6 +40,8 @@ pub(crate) struct Results<'a> {
     pub(crate) unusable: Vec<(&'a Fault, String)>,
     pub(crate) harmless: &'a Harmless,
     pub(crate) unit_tests: &'a Findings,
+    /// The names of the faults that a test vector detects.
+    pub(crate) by_vectors: BTreeSet<&'a str>,
 }
 
 impl Results<'_> {
@@ -60,6 +62,23 @@ impl Results<'_> {
         tallies
     }
 
+    /// By protocol, how the detected faults were detected.
+    pub(crate) fn detections(&self) -> BTreeMap<String, Detections> {
+        let mut all: BTreeMap<String, Detections> = BTreeMap::new();
+        for (fault, fate) in &self.tried {
+            let detections = all.entry(protocol(&fault.file).to_owned()).or_default();
+            detections.harmful += usize::from(fate.by().is_some_and(|by| by <= By::Panic));
+            detections.by_vectors += usize::from(self.by_vectors.contains(&*fault.id));
+        }
+        all
+    }
+
+    /// Whether `fault` was tried, and a scenario, a test vector or a unit test detects it.
+    pub(crate) fn is_detected(&self, fault: &Fault) -> bool {
+        let mut tried = self.tried.iter().filter(|(other, _)| other.id == fault.id);
+        tried.any(|(_, fate)| fate.is_noticed() || self.unit_tests.test(fault).is_some())
+    }
+
     /// Prints them. Returns the exit code.
     ///
     /// # Errors
@@ -68,7 +87,7 @@ impl Results<'_> {
         for (fault, fate) in &self.tried {
             let is_told = match (told, fate) {
                 (Told::All, _) | (Told::Survivors, Fate::Unreached | Fate::Survived { .. }) => true,
-                (Told::Survivors, Fate::Noticed { noticed, .. }) => noticed.by > By::Panic,
+                (Told::Survivors, Fate::Noticed { noticed, .. }) => noticed.by > By::Behaviour,
                 (Told::Survivors, Fate::Idle) => false,
             };
             if is_told {
@@ -79,12 +98,13 @@ impl Results<'_> {
             writeln!(out, "{:10} {}: {}\n{:11}{why}", "UNUSABLE", fault.id, fault.what, "")?;
         }
         writeln!(out)?;
-        let tallies = self.tallies();
+        let (tallies, detections) = (self.tallies(), self.detections());
         for (name, tally) in &tallies {
             let Tally { tried, noticed, unit_tested, idle, harmless } = tally;
+            let Detections { harmful, by_vectors, .. } = detections[name];
             writeln!(
                 out,
-                "{name:15} {tried:5} faults: {noticed} noticed, {unit_tested} only by unit tests, {idle} never put to \
+                "{name:15} {tried:5} faults: {noticed} noticed ({harmful} as harmful, {by_vectors} by test vectors), {unit_tested} only by unit tests, {idle} never put to \
                  the test, {harmless} harmless, {} survived",
                 tally.unexplained()
             )?;
@@ -100,6 +120,8 @@ impl Results<'_> {
             (Fate::Noticed { scenario, noticed }, _) => {
                 let word = match noticed.by {
                     By::Verdict | By::Panic => "noticed",
+                    By::Behaviour => "behaviour",
+                    By::Vector => "vector",
                     By::Steps => "steps",
                     By::Foundation => "search",
                 };

@@ -10,7 +10,7 @@ use holdfast_family::generated::SEPARATOR;
 
 use crate::process::{Heard, Worker, in_parallel};
 use crate::reached::{Cost, Reached};
-use crate::worker::{Answer, Asked, By, Noticed};
+use crate::worker::{Answer, Asked, By, Noticed, Question};
 use holdfast_mutants::Fault;
 
 /// The number that no switch has.
@@ -21,6 +21,9 @@ const MOST_UNFINISHED: usize = 3;
 
 /// The number of generated worlds for a fault that does not need all. Most are tiny, so steps are no measure of their cost.
 const SOME_WORLDS: usize = 24;
+
+/// Once a fault is known to change behaviour, each stage of the search for harm gets at most so many steps.
+const STEPS_AFTER_A_CHANGE: usize = 100_000;
 
 /// The result of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,13 +43,29 @@ impl Fate {
         matches!(self, Self::Noticed { .. })
     }
 
-    /// The same after so many other scenarios, which did not notice the fault, grew too large, or were not tried.
-    fn after(self, others: usize, too_large: usize, untried: usize) -> Self {
-        let Self::Survived { tried, unfinished, left } = self else { return self };
-        Self::Survived {
-            tried: tried + others,
-            unfinished: unfinished + too_large,
-            left: left + untried,
+    /// The result of two trials of one fault together: the more serious finding, or else the sum of what was tried.
+    fn and(self, other: Self) -> Self {
+        match (self, other) {
+            (
+                Self::Survived { tried, unfinished, left },
+                Self::Survived { tried: more, unfinished: too_large, left: untried },
+            ) => Self::Survived {
+                tried: tried + more,
+                unfinished: unfinished + too_large,
+                left: left + untried,
+            },
+            (one, other) if other.by().is_some_and(|by| one.by().is_none_or(|own| by < own)) => {
+                other
+            }
+            (one, _) => one,
+        }
+    }
+
+    /// What has noticed the fault.
+    pub(crate) const fn by(&self) -> Option<By> {
+        match self {
+            Self::Noticed { noticed, .. } => Some(noticed.by),
+            Self::Idle | Self::Unreached | Self::Survived { .. } => None,
         }
     }
 }
@@ -69,75 +88,122 @@ fn function(fault: &Fault) -> Function<'_> {
     (&fault.file, &fault.function)
 }
 
-/// Tries `faults` in the `wanted` scenarios. `all` are the faults of the program.
-///
-/// Each meets the replicas alone first, as in `check`. Then it is tried twice, with the same effort: in the cheapest scenarios, and then in those that are special to its
-/// function. The second time, a fault that `needs_all` scenarios has no limit on steps. What the table does not notice
-/// meets the generated worlds.
-///
-/// # Errors
-/// If the program cannot be started.
-pub(crate) fn try_all(
-    program: &Path,
-    reached: &Reached,
-    wanted: &[&str],
-    (faults, all): (&[(u32, &Fault)], &BTreeMap<u32, Fault>),
-    effort: Effort,
-    needs_all: impl Fn(&Fault) -> bool + Sync,
-) -> Result<Vec<Fate>, String> {
-    // The scenarios that have noticed a fault in a function: probably they notice others there.
-    let telling: Mutex<BTreeMap<Function<'_>, Vec<String>>> = Mutex::default();
-    let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
-    let worker = || Worker::new(program);
-    in_parallel(effort.threads, faults, worker, |worker, (number, fault)| {
-        let mut reaching = reached.by(*number, wanted);
-        if reaching.is_empty() {
-            let is_passed = reached.passes(*number, wanted);
-            return Ok(if is_passed { Fate::Idle } else { Fate::Unreached });
-        }
-        let known = telling().get(&function(fault)).cloned().unwrap_or_default();
-        reaching.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
-        let (alone, whole): (Vec<_>, Vec<_>) =
-            reaching.iter().partition(|(name, _)| name.contains(ALONE));
-        let (worlds, mut scenarios): (Vec<_>, Vec<_>) =
-            whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
-        let without_limit = Effort { steps: usize::MAX, ..effort };
-        let second = if needs_all(fault) { without_limit } else { effort };
-        let first = try_one(worker, *number, &alone, second)?;
-        let mut fate = match &first {
-            Fate::Noticed { noticed, .. } if noticed.by <= By::Panic => first.clone(),
-            _ => try_one(worker, *number, &scenarios, effort)?,
+/// What the trials of all faults have in common.
+pub(crate) struct Trials<'a> {
+    pub(crate) program: &'a Path,
+    pub(crate) reached: &'a Reached,
+    /// The scenarios to try.
+    pub(crate) wanted: &'a [&'a str],
+    /// All faults of the program.
+    pub(crate) all: &'a BTreeMap<u32, Fault>,
+    /// The faults that a test vector detects, each with the name of the case.
+    pub(crate) by_vectors: &'a BTreeMap<u32, String>,
+    pub(crate) effort: Effort,
+}
+
+type Costed<T> = (T, Cost);
+
+/// Scenarios with their costs.
+type Scenarios<'a> = Vec<Costed<&'a str>>;
+
+impl Trials<'_> {
+    /// Tries `faults`. One that `needs_all` scenarios has no limit on steps, unless something has detected it.
+    ///
+    /// # Errors
+    /// If the program cannot be started.
+    pub(crate) fn try_all(
+        &self,
+        faults: &[(u32, &Fault)],
+        needs_all: impl Fn(&Fault) -> bool + Sync,
+    ) -> Result<Vec<Fate>, String> {
+        // The scenarios that have noticed a fault in a function: probably they notice others there.
+        let telling: Mutex<BTreeMap<Function<'_>, Vec<String>>> = Mutex::default();
+        let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
+        in_parallel(
+            self.effort.threads,
+            faults,
+            || Worker::new(self.program),
+            |worker, (number, fault)| {
+                let known = telling().get(&function(fault)).cloned().unwrap_or_default();
+                let mut reaching = self.reached.by(*number, self.wanted);
+                reaching.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
+                let fate = self.try_fault(worker, (*number, fault), reaching, needs_all(fault))?;
+                if let Fate::Noticed { scenario, noticed } = &fate
+                    && noticed.by <= By::Panic
+                    && !known.contains(scenario)
+                {
+                    telling().entry(function(fault)).or_default().push(scenario.clone());
+                }
+                Ok(fate)
+            },
+        )
+    }
+
+    /// Looks for harm in the single-replica check, then in the cheapest scenarios, then in those that are special to the fault's
+    /// function, and last in generated scenarios.
+    fn try_fault(
+        &self,
+        worker: &mut Worker,
+        (number, fault): (u32, &Fault),
+        reaching: Scenarios<'_>,
+        needs_all: bool,
+    ) -> Result<Fate, String> {
+        let mut fate = match self.by_vectors.get(&number) {
+            Some(case) => Fate::Noticed {
+                scenario: case.clone(),
+                noticed: Noticed { by: By::Vector, because: "a recorded step changes".to_owned() },
+            },
+            None if !reaching.is_empty() => Fate::Survived { tried: 0, unfinished: 0, left: 0 },
+            None if self.reached.passes(number, self.wanted) => return Ok(Fate::Idle),
+            None => return Ok(Fate::Unreached),
         };
-        if let Fate::Survived { tried, unfinished, left: 1.. } = fate
-            && unfinished < MOST_UNFINISHED
-        {
-            let near = all.iter().filter(|(_, other)| function(other) == function(fault));
-            let rarity = reached.rarity(near.map(|(number, _)| *number), wanted);
-            let rest = &mut scenarios[tried..];
+        // People make the mistakes that are written by hand, so these deserve a scenario even if a vector detects them.
+        let effort = |fate: &Fate| match fate {
+            Fate::Noticed { noticed, .. } if noticed.by <= By::Panic => None,
+            Fate::Noticed { noticed, .. } if fault.is_derived || noticed.by == By::Behaviour => {
+                Some(self.effort.steps.min(STEPS_AFTER_A_CHANGE))
+            }
+            Fate::Noticed { .. } => Some(usize::MAX),
+            Fate::Idle | Fate::Unreached | Fate::Survived { .. } => {
+                Some(if needs_all { usize::MAX } else { self.effort.steps })
+            }
+        };
+        let (alone, whole): (Scenarios<'_>, _) =
+            reaching.into_iter().partition(|(name, _)| name.contains(ALONE));
+        let (worlds, mut scenarios): (Scenarios<'_>, _) =
+            whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
+        let mut stage = |fate: Fate, scenarios: &[(&str, Cost)]| match effort(&fate) {
+            Some(steps) => try_one(worker, number, scenarios, Effort { steps, ..self.effort })
+                .map(|it| fate.and(it)),
+            None => Ok(fate),
+        };
+        fate = stage(fate, &alone)?;
+        let steps = effort(&fate).unwrap_or_default().min(self.effort.steps);
+        let (cheapest, rest) = split_by_cost(&mut scenarios, steps);
+        fate = stage(fate, cheapest)?;
+        if effort(&fate).is_some() && !rest.is_empty() {
+            let near = self.all.iter().filter(|(_, other)| function(other) == function(fault));
+            let rarity = self.reached.rarity(near.map(|(number, _)| *number), self.wanted);
             rest.sort_by_key(|(name, cost)| cost.steps.saturating_mul(rarity[name].pow(2)));
-            fate = try_one(worker, *number, rest, second)?.after(tried, unfinished, 0);
+            fate = stage(fate, rest)?;
         }
-        if let Fate::Survived { tried, unfinished, left } = fate {
-            let some = if needs_all(fault) { &worlds } else { &spread(&worlds) };
-            let left = left + worlds.len() - some.len();
-            fate = try_one(worker, *number, some, second)?.after(tried, unfinished, left);
-        }
-        if let Fate::Survived { tried, unfinished, left } = first {
-            fate = fate.after(tried, unfinished, left);
-        }
-        if matches!(&fate, Fate::Noticed { noticed, .. } if noticed.by > By::Panic)
-            && !fault.is_derived
-        {
-            // People make this mistake, so it deserves a verdict.
-            fate = try_one(worker, *number, &[scenarios, worlds].concat(), without_limit)?;
-        }
-        if let Fate::Noticed { scenario, .. } = &fate
-            && !known.contains(scenario)
-        {
-            telling().entry(function(fault)).or_default().push(scenario.clone());
-        }
-        Ok(fate)
-    })
+        let some = if effort(&fate) == Some(usize::MAX) { worlds.clone() } else { spread(&worlds) };
+        let left = worlds.len() - some.len();
+        Ok(stage(fate, &some)?.and(Fate::Survived { tried: 0, unfinished: 0, left }))
+    }
+}
+
+/// The first `scenarios`, which have at most so many steps together, and the others.
+fn split_by_cost<T>(
+    scenarios: &mut [Costed<T>],
+    steps: usize,
+) -> (&mut [Costed<T>], &mut [Costed<T>]) {
+    let sums = scenarios.iter().scan(0, |sum, (_, cost)| {
+        *sum += cost.steps;
+        Some(*sum)
+    });
+    let count = sums.take_while(|sum| *sum <= steps).count();
+    scenarios.split_at_mut(count)
 }
 
 /// [`SOME_WORLDS`] of `worlds`, evenly spaced.
@@ -166,9 +232,9 @@ fn try_one(
     worker: &mut Worker,
     fault: u32,
     scenarios: &[(&str, Cost)],
-    effort: Effort,
+    mut effort: Effort,
 ) -> Result<Fate, String> {
-    let (mut spent, mut tried, mut unfinished, mut only_steps) = (0, 0, 0, None);
+    let (mut spent, mut tried, mut unfinished, mut changed) = (0, 0, 0, None);
     for (name, cost) in scenarios {
         spent += cost.steps;
         if tried > 0 && spent > effort.steps || unfinished == MOST_UNFINISHED {
@@ -177,13 +243,13 @@ fn try_one(
         let (scenario, states) = ((*name).to_owned(), cost.bound());
         let time = cost.patience().min(effort.time);
         let asked = Asked { scenario, fault: Some(fault), states, time };
-        let noticed = match worker.ask(&asked)? {
+        let noticed = match worker.ask(&Question::Scenario(asked), time)? {
             Heard::Answer(Answer::Noticed(noticed)) => Some(noticed),
             Heard::Answer(Answer::Truncated) => {
                 unfinished += 1;
                 None
             }
-            Heard::Answer(Answer::AsClaimed | Answer::Reached(_)) => None,
+            Heard::Answer(Answer::AsClaimed | Answer::Reached(_) | Answer::Vectors(_)) => None,
             Heard::Silence => Some(panicked("a handler does not end")),
             Heard::End => Some(panicked("a handler uses up the memory or the stack")),
         };
@@ -193,11 +259,14 @@ fn try_one(
         if noticed.by <= By::Panic {
             return Ok(fate);
         }
-        // Another scenario may notice it by a verdict.
-        only_steps.get_or_insert(fate);
+        // Another scenario may show harm. It is sought with less effort, since the fault is detected now.
+        if changed.is_none() && noticed.by == By::Behaviour {
+            effort.steps = effort.steps.min(spent + STEPS_AFTER_A_CHANGE);
+        }
+        changed = Some(changed.map_or(fate.clone(), |earlier: Fate| earlier.and(fate)));
     }
     let left = scenarios.len() - tried;
-    Ok(only_steps.unwrap_or(Fate::Survived { tried, unfinished, left }))
+    Ok(changed.unwrap_or(Fate::Survived { tried, unfinished, left }))
 }
 
 fn panicked(because: &str) -> Noticed {

@@ -10,12 +10,23 @@ use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::explore::{Cause, End, Exploration, Reductions, Sought, Supervisor, Ticket};
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
+use holdfast_cluster::diagnosis::Concern;
+use holdfast_family::alone::ALONE;
 use serde::{Deserialize, Serialize};
+
+use crate::replaying::{Done, Replayer, Task};
 
 /// The limit on memory. Handlers with a fault may fill it.
 const MEMORY: u64 = 4 << 30;
 
 /// A question.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Question {
+    Scenario(Asked),
+    Vectors { protocol: String, task: Task },
+}
+
+/// A question about a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Asked {
     pub(crate) scenario: String,
@@ -37,6 +48,8 @@ pub(crate) enum Answer {
     Truncated,
     /// It differs from its claims.
     Noticed(Noticed),
+    /// The result of a task about test vectors.
+    Vectors(Result<Done, String>),
 }
 
 /// The faults that a scenario reaches.
@@ -64,14 +77,18 @@ pub(crate) struct Noticed {
 /// What noticed it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum By {
-    /// A verdict.
+    /// A broken guarantee, or a step outside the proof.
     Verdict,
     /// A handler that panics or does not end.
     Panic,
+    /// Only a check that restates a rule, or a witness or a counterexample that is gone.
+    Behaviour,
     /// Only another number of steps.
     Steps,
     /// Only a rule that the search itself rests on.
     Foundation,
+    /// Only a test vector.
+    Vector,
 }
 
 /// Answers questions until the input ends.
@@ -83,15 +100,22 @@ pub(crate) fn work() -> Result<(), String> {
     let families = families();
     let supervisor = Supervisor::new(MEMORY / 4 * 3);
     // Generated worlds are made once.
-    let mut entries = BTreeMap::new();
+    let (mut entries, mut replayer) = (BTreeMap::new(), Replayer::default());
     for line in io::stdin().lock().lines() {
         let line = line.map_err(|error| error.to_string())?;
-        let asked: Asked = serde_json::from_str(&line).map_err(|error| error.to_string())?;
-        if !entries.contains_key(&asked.scenario) {
-            let entry = find(&families, &asked.scenario).map_err(|failure| failure.to_string())?;
-            entries.insert(asked.scenario.clone(), entry);
-        }
-        let answer = answer(entries[&asked.scenario], &supervisor, &asked);
+        let answer = match serde_json::from_str(&line).map_err(|error| error.to_string())? {
+            Question::Vectors { protocol, task } => {
+                Answer::Vectors(replayer.answer(&protocol, task))
+            }
+            Question::Scenario(asked) => {
+                if !entries.contains_key(&asked.scenario) {
+                    let entry =
+                        find(&families, &asked.scenario).map_err(|failure| failure.to_string())?;
+                    entries.insert(asked.scenario.clone(), entry);
+                }
+                answer(entries[&asked.scenario], &supervisor, &asked)
+            }
+        };
         let answer = serde_json::to_string(&answer).map_err(|error| error.to_string())?;
         writeln!(io::stdout(), "{answer}").map_err(|error| error.to_string())?;
     }
@@ -136,8 +160,16 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Answer {
     let kept = Sought::Any(kept.map(|(index, _)| index).collect());
     holdfast_switch::act(fault);
     let judgement = explore(&kept, Reductions::USUAL);
+    let found = judged(entry, &judgement);
     holdfast_switch::act(0);
-    judged(&judgement)
+    // As in `check`: a failed postcondition ends the search of a single replica, and may hide a step outside the proof.
+    let may_hide_harm = matches!(&found, Answer::Noticed(it) if it.by == By::Behaviour)
+        && entry.name.contains(ALONE);
+    match may_hide_harm.then(|| entry.relaxed()).flatten().map(|it| answer(&it, supervisor, asked))
+    {
+        Some(Answer::Noticed(harm)) if harm.by <= By::Panic => Answer::Noticed(harm),
+        Some(_) | None => found,
+    }
 }
 
 /// Runs a search, and ends it after so many states.
@@ -158,7 +190,7 @@ fn within(states: usize, ticket: &Ticket, search: impl FnOnce() -> Exploration) 
     })
 }
 
-fn judged(judgement: &Judgement) -> Answer {
+fn judged(entry: &Entry, judgement: &Judgement) -> Answer {
     match judgement.status() {
         Status::Fine => Answer::AsClaimed,
         Status::Truncated => Answer::Truncated,
@@ -170,17 +202,19 @@ fn judged(judgement: &Judgement) -> Answer {
             Answer::Noticed(Noticed { by: By::Panic, because })
         }
         Status::Differs => {
-            let wrong = judgement
-                .judged
-                .iter()
-                .filter(|judged| judged.finding != Finding::Undecided && !judged.is_fine());
-            let noticed = wrong.map(noticed).min_by_key(|noticed| noticed.by);
+            let wrong =
+                judgement.judged.iter().enumerate().filter(|(_, judged)| {
+                    judged.finding != Finding::Undecided && !judged.is_fine()
+                });
+            let noticed = wrong
+                .map(|(property, it)| noticed(entry, property, it))
+                .min_by_key(|noticed| noticed.by);
             noticed.map_or(Answer::Truncated, Answer::Noticed)
         }
     }
 }
 
-fn noticed(judged: &Judged) -> Noticed {
+fn noticed(entry: &Entry, property: usize, judged: &Judged) -> Noticed {
     let claimed = judged.claimed.map(words).unwrap_or_default();
     let because = format!("{}: {}, not {claimed}", judged.statement.name, judged.finding);
     let are_both_violated = matches!(
@@ -190,7 +224,12 @@ fn noticed(judged: &Judged) -> Noticed {
     let by = match judged.statement.kind {
         Kind::Foundation => By::Foundation,
         _ if are_both_violated => By::Steps,
-        Kind::Guarantee | Kind::Invariant | Kind::Witness | Kind::Liveness => By::Verdict,
+        Kind::Guarantee | Kind::Invariant | Kind::Witness | Kind::Liveness => {
+            match judged.trace.as_ref().map(|it| entry.cluster.concern(property, Some(&it.path))) {
+                Some(Concern::Guarantee | Concern::Proof) => By::Verdict,
+                Some(Concern::Behaviour) | None => By::Behaviour,
+            }
+        }
     };
     Noticed { by, because }
 }

@@ -14,7 +14,7 @@ const RECORDED: &str = "checks/recorded";
 
 /// A checkout of this project, or the package of a protocol from outside.
 pub(crate) struct Sources {
-    pub(super) root: PathBuf,
+    pub(crate) root: PathBuf,
     /// The files that may have claims, each with its path below the root and its text.
     tables: OnceCell<Vec<(PathBuf, String)>>,
 }

@@ -40,6 +40,9 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
         "never_delivered": gaps.collect::<Value>(),
         "excused": results.excused,
     });
+    if !results.vectors.is_empty() {
+        report["vectors"] = results.vectors.iter().map(|it| it.json(word(it.status()))).collect();
+    }
     if !results.surveys.is_empty() {
         report["generated"] = results.surveys.iter().map(survey).collect();
     }

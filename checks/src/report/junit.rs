@@ -132,6 +132,7 @@ fn of_coverage(results: &Results<'_>, locator: &dyn Locate) -> Vec<Case> {
     let cut = Vec::from_iter(results.is_cut_short.then(|| "The run was interrupted.".to_owned()));
     let kinds = [
         ("all-behaviour-is-exercised", FAILURE, results.unexercised(locator)),
+        ("no-recorded-step-changes", FAILURE, results.changed_behaviour()),
         ("coverage-is-kept", FAILURE, lost),
         ("every-stage-has-run", ERROR, cut),
     ];

@@ -24,6 +24,7 @@ mod summary;
 mod table;
 pub(crate) mod theorems;
 mod trace;
+pub(crate) mod vectors;
 
 use std::io::{self, Write};
 use std::time::Duration;

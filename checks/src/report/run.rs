@@ -6,6 +6,7 @@ use super::fallback::Fallback;
 use super::gaps::Gap;
 use super::locate::Locate;
 use super::theorems::Attempt;
+use super::vectors::BehaviourDiff;
 use super::{Outcome, Surveyed, status};
 use crate::partition::Partition;
 use crate::verdict::Status;
@@ -13,6 +14,7 @@ use crate::verdict::Status;
 /// The results of a run.
 #[derive(Debug, Default)]
 pub(crate) struct Results<'a> {
+    pub(crate) vectors: Vec<BehaviourDiff>,
     pub(crate) scenarios: Vec<Outcome<'a>>,
     pub(crate) isolated: Vec<Isolated>,
     pub(crate) surveys: Vec<Surveyed>,
@@ -57,6 +59,7 @@ impl<'a> Results<'a> {
         ];
         let statuses = statuses.into_iter().chain(self.isolated.iter().map(Isolated::status));
         let statuses = statuses.chain(self.surveys.iter().map(Surveyed::status));
+        let statuses = statuses.chain(self.vectors.iter().map(BehaviourDiff::status));
         statuses.chain(self.theorems.iter().map(Attempt::status)).max().unwrap_or(Status::Fine)
     }
 
@@ -75,6 +78,28 @@ impl<'a> Results<'a> {
         gaps.chain(self.surveys.iter().filter_map(Surveyed::never_acting)).collect()
     }
 
+    /// The behaviour diffs that are not accepted, as sentences.
+    pub(crate) fn changed_behaviour(&self) -> Vec<String> {
+        let open = self.vectors.iter().filter(|it| it.gravity().is_some());
+        open.flat_map(|diff| {
+            diff.sentences().into_iter().map(|it| format!("{}: {it}", diff.family))
+        })
+        .collect()
+    }
+
+    /// Why `--accept` must leave the test vectors as they are, if it must.
+    pub(crate) fn why_behaviour_is_unacceptable(&self) -> Option<&'static str> {
+        if self.gravities(&self.differences()).iter().any(|it| it.is_harm()) {
+            Some("a guarantee or a proof is broken, or a handler panics")
+        } else if self.scenarios.is_empty() || !self.is_complete() {
+            Some(
+                "the run has not decided all quick scenarios and theorems, so a guarantee may be broken",
+            )
+        } else {
+            None
+        }
+    }
+
     /// Sentences about all that is not as claimed, except the verdicts of scenarios.
     pub(crate) fn other_findings(&self, locator: &dyn Locate) -> Vec<String> {
         let open = self.theorems.iter().filter(|it| it.status() != Status::Fine).map(|it| {
@@ -85,7 +110,8 @@ impl<'a> Results<'a> {
                 it.reasons(locator).join(" ")
             )
         });
-        open.chain(self.unexercised(locator))
+        open.chain(self.changed_behaviour())
+            .chain(self.unexercised(locator))
             .chain(self.surveys.iter().filter_map(Surveyed::lost))
             .collect()
     }
@@ -96,6 +122,7 @@ impl<'a> Results<'a> {
         all.extend(self.refuted().map(|_| Gravity::Proof));
         all.extend(self.unexercised(&()).iter().map(|_| Gravity::Unexercised));
         all.extend(self.surveys.iter().filter_map(Surveyed::lost).map(|_| Gravity::Gone));
+        all.extend(self.vectors.iter().filter_map(BehaviourDiff::gravity));
         all.sort();
         all.dedup();
         all

@@ -10,7 +10,7 @@ use super::locate::Locate;
 use super::prose::{indented, paragraph};
 use super::{
     Outcome, Results, Surveyed, Tone, alone, by_family, columns, count, generated, rule, status,
-    styled, theorems, trace, wrap_whole as wrap,
+    styled, theorems, trace, vectors, wrap_whole as wrap,
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
@@ -67,6 +67,9 @@ pub(super) fn write(
         writeln!(out)?;
     }
     results.fallbacks.iter().try_for_each(|it| it.write(remarks.locator, width, out))?;
+    if results.changed_behaviour().is_empty() {
+        vectors::write(&results.vectors, width, out)?;
+    }
     alone::write(isolated, width, out)?;
     if !scenarios.is_empty() {
         if !isolated.is_empty() {
@@ -111,6 +114,8 @@ fn write_findings(
         if gravity == Gravity::Proof {
             results.refuted().try_for_each(|it| it.write(remarks.locator, width, out))?;
         }
+        let mut diffs = results.vectors.iter().filter(|it| it.gravity() == Some(gravity));
+        diffs.try_for_each(|diff| diff.write(width, out))?;
         let mut groups = grouped(differences.iter().filter(|it| it.gravity == gravity));
         if index == 0 && gravity.is_violation() && !groups.is_empty() {
             let (nearest, others) = groups.remove(0);
@@ -135,11 +140,21 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
     match gravity {
         Gravity::Panic | Gravity::Guarantee | Gravity::Proof | Gravity::Length => {}
         Gravity::Behaviour => {
-            sentences.push(
-                "These checks restate rules of the protocol. First compare the effects of each step with what you intended. \
-                 If you meant to change a rule, edit its check and run again."
-                    .to_owned(),
-            );
+            if results.differences().iter().any(|it| it.gravity == gravity) {
+                sentences.push(
+                    "These checks restate rules of the protocol. First compare the effects of each step with what you intended. \
+                     If you meant to change a rule, edit its check and run again."
+                        .to_owned(),
+                );
+            }
+            if !results.changed_behaviour().is_empty()
+                && results.why_behaviour_is_unacceptable().is_none()
+            {
+                sentences.push(format!(
+                    "If the behaviour diff is what you intended: {} --accept",
+                    program()
+                ));
+            }
             let open =
                 results.relaxed.iter().filter(|it| it.judgement.truncated().is_some()).count();
             sentences.extend((open > 0).then(|| {

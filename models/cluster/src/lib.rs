@@ -48,6 +48,7 @@ mod property;
 pub mod reductions;
 mod renaming;
 mod replica_step;
+pub mod requests;
 mod rows;
 mod scenario;
 pub mod script;

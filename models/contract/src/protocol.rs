@@ -191,7 +191,7 @@ pub struct Effects<P: Protocol> {
     pub send: Vec<(ReplicaId, P::Message)>,
     /// Replies to clients.
     pub reply: Vec<(ClientId, Reply)>,
-    /// Timers to arm. Arming one that is armed restarts it.
+    /// Timers to arm. If one is armed already, the driver may restart it.
     pub arm: Vec<P::Timer>,
 }
 

@@ -13,6 +13,7 @@ use holdfast_family::family::Protocols;
 use crate::catalog::Family;
 use crate::error::Failure;
 use crate::syntax::Syntax;
+use crate::vectors::SPECIFIED;
 use rules::Rules;
 
 /// The number of nodes whose settings are specified.
@@ -59,9 +60,16 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
     let sources = Syntax::read(root, &format!("models/{protocol}/src/machine"))?;
     let deployment = P::deployment().expect("nodes run it");
     let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
+    let linked = || {
+        let examples =
+            SPECIFIED.iter().find(|it| it.folder == protocol).map(|it| it.examples(root));
+        Ok::<_, Failure>(
+            Rules::of(&sources)?.with_examples(examples.transpose()?.unwrap_or_default()),
+        )
+    };
     match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {
-        Some(("page", [])) => Rules::of(&sources)?.first_page(),
-        Some(("rules", wanted)) => Ok(Rules::of(&sources)?.others(wanted)),
+        Some(("page", [])) => linked()?.first_page(),
+        Some(("rules", wanted)) => Ok(linked()?.others(wanted)),
         Some(("defaults", [])) => {
             let settings = deployment.settings().iter();
             let chosen =

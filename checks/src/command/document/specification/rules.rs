@@ -4,13 +4,13 @@
 //! # Rule 2.5: On message `RequestVote`, unless it is in doubt
 //! 1. A step, which may *name* another rule, or give its number (1.3).
 //!
-//! Taken in `a-scenario`.
+//! On the first page.
 //!
 //! # Other settings
 //! - `election fenced`: the difference to the rules.
 //! ```
 //!
-//! The rules with a scenario are the first page. `seed-faults --rules` tests that each scenario reaches its handler.
+//! Each rule links to its shortest test vector. `seed-faults --rules` tests that the vectors reach every handler.
 
 use std::collections::BTreeMap;
 
@@ -24,19 +24,22 @@ const DISPATCHERS: [&str; 3] = ["on_message", "on_timeout", "on_request"];
 pub(super) struct Rules<'a> {
     rules: BTreeMap<(u8, u8), Rule<'a>>,
     differences: Vec<(String, &'a Function)>,
+    /// For the number of a rule, the link to its example.
+    examples: BTreeMap<String, String>,
 }
 
 struct Rule<'a> {
     title: &'a str,
     steps: Vec<String>,
     handler: &'a Function,
-    scenario: Option<&'a str>,
+    is_on_first_page: bool,
 }
 
 impl<'a> Rules<'a> {
     /// Collects the rules. Each input and each handler has to have one, and each rule that is named has to exist.
     pub(super) fn of(sources: &'a Syntax) -> Result<Self, Failure> {
-        let mut all = Self { rules: BTreeMap::new(), differences: Vec::new() };
+        let mut all =
+            Self { rules: BTreeMap::new(), differences: Vec::new(), examples: BTreeMap::new() };
         for handler in &sources.functions {
             let sections: Vec<_> = handler.comment.split(String::is_empty).collect();
             for (at, section) in sections.iter().enumerate() {
@@ -45,9 +48,8 @@ impl<'a> Rules<'a> {
                     all.differences.extend(items(lines).into_iter().map(|item| (item, handler)));
                 } else if let Some((name, title)) = rule_heading(heading) {
                     let next = sections.get(at + 1).and_then(|next| next.first());
-                    let scenario =
-                        next.and_then(|it| it.strip_prefix("Taken in `")?.strip_suffix("`."));
-                    let rule = Rule { title, steps: items(lines), handler, scenario };
+                    let is_on_first_page = next.is_some_and(|it| it == "On the first page.");
+                    let rule = Rule { title, steps: items(lines), handler, is_on_first_page };
                     let number =
                         number(name).filter(|_| !title.is_empty() && !rule.steps.is_empty());
                     if number.is_none_or(|number| all.rules.insert(number, rule).is_some()) {
@@ -64,6 +66,11 @@ impl<'a> Rules<'a> {
         all.check_references()?;
         check_handlers(sources)?;
         Ok(all)
+    }
+
+    /// The same rules, with links to these examples.
+    pub(super) fn with_examples(self, examples: BTreeMap<String, String>) -> Self {
+        Self { examples, ..self }
     }
 
     fn check_inputs(&self, sources: &Syntax) -> Result<(), Failure> {
@@ -96,12 +103,12 @@ impl<'a> Rules<'a> {
     /// The rules of the first page, as a list. They name other rules, and give no numbers.
     pub(super) fn first_page(&self) -> Result<String, Failure> {
         let mut steps =
-            self.rules.values().filter(|it| it.scenario.is_some()).flat_map(|it| &it.steps);
+            self.rules.values().filter(|it| it.is_on_first_page).flat_map(|it| &it.steps);
         match steps.find(|step| numbers(step).next().is_some()) {
             Some(step) => {
                 Err(Failure::Usage(format!("a rule of the first page has a number: {step}")))
             }
-            None => Ok(self.list(|_, rule| rule.scenario.is_some())),
+            None => Ok(self.list(|_, rule| rule.is_on_first_page)),
         }
     }
 
@@ -109,16 +116,17 @@ impl<'a> Rules<'a> {
     pub(super) fn others(&self, wanted: &[String]) -> String {
         self.list(|(section, number), rule| {
             let names = [section.to_string(), format!("{section}.{number}")];
-            rule.scenario.is_none() && names.iter().any(|name| wanted.contains(name))
+            !rule.is_on_first_page && names.iter().any(|name| wanted.contains(name))
         })
     }
 
     fn list(&self, is_wanted: impl Fn((u8, u8), &Rule<'_>) -> bool) -> String {
         let mut text = String::new();
         for ((section, number), rule) in self.rules.iter().filter(|(at, it)| is_wanted(**at, it)) {
-            let scenario = rule.scenario.map(|name| format!(", `{name}`")).unwrap_or_default();
+            let example = self.examples.get(&format!("{section}.{number}"));
+            let example = example.map(|link| format!(", {link}")).unwrap_or_default();
             let (title, handler) = (rule.title, rule.handler.link());
-            text += &format!("- **{section}.{number}** {title} ({handler}{scenario})\n");
+            text += &format!("- **{section}.{number}** {title} ({handler}{example})\n");
             text.extend(rule.steps.iter().map(|step| format!("  {step}\n")));
         }
         text
@@ -217,7 +225,7 @@ mod tests {
                 "echo off",
                 "`on_pong` has no rule",
             ),
-            ("As 1.10.", "As 1.10.\n///\n/// Taken in `a`.", "echo off", "has a number"),
+            ("As 1.10.", "As 1.10.\n///\n/// On the first page.", "echo off", "has a number"),
             ("", "", "echo loud", "`echo loud`"),
         ];
         for (from, to, setting, said) in wrong {

@@ -1,0 +1,272 @@
+//! Test vectors and mutants: which mutants the vectors detect, new cases for the others, and the rules that each step runs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use holdfast_check::faults::about;
+use holdfast_check::vectors::{Rule, SPECIFIED, Specified};
+use holdfast_mutants::Fault;
+use holdfast_vectors::replay::replay;
+use holdfast_vectors::{Case, Specification, case, choose};
+
+use crate::process::{Heard, Worker, in_parallel};
+use crate::protocols::{SHARED, Scope, protocol};
+use crate::replaying::{Done, Task};
+use crate::worker::{Answer, Question};
+
+/// The time limits of a task with a mutant, which may never end, and of one without.
+const WITH_A_MUTANT: Duration = Duration::from_secs(2);
+const WITHOUT: Duration = Duration::from_mins(10);
+
+/// The vectors of one protocol, and the program that has its mutants.
+pub(crate) struct Vectors<'a> {
+    specified: &'static Specified,
+    root: &'a Path,
+    program: &'a Path,
+    faults: &'a BTreeMap<u32, Fault>,
+    threads: usize,
+}
+
+impl<'a> Vectors<'a> {
+    /// The vectors of the protocols that are compiled for `scope`.
+    pub(crate) fn all(
+        scope: &Scope,
+        root: &'a Path,
+        (program, faults): (&'a Path, &'a BTreeMap<u32, Fault>),
+        threads: usize,
+    ) -> Vec<Self> {
+        let compiled = SPECIFIED.iter().filter(|it| scope.features().contains(&it.name()));
+        compiled.map(|specified| Self { specified, root, program, faults, threads }).collect()
+    }
+
+    /// Whether `fault` is in this protocol or in shared code.
+    fn is_about(&self, fault: &Fault) -> bool {
+        [self.specified.name(), SHARED].contains(&protocol(&fault.file))
+    }
+
+    /// `None` if the mutant has hung or ended the worker.
+    fn ask(&self, worker: &mut Worker, task: Task) -> Result<Option<Done>, String> {
+        let has_mutant = matches!(task, Task::Hunt { .. } | Task::Detect { .. });
+        let question = Question::Vectors { protocol: self.specified.name().to_owned(), task };
+        match worker.ask(&question, if has_mutant { WITH_A_MUTANT } else { WITHOUT })? {
+            Heard::Answer(Answer::Vectors(done)) => done.map(Some),
+            Heard::Silence | Heard::End if has_mutant => Ok(None),
+            other @ (Heard::Answer(_) | Heard::Silence | Heard::End) => {
+                Err(format!("{question:?}: {other:?}"))
+            }
+        }
+    }
+
+    /// For each of `faults`, up to so many cases of `file` that detect it. `None` if one of them never ends with it.
+    fn detecting(
+        &self,
+        file: &Path,
+        faults: &[u32],
+        at_most: usize,
+    ) -> Result<Vec<Option<Vec<usize>>>, String> {
+        in_parallel(
+            self.threads,
+            faults,
+            || Worker::new(self.program),
+            |worker, &fault| {
+                self.ask(worker, Task::Load(file.to_owned()))?;
+                let done =
+                    self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })?;
+                Ok(if let Some(Done::Detecting(cases)) = done { Some(cases) } else { None })
+            },
+        )
+    }
+
+    /// Those of `faults` that the published vectors detect, each with the name of a case.
+    pub(crate) fn detected(
+        &self,
+        faults: impl Iterator<Item = u32>,
+    ) -> Result<BTreeMap<u32, String>, String> {
+        let (cases, name) = (self.published()?, self.specified.name());
+        let own = Vec::from_iter(
+            faults.filter(|it| self.is_about(&self.faults[it]) && !cases.is_empty()),
+        );
+        let detecting = self.detecting(&self.root.join(self.specified.cases_file()), &own, 1)?;
+        let named = |found: Option<Vec<usize>>| match found {
+            Some(found) => {
+                found.first().map(|at| format!("{name}, case {}", cases[*at].header.case))
+            }
+            None => Some(format!("{name}, a case that does not end")),
+        };
+        Ok(own
+            .into_iter()
+            .zip(detecting)
+            .filter_map(|(fault, found)| Some((fault, named(found)?)))
+            .collect())
+    }
+
+    /// The published cases, which have to agree with the code.
+    fn published(&self) -> Result<Vec<Case>, String> {
+        let (cases, specification) = (
+            self.specified.cases(self.root).map_err(|it| it.to_string())?,
+            (self.specified.specification)(),
+        );
+        if cases.iter().any(|case| replay(&specification, case).change.is_some()) {
+            let file = self.specified.cases_file();
+            return Err(format!(
+                "{} differs from the code: review and accept the behaviour diff of `check` first",
+                file.display()
+            ));
+        }
+        Ok(cases)
+    }
+
+    /// Adds cases for the mutants that the vectors miss, and notes the rules of every step. Returns a sentence about the result.
+    pub(crate) fn extend(&self) -> Result<String, String> {
+        let (specification, mut cases) = ((self.specified.specification)(), self.published()?);
+        let own = Vec::from_iter(
+            self.faults.iter().filter(|(_, it)| self.is_about(it)).map(|(number, _)| *number),
+        );
+        let detected = self.detected(own.iter().copied())?;
+        let missed = Vec::from_iter(own.iter().copied().filter(|it| !detected.contains_key(it)));
+        let before = cases.len();
+        let (chosen, newly_detected) = self.choose(&specification, &missed)?;
+        choose::append(&mut cases, chosen);
+        if let Some(Done::Cases(more)) =
+            self.ask(&mut Worker::new(self.program), Task::Extend(self.scratch(&cases)?))?
+        {
+            choose::append(&mut cases, more);
+        }
+        self.note_rules(&specification, &mut cases)?;
+        self.specified.record(self.root, &specification, &cases).map_err(|it| it.to_string())?;
+        Ok(format!(
+            "{}: {} cases, of which {} are new, detect {} of {} mutants.",
+            self.specified.cases_file().display(),
+            cases.len(),
+            cases.len() - before,
+            detected.len() + newly_detected,
+            own.len(),
+        ))
+    }
+
+    /// Few cases for the `missed` mutants, and the number of those that they detect.
+    fn choose(
+        &self,
+        specification: &Specification,
+        missed: &[u32],
+    ) -> Result<(Vec<Case>, usize), String> {
+        let worker = || Worker::new(self.program);
+        let sections = Vec::from_iter(0..specification.sections.len());
+        let surveys = in_parallel(self.threads, &sections, worker, |worker, &section| {
+            let done = self.ask(worker, Task::Survey { section })?;
+            Ok(if let Some(Done::Seeds(seeds)) = done { seeds } else { BTreeMap::new() })
+        })?;
+        let hunted = in_parallel(self.threads, missed, worker, |worker, &fault| {
+            for seeds in surveys.iter().filter_map(|it| it.get(&fault)).cloned() {
+                match self.ask(worker, Task::Hunt { fault, seeds })? {
+                    Some(Done::Cases(found)) if found.is_empty() => {}
+                    Some(Done::Cases(found)) => return Ok(found),
+                    Some(_) | None => break,
+                }
+            }
+            Ok(Vec::new())
+        })?;
+        let by_text = BTreeMap::from_iter(
+            hunted.into_iter().flatten().map(|it| (case::print(std::slice::from_ref(&it)), it)),
+        );
+        let candidates: Vec<Case> = by_text.into_values().collect();
+        let detecting = self.detecting(&self.scratch(&candidates)?, missed, usize::MAX)?;
+        let count = detecting.iter().flatten().filter(|cases| !cases.is_empty()).count();
+        let mut candidates =
+            Vec::from_iter(candidates.into_iter().map(|case| (case, BTreeSet::new())));
+        for (fault, cases) in missed.iter().zip(detecting) {
+            cases.into_iter().flatten().for_each(|at| _ = candidates[at].1.insert(*fault));
+        }
+        Ok((choose::for_mutants(specification, candidates), count))
+    }
+
+    /// Writes `cases` to a file beside the program, for new workers.
+    fn scratch(&self, cases: &[Case]) -> Result<PathBuf, String> {
+        let file = self.program.with_file_name("cases.jsonl");
+        fs::write(&file, case::print(cases)).map_err(about(&file))?;
+        Ok(file)
+    }
+
+    /// Sets the rules of each step to those whose handlers it runs. Returns the rules that no step runs.
+    fn note_rules(
+        &self,
+        specification: &Specification,
+        cases: &mut [Case],
+    ) -> Result<Vec<Rule>, String> {
+        let rules = self.specified.rules(self.root, specification).map_err(|it| it.to_string())?;
+        let switches = Vec::from_iter(rules.iter().map(|rule| self.switches_of(rule)));
+        let Some(Done::Passed(passed)) =
+            self.ask(&mut Worker::new(self.program), Task::Trace(self.scratch(cases)?))?
+        else {
+            return Err("the worker has not traced the cases".to_owned());
+        };
+        for (case, passed) in cases.iter_mut().zip(passed) {
+            // A handler of a later section may be called where it has nothing to do.
+            let sections = case.sections(specification);
+            for (step, passed) in case.steps.iter_mut().zip(passed) {
+                let runs = |(rule, switches): &(&Rule, &BTreeSet<u32>)| {
+                    sections.contains(&rule.section)
+                        && rule.is_for(&step.input) != Some(false)
+                        && passed.iter().any(|it| switches.contains(it))
+                };
+                step.rules = rules
+                    .iter()
+                    .zip(&switches)
+                    .filter(runs)
+                    .map(|(rule, _)| rule.number.clone())
+                    .collect();
+                step.rules.sort_by_cached_key(|it| case::rule_order(it));
+            }
+            case.update_header(specification);
+        }
+        Ok(rules
+            .into_iter()
+            .filter(|rule| cases.iter().all(|it| !it.header.rules.contains(&rule.number)))
+            .collect())
+    }
+
+    /// The switches that show that `rule` runs. Entering the handler is enough for the rule of an input. Any other handler also has
+    /// to execute one of its statements, if it has any that can be left out.
+    fn switches_of(&self, rule: &Rule) -> BTreeSet<u32> {
+        let own = || {
+            self.faults
+                .iter()
+                .filter(|(_, it)| it.file == rule.file && *it.lines.start() == rule.line)
+        };
+        let statements = BTreeSet::from_iter(
+            own().filter(|(_, it)| it.what.starts_with("left out")).map(|(number, _)| *number),
+        );
+        if rule.has_input() || statements.is_empty() {
+            own().map(|(number, _)| *number).collect()
+        } else {
+            statements
+        }
+    }
+
+    /// Names the rules that no published case runs. Returns whether every rule is run.
+    pub(crate) fn tell_unreached_rules(&self, out: &mut dyn Write) -> Result<bool, String> {
+        let (unreached, file) = (
+            self.note_rules(&(self.specified.specification)(), &mut self.published()?)?,
+            self.specified.cases_file(),
+        );
+        let named = |it: &Rule| {
+            format!(
+                "{}:{}: no case of {} runs rule {}. `seed-faults --vectors` looks for one.\n",
+                it.file.display(),
+                it.line,
+                file.display(),
+                it.number
+            )
+        };
+        let text = if unreached.is_empty() {
+            format!("{} runs every rule.\n", file.display())
+        } else {
+            unreached.iter().map(named).collect()
+        };
+        out.write_all(text.as_bytes()).map_err(|error| error.to_string())?;
+        Ok(unreached.is_empty())
+    }
+}

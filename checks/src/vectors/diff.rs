@@ -1,0 +1,173 @@
+//! The behaviour diff of a protocol: replaying its vectors, and accepting what has changed.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use holdfast_vectors::case::{Input, names, with_lines};
+use holdfast_vectors::encoding::{self, Change as Encoded, Encoding};
+use holdfast_vectors::random::Runs;
+use holdfast_vectors::replay::{Change, Halt, replay};
+use holdfast_vectors::{Case, Specification, choose};
+
+use super::protocols::Specified;
+use super::rules::Rule;
+use super::words;
+use crate::error::Failure;
+use crate::explore::silently;
+use crate::report::vectors::{BehaviourDiff, ChangedStep};
+
+/// The number of random runs in which `--accept` looks for new behaviour. `seed-faults --vectors` has looked in these and more.
+const RUNS: u64 = 1_000;
+
+impl Specified {
+    /// Replays the vectors below `root`.
+    pub(crate) fn diff(&self, root: &Path) -> Result<BehaviourDiff, Failure> {
+        let (specification, cases) = ((self.specification)(), self.cases(root)?);
+        let changed = with_lines(&cases).filter_map(|(line, case)| {
+            Some((line, case, silently(|| replay(&specification, case)).change?))
+        });
+        let mut changed: Vec<_> = changed.collect();
+        // The shortest example stands for each kind of change.
+        changed.sort_by_key(|(_, case, change)| {
+            (specification.section(&case.header.section), change.step)
+        });
+        let rules = if changed.is_empty() { Vec::new() } else { self.rules(root, &specification)? };
+        let (mut steps, mut kinds) = (Vec::<ChangedStep>::new(), BTreeMap::new());
+        for (line, case, change) in changed {
+            let (step, kind) = self.changed_step(&rules, line, case, &change);
+            let at = *kinds.entry(kind).or_insert_with(|| {
+                steps.push(step);
+                steps.len() - 1
+            });
+            steps[at].cases += 1;
+        }
+        Ok(BehaviourDiff {
+            family: self.family,
+            cases: cases.len(),
+            steps: cases.iter().map(|case| case.steps.len()).sum(),
+            changed: steps,
+            encodings: self.changed_encodings(&specification, &self.encodings(root)?),
+            is_accepted: false,
+        })
+    }
+
+    /// A change in the case that begins at `line`. The text is the same for similar changes.
+    fn changed_step(
+        &self,
+        rules: &[Rule],
+        line: usize,
+        case: &Case,
+        change: &Change,
+    ) -> (ChangedStep, String) {
+        let location = format!("{}:{}", self.cases_file().display(), line + 1 + change.step);
+        let is_panic = matches!(change.today, Err(Halt::Panicked(_)));
+        let Some(step) = case.steps.get(change.step) else {
+            let sentence = format!("Case {} has no steps.", case.header.case);
+            return (
+                ChangedStep { sentence: sentence.clone(), location, cases: 0, is_panic },
+                sentence,
+            );
+        };
+        let (what, kind) = match &change.today {
+            Ok(today) => words::difference(&step.output, today),
+            Err(Halt::Impossible(why)) => {
+                (format!("the step is no longer possible, because {why}"), why.clone())
+            }
+            Err(Halt::Panicked(message)) => {
+                (format!("now panics with \"{message}\""), "panic".to_owned())
+            }
+        };
+        let own =
+            Vec::from_iter(rules.iter().filter(|rule| rule.is_for(&step.input) == Some(true)));
+        // Of several rules for one input, the record knows which one applies.
+        let rule = own
+            .iter()
+            .find(|rule| step.rules.contains(&rule.number))
+            .or(own.first().filter(|_| own.len() == 1));
+        let input = words::input(case, change.step);
+        let heading = rule.map_or_else(
+            || format!("On {input}"),
+            |rule| format!("Rule {}, on {input}", rule.number),
+        );
+        let kind = if matches!(step.input, Input::Request { .. }) {
+            kind
+        } else {
+            format!("{heading} {kind}")
+        };
+        (
+            ChangedStep { sentence: format!("{heading}: {what}."), location, cases: 0, is_panic },
+            kind,
+        )
+    }
+
+    /// A sentence for each message, request or reply whose encoding has changed.
+    fn changed_encodings(
+        &self,
+        specification: &Specification,
+        recorded: &[Encoding],
+    ) -> Vec<String> {
+        let mut sentences = BTreeMap::new();
+        for change in encoding::changes(specification, recorded) {
+            let (name, sentence) = match change {
+                Encoded::NewMessage(name) => {
+                    (name.to_owned(), format!("The message {name} is new."))
+                }
+                Encoded::Changed(at, today) => {
+                    let old = &recorded[at];
+                    let name = Some(Vec::from_iter(names(&old.value)).join(" "))
+                        .filter(|it| !it.is_empty());
+                    let name = name.unwrap_or_else(|| format!("{:?}", old.r#type));
+                    let [before, now] = [Some(old), today.as_ref()]
+                        .map(|it| it.map(|it| words::shortened(it.bytes.clone())));
+                    let (before, now) = (
+                        before.unwrap_or_default(),
+                        now.map_or("it no longer exists".to_owned(), |it| {
+                            format!("it is now {it}")
+                        }),
+                    );
+                    let location = format!("{}:{}", self.encodings_file().display(), at + 1);
+                    (
+                        name.clone(),
+                        format!(
+                            "The encoding of {name} changed: {location} was {before}, and {now}."
+                        ),
+                    )
+                }
+            };
+            sentences.entry(name).or_insert(sentence);
+        }
+        sentences.into_values().collect()
+    }
+
+    /// Records what the code does today. Cases keep their inputs as far as these are still possible, and new kinds of inputs and
+    /// messages get new cases. Returns a sentence about that.
+    pub(crate) fn accept(&self, root: &Path) -> Result<String, Failure> {
+        let (specification, recorded) = ((self.specification)(), self.cases(root)?);
+        let mut cases = Vec::from_iter(
+            recorded.iter().map(|case| silently(|| replay(&specification, case)).case),
+        );
+        let changed = cases.iter().zip(&recorded).filter(|(today, before)| today != before).count();
+        cases.retain(|case| !case.steps.is_empty());
+        let mut new =
+            silently(|| choose::for_new_behaviour(&Runs::new(&specification), 0..RUNS, &cases));
+        let rules = self.rules(root, &specification)?;
+        for case in &mut new {
+            // Only `seed-faults --vectors` can see which further rules a step runs.
+            for step in &mut case.steps {
+                let own = Vec::from_iter(
+                    rules.iter().filter(|rule| rule.is_for(&step.input) == Some(true)),
+                );
+                step.rules
+                    .extend(own.first().filter(|_| own.len() == 1).map(|rule| rule.number.clone()));
+            }
+            case.update_header(&specification);
+        }
+        let added = new.len();
+        choose::append(&mut cases, new);
+        self.record(root, &specification, &cases)?;
+        Ok(format!(
+            "Accepted in {}: {changed} cases changed, and {added} are new.",
+            self.cases_file().display()
+        ))
+    }
+}

@@ -1,0 +1,295 @@
+//! Cases as they stand in a file: a line that begins the case, and a line for each step.
+
+use std::collections::BTreeSet;
+
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, Timestamp};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+use crate::json::{self, from_json, is_zero, to_json, variant};
+use crate::machine::{self, Machine, Opaque};
+use crate::replica::{Event, Observed};
+use crate::specification::{Configuration, Specification};
+
+/// The word by which a [`Section`](crate::Section) introduces [`Input::Restore`].
+pub(crate) const RESTORE: &str = "restore";
+
+/// The inputs of one replica from its first start, and what it does with each.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Case {
+    /// Its first line.
+    pub header: Header,
+    /// Its steps.
+    pub steps: Vec<Step>,
+}
+
+/// The first line of a case.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Header {
+    /// The number of the case. It stays the same when other cases come and go.
+    pub case: usize,
+    /// The last section of the specification that the case needs.
+    pub section: String,
+    /// The rules of its steps.
+    pub rules: Vec<String>,
+    /// The replica that is tested.
+    pub me: ReplicaId,
+    /// Its cluster.
+    #[serde(flatten)]
+    pub configuration: Configuration,
+}
+
+/// An input, and what follows from it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Step {
+    /// What happens to the replica.
+    #[serde(flatten)]
+    pub input: Input,
+    /// The reading of its clock.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub now: Timestamp,
+    /// What it does.
+    #[serde(flatten)]
+    pub output: Output,
+    /// The rules that it runs.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub rules: Vec<String>,
+}
+
+/// What happens to a replica.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "input", rename_all = "lowercase")]
+#[allow(missing_docs, reason = "the page on test vectors describes the fields")]
+pub enum Input {
+    Start,
+    Request { from: ClientId, request: Value },
+    Message { from: ReplicaId, message: Value },
+    Timeout { timer: Value },
+    Sync,
+    Crash,
+    Restore { copy: usize, detected: bool },
+}
+
+/// What can be observed of a step.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Output {
+    /// The fields of the durable state that change.
+    #[serde(skip_serializing_if = "is_default")]
+    pub disk: Map<String, Value>,
+    /// Whether a power failure after the step would lose a write.
+    #[serde(skip_serializing_if = "is_default")]
+    pub unsynced: bool,
+    /// Messages, each as `to` and `message`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub send: Vec<Value>,
+    /// Replies, each as `to` and `reply`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub reply: Vec<Value>,
+    /// The timers that it arms.
+    #[serde(skip_serializing_if = "is_default")]
+    pub arm: Vec<Value>,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// The cases in the text of a file.
+///
+/// # Errors
+/// With the number of the first line that is wrong, and the reason.
+pub fn parse(text: &str) -> Result<Vec<Case>, (usize, String)> {
+    let mut cases: Vec<Case> = Vec::new();
+    for (number, line) in (1..).zip(text.lines()) {
+        let at_line = |error: serde_json::Error| (number, error.to_string());
+        match cases.last_mut().filter(|_| !line.starts_with("{\"case\"")) {
+            Some(case) => case.steps.push(serde_json::from_str(line).map_err(at_line)?),
+            None => cases.push(Case {
+                header: serde_json::from_str(line).map_err(at_line)?,
+                steps: Vec::new(),
+            }),
+        }
+    }
+    Ok(cases)
+}
+
+/// The text of a file with these cases.
+#[must_use]
+pub fn print(cases: &[Case]) -> String {
+    cases
+        .iter()
+        .flat_map(|case| [line(&case.header)].into_iter().chain(case.steps.iter().map(line)))
+        .collect()
+}
+
+pub(crate) fn line(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("it consists of JSON values") + "\n"
+}
+
+/// Each case with the number of its first line in the file.
+pub fn with_lines(cases: &[Case]) -> impl Iterator<Item = (usize, &Case)> {
+    cases
+        .iter()
+        .scan(1, |next, case| Some((std::mem::replace(next, *next + 1 + case.steps.len()), case)))
+}
+
+impl Input {
+    pub(crate) fn of(event: &Event) -> Self {
+        match event {
+            Event::Start => Self::Start,
+            Event::Input(machine::Input::Request(from, request)) => {
+                Self::Request { from: *from, request: to_json(request) }
+            }
+            Event::Input(machine::Input::Message(from, message)) => {
+                Self::Message { from: *from, message: message.json() }
+            }
+            Event::Input(machine::Input::Timeout(timer)) => Self::Timeout { timer: timer.json() },
+            Event::Sync => Self::Sync,
+            Event::Crash => Self::Crash,
+            &Event::Restore { copy, is_detected } => Self::Restore { copy, detected: is_detected },
+        }
+    }
+
+    pub(crate) fn event(&self, machine: &dyn Machine) -> Result<Event, json::Error> {
+        Ok(match self {
+            Self::Start => Event::Start,
+            Self::Request { from, request } => {
+                Event::Input(machine::Input::Request(*from, from_json(request)?))
+            }
+            Self::Message { from, message } => {
+                Event::Input(machine::Input::Message(*from, machine.message(message)?))
+            }
+            Self::Timeout { timer } => Event::Input(machine::Input::Timeout(machine.timer(timer)?)),
+            Self::Sync => Event::Sync,
+            Self::Crash => Event::Crash,
+            &Self::Restore { copy, detected } => Event::Restore { copy, is_detected: detected },
+        })
+    }
+
+    /// The operation, the message or the timer.
+    #[must_use]
+    pub fn content(&self) -> Option<&Value> {
+        match self {
+            Self::Request { request, .. } => request.get("operation"),
+            Self::Message { message: content, .. } | Self::Timeout { timer: content } => {
+                Some(content)
+            }
+            Self::Start | Self::Sync | Self::Crash | Self::Restore { .. } => None,
+        }
+    }
+}
+
+/// The name of the variant that `json` is, followed by those of the variants that it wraps: `Log` and `Append`.
+pub fn names(json: &Value) -> impl Iterator<Item = &str> {
+    std::iter::successors(variant(json), |(_, content)| variant((*content)?)).map(|(name, _)| name)
+}
+
+/// Writes observations down. It remembers the last durable state, because a step lists only the fields that change.
+pub(crate) struct Recorder<'a> {
+    specification: &'a Specification,
+    disk: Option<Opaque>,
+    fields: Map<String, Value>,
+}
+
+impl<'a> Recorder<'a> {
+    pub(crate) fn new(specification: &'a Specification) -> Self {
+        Self { specification, disk: None, fields: Map::new() }
+    }
+
+    pub(crate) fn step(&mut self, event: &Event, now: Timestamp, observed: &Observed) -> Step {
+        let Observed { disk, is_unsynced, send, reply, arm } = observed;
+        let output = Output {
+            disk: if *disk == self.disk { Map::new() } else { self.changes(disk) },
+            unsynced: *is_unsynced,
+            send: sorted(
+                send.iter().map(|(to, message)| json!({ "to": to, "message": message.json() })),
+            ),
+            reply: sorted(
+                reply.iter().map(|(to, reply)| json!({ "to": to, "reply": to_json(reply) })),
+            ),
+            arm: sorted(arm.iter().map(Opaque::json)),
+        };
+        Step { input: Input::of(event), now, output, rules: Vec::new() }
+    }
+
+    fn changes(&mut self, disk: &Option<Opaque>) -> Map<String, Value> {
+        self.disk.clone_from(disk);
+        let Some(Value::Object(fields)) =
+            disk.as_ref().map(|it| (self.specification.disk)(it.json()))
+        else {
+            return Map::new();
+        };
+        let has_changed = |(name, value): &(&String, &Value)| {
+            self.fields.get(*name).map_or(!is_zero(value), |old| old != *value)
+        };
+        let changes = fields
+            .iter()
+            .filter(has_changed)
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect();
+        self.fields = fields;
+        changes
+    }
+}
+
+/// Sorted by their text, so that the file does not depend on the order of variants in the source.
+fn sorted(values: impl Iterator<Item = Value>) -> Vec<Value> {
+    let mut values: Vec<_> = values.collect();
+    if values.len() > 1 {
+        values.sort_by_cached_key(Value::to_string);
+    }
+    values
+}
+
+impl Case {
+    /// The indices of the sections whose settings, operations and messages occur in the case. The first is always among them.
+    #[must_use]
+    pub fn sections(&self, specification: &Specification) -> BTreeSet<usize> {
+        let mut words = BTreeSet::new();
+        for Step { input, output, .. } in &self.steps {
+            words.extend(matches!(input, Input::Restore { .. }).then_some(RESTORE));
+            let sent = output.send.iter().map(|it| &it["message"]);
+            input.content().into_iter().chain(sent).for_each(|it| gather_words(it, &mut words));
+        }
+        let of_words = words.into_iter().map(|word| specification.section_of_word(word));
+        of_words
+            .chain([0])
+            .chain(specification.sections_of_settings(&self.header.configuration))
+            .collect()
+    }
+
+    /// Makes the header agree with the steps.
+    pub fn update_header(&mut self, specification: &Specification) {
+        let last = self.sections(specification).last().copied().unwrap_or_default();
+        specification.sections[last].title.clone_into(&mut self.header.section);
+        let mut rules = Vec::from_iter(self.steps.iter().flat_map(|step| &step.rules).cloned());
+        rules.sort_by_cached_key(|rule| rule_order(rule));
+        rules.dedup();
+        self.header.rules = rules;
+    }
+
+    /// The number of bytes of its steps in a file.
+    pub(crate) fn size(&self) -> usize {
+        self.steps.iter().map(|step| line(step).len()).sum()
+    }
+}
+
+/// The key by which rule 3.9 comes before 3.10.
+#[must_use]
+pub fn rule_order(rule: &str) -> Vec<Option<u32>> {
+    rule.split('.').map(|it| it.parse().ok()).collect()
+}
+
+/// Adds the names and texts in `json`. A reserved key, such as that of a TTL, counts as its part up to the colon.
+fn gather_words<'a>(json: &'a Value, words: &mut BTreeSet<&'a str>) {
+    match json {
+        Value::String(text) => words.extend(text.split(':').next()),
+        Value::Array(items) => items.iter().for_each(|it| gather_words(it, words)),
+        Value::Object(fields) => {
+            words.extend(variant(json).map(|(name, _)| name));
+            fields.values().for_each(|it| gather_words(it, words));
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+}
