@@ -83,9 +83,9 @@ impl Leading<'_> {
     /// client first asked. It starts no new round: duplicates may arrive without end.
     ///
     /// # Rule 4.1: On request to read
-    /// 1. A replica that does not lead refuses with `NotLeader`.
-    /// 2. Repeat the answer if this request is in `served`; drop it if it is older, or waits. Otherwise add it to
-    ///    `reads` for `round` + 1, and *serve reads*.
+    /// 1. A replica that does not lead refuses with `NotLeader`, which carries `leader`.
+    /// 2. If the client's entry in `served` is this request, repeat that answer. Drop the request if the entry is a
+    ///    later one, or if the request is in `reads`. Otherwise add it to `reads` for `round` + 1, and *serve reads*.
     ///
     /// # Other settings
     /// - `read follower`: every replica answers at once from `exposed`.
@@ -150,9 +150,10 @@ impl Leading<'_> {
     ///
     /// # Rule 4.4: *Serve reads*, also after each *commit*
     /// 1. If `commit_position` ≥ `epoch_start`: answer from `exposed` each read whose round a majority has confirmed,
-    ///    itself included. Keep the answer in `served`.
-    /// 2. If reads wait, all of them for `round` + 1: add 1 to `round`, and send `Confirm` to the other members.
-    /// 3. While reads wait, `Heartbeat` repeats `Confirm` with `round`.
+    ///    in the order of arrival. The leader counts as having confirmed every round. Move the answer to `served`.
+    /// 2. If reads wait, all of them for `round` + 1: add 1 to `round`, and send `Confirm` to the other members, with
+    ///    `asked_at` = 0.
+    /// 3. While reads wait, `Heartbeat` repeats `Confirm` with `round` to all other members, after its `Append`.
     ///
     /// # Other settings
     /// - `read leader`: 4.4 waits for no confirmation, and sends none.

@@ -64,7 +64,7 @@ impl<'a> Turn<'a> {
     /// # Rule 1.3: Before the rule of any message
     /// 1. Drop a message of an earlier epoch, without an answer.
     /// 2. Take a later epoch: clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A former
-    ///    leader clears `leader`.
+    ///    leader clears `leader`, and any other replica keeps it.
     ///
     /// On the first page.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {

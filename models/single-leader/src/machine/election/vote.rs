@@ -15,8 +15,8 @@ impl Turn<'_> {
     /// Election timeout: a follower has not heard from its leader, or a candidate from enough voters.
     ///
     /// # Rule 2.1: On timer `Suspect`, unless it leads
-    /// 1. Become a follower whose `contact` is `Missed`. Send `PreVote`, in the present epoch, to the other members,
-    ///    and arm `Suspect`. An only member *stands*.
+    /// 1. Become a follower whose `contact` is `Missed`, and count only its own pre-vote. Send `PreVote`, in the
+    ///    present epoch, to the other members, and arm `Suspect`. If it is the only member, it *stands* at once.
     ///
     /// On the first page.
     ///
@@ -119,8 +119,9 @@ impl Turn<'_> {
     /// Handles a candidate's request for a vote.
     ///
     /// # Rule 2.5: On message `RequestVote`
-    /// 1. A follower persists the sender as its `vote` and answers `Vote` with `granted`, unless it has voted for
-    ///    another, or its last mark is above `m.last`. A refusal is not sent.
+    /// 1. A follower grants its vote, unless it has voted for another replica or its last mark is above `m.last`. It
+    ///    sets `vote` to the sender, persists if that is a change, and answers `Vote` with `granted`.
+    /// 2. A refusal is not sent. Unlike in Raft, granting a vote does not arm `Suspect`.
     ///
     /// On the first page.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
@@ -166,8 +167,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.9: Candidates that are no members, before 1.3
     /// 1. Drop the `RequestVote` of a replica that is no member by this log, if `m.last` is below the last mark.
-    /// 2. In a cluster with replicas that can join: answer a `PreVote` or `RequestVote` of an earlier epoch with
-    ///    `Vote`, not `granted`, if this replica is an outsider (5.4) or the sender is no member by its log.
+    /// 2. If the first members are fewer than the replicas: answer a `PreVote` or `RequestVote` of an earlier epoch
+    ///    with `Vote`, not `granted`, if this replica is an outsider (5.4) or the sender is no member by its log.
     pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
@@ -285,8 +286,9 @@ impl Turn<'_> {
     /// The leader does not know yet what followers hold, and tries to continue where its own log ends.
     ///
     /// # Rule 2.7: *Lead*
-    /// 1. Become `leader`. `tip` is the store after the whole log, `synced` the last position, and each `next` the one
-    ///    after. Arm `Heartbeat` and `CheckQuorum`.
+    /// 1. Become a leader with a new `Leader` state, and set `leader` to itself. `tip` is the store after the whole
+    ///    log, and `synced` is the last position.
+    /// 2. Each other member gets a `Progress` with `next` = the last position + 1. Arm `Heartbeat` and `CheckQuorum`.
     ///
     /// On the first page.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {

@@ -30,16 +30,16 @@ impl Leading<'_> {
     /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
     ///
     /// # Rule 5.3: Check a change of members, before it is appended
-    /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, no member would be left, or
-    ///    the settings need more members.
-    /// 2. A replica to add that is no member becomes a learner: from then on it is among the others that are
-    ///    *replicated* to. Refuse with `ChangeUnderWay` at that request, and until its `matched` is nine tenths of
-    ///    `commit_position`, rounded up.
+    /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, no member would be left, or
+    ///    the settings need more members. Adding a member, or removing a replica that is none, counts as a change.
+    /// 2. A replica to add that is neither a member nor a learner becomes a learner, and is *replicated* to at once.
+    ///    From then on it is among the others that are replicated to. Refuse with `ChangeUnderWay` at that request, and
+    ///    until its `matched` is nine tenths of `commit_position`, rounded up.
     /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
     /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
     ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.
-    /// 5. A change counts at each replica as soon as it is in its log, and until it is truncated. A new follower's
-    ///    `next` is the last position + 1.
+    /// 5. A change counts at each replica as soon as it is in its log, and until it is truncated. A learner without a
+    ///    `Progress` gets one with `next` = the last position + 1. A removed follower keeps its `Progress`.
     ///
     /// # Other settings
     /// - `joining at-once`: 5.3 has no steps 2 and 4.
@@ -151,8 +151,8 @@ impl Leading<'_> {
     /// # Rule 5.4: Leave
     /// 1. A replica is an outsider if it is a member neither by its log nor by `exposed`, and no uncommitted entry
     ///    removes it.
-    /// 2. On `Suspect`, an outsider only clears `contact`. After a *commit*, a leader that is an outsider replicates
-    ///    once more, clears `leader`, and becomes a follower.
+    /// 2. On `Suspect`, an outsider only clears `contact`, and does not arm the timer again. After a *commit*, a leader
+    ///    that is an outsider replicates once more, clears `leader`, becomes a follower, and arms `Suspect`.
     /// 3. `PreVote` and `RequestVote` also go to replicas that an uncommitted entry removes. Their answers do not
     ///    count.
     pub(crate) fn leave_if_removed(&mut self) {

@@ -113,13 +113,13 @@ impl Turn<'_> {
     /// replica refuses all candidates of that epoch: it may have voted there.
     ///
     /// # Rule 6.2: In doubt, in place of answering `Appended`
-    /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the log is
-    ///    committed up to there and into `epoch`: clear `doubt`, persist, and answer `Appended`.
+    /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the entry at
+    ///    `commit_position` is of `epoch`: clear `doubt`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt` with the nonce.
     ///
     /// # Rule 6.7: Keep back in doubt
-    /// 1. On `Suspect`, only arm it again. Answer no `Confirm`. Drop `PreVote` and `RequestVote` without taking their
-    ///    epoch.
+    /// 1. On `Suspect`, only arm the timer again. On `Confirm`, *follow* the sender, but do not answer. After 2.9, drop
+    ///    `PreVote` and `RequestVote` without taking their epoch.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -139,9 +139,9 @@ impl Turn<'_> {
 impl Leading<'_> {
     /// Reminds a follower whose log ends at `position` in `incarnation`, if it has acknowledged more.
     ///
-    /// # Rule 6.4: Remind a follower, on `NotAppended`, before its `incarnation` is compared
-    /// 1. If (`m.incarnation`, `m.resume`) is below its known (`incarnation`, `matched`), send these as
-    ///    `AppendedInDoubt` with the nonce 0.
+    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before its `incarnation` is compared
+    /// 1. If the message has a `resume`, and (`m.incarnation`, `m.resume`) is below the follower's known
+    ///    (`incarnation`, `matched`), send it `AppendedInDoubt` with these known values and the nonce 0.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
         if self.policy.rejoin != Rejoin::Trusted

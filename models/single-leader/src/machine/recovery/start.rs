@@ -9,7 +9,7 @@ use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 impl Turn<'_> {
     /// # Rule 1.1: On start, the first time
     /// 1. Persist epoch 1, with replica 0 as `vote`, and an empty `snapshot` with the first members.
-    /// 2. Replica 0 *leads*, with `epoch_start` = 0. The others *follow* it.
+    /// 2. Replica 0 *leads*, with `epoch_start` = 0. It appends no entry and sends nothing. The others *follow* it.
     ///
     /// On the first page.
     pub(crate) fn start_first(&mut self) {

@@ -20,12 +20,21 @@ impl Leading<'_> {
     /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
     ///
     /// # Rule 5.5: Settle TTLs, at a leader, before each request
-    /// 1. The leader may move a condition on an absent key forward, if its log shows that no entry since has written
-    ///    that key.
-    /// 2. If the operation meets or sets a TTL, decide it on `tip`, by the leader's clock: delete the expired keys that
-    ///    it names, then execute it.
-    /// 3. If that deletes a key or writes a TTL, or the operation is a `Timed` update, go on as for an update, with
-    ///    `Certify` of the resulting writes and outcome, also for a read.
+    /// 1. Relax each condition in `unchanged` whose key is absent from `tip` and whose position is below `deleted`: if
+    ///    the log still has all entries after that position, and none is a `Clear` or an update of that key, replace
+    ///    the position by the last position. In a `Certify`, also drop such keys from `compared`, judged by its
+    ///    snapshot.
+    /// 2. The operation *concerns* the key of a `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update, and every key
+    ///    that a `Transact` names, also through the key's TTL register. Steps 3 and 4 work on a copy of `tip`, as the
+    ///    next entry would.
+    /// 3. Delete each concerned key whose TTL is at or before the leader's clock, with its TTL register. Delete a TTL
+    ///    register that the operation names and that no longer counts. Then execute the operation.
+    /// 4. If `Add` or `CompareAndSet` has written a key with a TTL, write that TTL again. If `Transact` has written a
+    ///    key, and `+N` to its TTL register, replace that text by the clock + N.
+    /// 5. If step 3 deleted something before the operation, step 4 wrote a TTL, or the operation is a `Timed` update,
+    ///    go on as for an update, also for a read, with `Certify` in place of the operation. It has the position of
+    ///    `tip` as its snapshot, no conditions, and the outcome. Its writes are the registers that changed, by
+    ///    ascending key, each key before its TTL register.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
@@ -59,11 +68,11 @@ impl Leading<'_> {
     /// satisfied.
     ///
     /// # Rule 3.1: On request to update
-    /// 1. Refuse with `NotLeader` unless it leads.
-    /// 2. If `tip` has a later request of the client, drop this one. If it has this one, repeat its outcome once that
-    ///    is committed.
-    /// 3. Otherwise refuse `Edit` and `Custom` as `Unsupported`. Else add the client to `pending`, and *append*
-    ///    `Update`.
+    /// 1. Unless it leads, refuse with `NotLeader`, which carries `leader`.
+    /// 2. If the client table of `tip` has a later request of the client, drop this one. If it has this one, answer
+    ///    with the recorded outcome and token if that entry is committed, and otherwise make sure that it is in
+    ///    `pending`.
+    /// 3. Refuse a new `Edit` with `Unsupported`. Add any other new update to `pending`, and *append* it as `Update`.
     ///
     /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -146,8 +155,8 @@ impl Leading<'_> {
     /// Appends an entry of the leader's own epoch and keeps it.
     ///
     /// # Rule 3.2: *Append* a command
-    /// 1. Add an entry of `epoch` to the log, and apply it to `tip`. Persist lazily, unless this input syncs anyway:
-    ///    then raise `synced`.
+    /// 1. Add an entry of `epoch` to the log, and apply it to `tip`. Persist lazily. If this input syncs the disk for
+    ///    another reason, set `synced` to the entry's position.
     /// 2. *Commit*, and *replicate* to all others.
     ///
     /// On the first page.
@@ -210,8 +219,8 @@ impl Leading<'_> {
     /// Sends `follower` the next entries, as many as one message carries; none is a heartbeat.
     ///
     /// # Rule 3.3: *Replicate* to a follower
-    /// 1. Send `Append` with the mark before `next`, up to `batch` entries from `next` on, and `commit_position`. Move
-    ///    `next` past them.
+    /// 1. Send `Append` with the mark before `next`, up to `batch` entries from `next` on, and `commit_position`. Send
+    ///    it even if there are no such entries. Move `next` past the entries.
     ///
     /// On the first page.
     ///
@@ -245,7 +254,8 @@ impl Leading<'_> {
     /// Handles a follower's acknowledgement: its log matches this one up to `position`.
     ///
     /// # Rule 3.6: On message `Appended`, at a leader
-    /// 1. From its own disk, in this epoch: raise `synced` to `m.position`.
+    /// 1. From its own disk: drop the message unless it is of this epoch and `m.position` is above `synced`. Set
+    ///    `synced` to `m.position`.
     /// 2. From a follower: raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If
     ///    `matched` has grown and entries are unsent, *replicate* to it.
     /// 3. *Commit*.
@@ -296,7 +306,9 @@ impl Leading<'_> {
     /// # Rule 3.7: *Commit*
     /// 1. Take the highest position that a majority holds, by `matched` and `synced`. If it is at least `epoch_start`,
     ///    raise `commit_position` to it.
-    /// 2. Apply the log up to there to `exposed`, and answer the committed updates in `pending`.
+    /// 2. Apply the log up to `commit_position` to `exposed`. Followers learn of the commit from the next `Append`.
+    /// 3. Remove the committed updates from `pending`. Answer each with the outcome and token in the client table of
+    ///    `tip`, unless that table has a later request of the client by now.
     ///
     /// On the first page.
     ///
@@ -383,8 +395,9 @@ impl Leading<'_> {
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Without `m.resume`, send the follower a snapshot. Otherwise, unless that is below `matched`, set `next` =
-    ///    min(`m.resume`, the last position) + 1, and *replicate* to it.
+    /// 1. Without `m.resume`, send the follower a snapshot. If `m.resume` is below `matched`, only *remind* the
+    ///    follower, as [the section on lost disks](#lost-disks) says.
+    /// 2. Otherwise set `next` = min(`m.resume`, the last position) + 1, and *replicate* to the follower.
     ///
     /// On the first page.
     pub(crate) fn on_not_appended(
@@ -411,7 +424,8 @@ impl Leading<'_> {
     /// may be gone (Kafka, KIP-903).
     ///
     /// # Rule 3.10: Before the rule of a follower's answer
-    /// 1. Add the sender to `heard`. Drop the answer if the sender has no `Progress`.
+    /// 1. A leader adds the sender of `Appended` or `NotAppended` to `heard`, unless the sender is its own disk. It
+    ///    drops the answer of a replica that has no `Progress`.
     ///
     /// On the first page.
     ///

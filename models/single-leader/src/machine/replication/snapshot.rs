@@ -40,8 +40,8 @@ impl Turn<'_> {
     /// 1. A leader sends it instead of `Append` if the mark before `next` is compacted: with `snapshot`, its whole log
     ///    and `commit_position`. It moves `next` past the log. The receiver *follows* the sender.
     /// 2. The message's log begins after `m.snapshot`'s `applied`; let p be its last position. If the own log lacks its
-    ///    last mark, or that conflicts before the base (5.6): replace `snapshot`, `exposed` and the log, bring
-    ///    `commit_position` between the new base and p, and persist.
+    ///    last mark, or that conflicts before the base (5.6): replace `snapshot`, `exposed` and the log, clear
+    ///    `compacts_to`, bring `commit_position` between the new base and p, and persist.
     /// 3. If the mark neither matches nor conflicts, and the base is not of `m.epoch`, answer `NotAppended` with the
     ///    base. Otherwise commit and answer as for an `Append` that ends at p.
     pub(crate) fn on_snapshot(
@@ -94,9 +94,10 @@ impl<L> Turn<'_, L> {
     /// what is acknowledged is compacted: the rest may have to be truncated.
     ///
     /// # Rule 5.1: Compact, after the log was applied to `exposed`; an only member also on `Heartbeat`
-    /// 1. Once `exposed` is `compact-after` entries beyond the log's base, remember it as `compacts_to`.
-    /// 2. Once `exposed` is `compact-keeping` entries beyond that, make it the `snapshot`, drop the entries up to it,
-    ///    and persist; a leader lazily.
+    /// 1. If `compacts_to` is empty and `exposed` is at least `compact-after` entries beyond the log's base, copy
+    ///    `exposed` to `compacts_to`.
+    /// 2. Once `exposed` is at least `compact-keeping` entries beyond `compacts_to`, move `compacts_to` to `snapshot`,
+    ///    drop the entries up to it, and persist. A leader persists lazily.
     ///
     /// # Other settings
     /// - `compact-after N`, `compact-keeping N`: the lengths in 5.1.
