@@ -10,8 +10,9 @@ impl Leaderless {
     /// # Rule 1.3: Before the rule of any request
     /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. Two coordinators could read the same value and both write, so one
     ///    update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
-    /// 2. Refuse with `Unsupported` if the request's `terms` have a quorum outside 1 to n, or a context that is not empty. A
-    ///    quorum in the `terms` replaces w or r for this request.
+    /// 2. Refuse with `Unsupported` if the request's `terms` have a quorum outside 1 to n, or a context that is not
+    ///    empty. A quorum in the `terms` replaces w or r for this request, but an update still waits for at least r
+    ///    answers.
     ///
     /// On the first page.
     ///

@@ -86,8 +86,10 @@ impl Turn<'_> {
     /// # Rule 6.3: On message `Promise`, while the request is `Preparing` this ballot
     /// 1. With r promises, let found be the highest register. If it is not below the ballot, prepare again above it
     ///    (6.1).
-    /// 2. Execute the operation on found, as 2.3 does. The proposal is the new value with the ballot as its version;
-    ///    or, if nothing is written, found's value and request under the ballot.
+    /// 2. Execute the operation on found, as 2.3 does; `Add` and `CompareAndSet` work as on [the store of a
+    ///    log](common.md#the-store-of-a-log), and are not executed again if this request wrote found. The proposal is
+    ///    the new value with the ballot as its version; or, if nothing is written, found's value and request under the
+    ///    ballot.
     /// 3. The request is `Accepting`. Send `Propose` to the other homes; a coordinator that is a home holds it, and
     ///    counts, unless it has promised more. Go on with 6.5.
     pub(crate) fn on_promise(

@@ -16,12 +16,12 @@ impl Turn<'_> {
     /// Handles a client's request, as its coordinator.
     ///
     /// # Rule 2.1: On request
-    /// 1. Drop a request that is in `pending`, or older than the client's in `answered`; repeat the answer to that one.
-    ///    Every answer is kept there, unless a later one is.
-    /// 2. Refuse an operation that does not concern exactly one register: `ChangeImpossible` for a change of members,
-    ///    otherwise `Unsupported`.
-    /// 3. Add it to `pending` as `Asking`. Send `Ask` to the other homes, and arm `Resend` and `Deadline`. A home
-    ///    counts its own register as an `Answer`.
+    /// 1. Drop a request that is in `pending`, or older than the client's entry in `answered`. If it is the request of
+    ///    that entry, repeat the reply. Every reply below is kept in `answered`, unless a later one is there.
+    /// 2. Refuse a change of members with `ChangeImpossible`, and `Clear` and `Edit` with `Unsupported`.
+    /// 3. Add any other request to `pending` as `Asking`, with the clock as `since`. Its reply will have the context of
+    ///    its `terms`. Send `Ask` to the other homes, and arm `Resend` and `Deadline`. Then a coordinator that is a
+    ///    home counts its own register as an `Answer`.
     ///
     /// On the first page.
     ///
@@ -191,8 +191,8 @@ impl Turn<'_> {
     /// Repeats messages to homes that have not answered.
     ///
     /// # Rule 2.7: On timer `Resend`
-    /// 1. Repeat the message of each request, and of a recovery, to the replicas that have not answered. Arm the timer
-    ///    while any waits.
+    /// 1. Repeat the `Ask` or `Store` of each request in `pending` to the homes that have not answered it. Arm the
+    ///    timer if any request is pending.
     ///
     /// On the first page.
     pub(crate) fn on_resend(&mut self) {
@@ -247,13 +247,17 @@ impl Turn<'_> {
     /// Deadline: too few homes have answered in time. Homes that have stored the update keep it.
     ///
     /// # Rule 2.8: On timer `Deadline`
-    /// 1. Answer each overdue request: an update that it is storing, or proposing for agreement, with `Indeterminate`,
-    ///    any other with `Unavailable`. Arm the timer while any waits.
+    /// 1. A request is *overdue* once the clock is at least 1,000 ticks beyond its `since`. Answer each overdue
+    ///    request, and drop it from `pending`: an update that is `Storing` with `Indeterminate`, and any other request
+    ///    with the refusal `Unavailable`.
+    /// 2. Arm the timer if any request is still pending.
     ///
     /// On the first page.
     ///
     /// # Other settings
     /// - `partial failed`: 2.8 answers such an update with `Unavailable`, too.
+    /// - `agreement conditional`, `agreement everything`: 2.7 also repeats `Prepare` and `Propose`, and 2.8 treats
+    ///   `Accepting` as it treats `Storing`.
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {

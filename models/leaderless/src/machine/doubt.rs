@@ -29,8 +29,10 @@ impl Turn<'_> {
     /// Asks the replicas that have not answered, if this one is in doubt.
     ///
     /// # Rule 3.1: *Recover*
-    /// 1. Send `Disregard` to all other replicas. Once all have answered, send them `Recover`, for one range of keys
-    ///    after another. Arm `Resend`.
+    /// 1. Send `Disregard` with the nonce to the other replicas that have not answered it. Once all have, send
+    ///    `Recover` instead, to those that have not answered for the present range of keys. The first range has no
+    ///    `after`.
+    /// 2. Arm `Resend`. In doubt, that timer runs this rule again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, after, pieces } = &self.replica.recovery;
@@ -50,7 +52,7 @@ impl Turn<'_> {
     ///
     /// # Rule 3.2: On message `Disregard`
     /// 1. In every request and deletion, stop counting what the sender has stored, promised or accepted, and all hints.
-    ///    Answer `Disregarded`.
+    ///    An `Answer` of the sender still counts. Answer `Disregarded` with the same nonce.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
@@ -72,7 +74,7 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender, and go on to *recover*.
+    /// 1. Count the sender. If it is the last one that was missing, *recover*.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -87,8 +89,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.4: On message `Recover`
-    /// 1. Answer `Recovered` with the first `batch` registers after `m.after`, and the promised ballots in that range.
-    ///    `last` is empty if no register follows.
+    /// 1. Answer `Recovered` with `m.nonce`, `m.after`, the first `batch` registers after `m.after`, and the promised
+    ///    ballots in that range. `last` is the key of the last of these registers, or empty if no register follows.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {
         let piece = self.piece(after.as_ref());
         let promised = self.replica.durable.promised.after(after.as_ref());
@@ -101,9 +103,9 @@ impl Turn<'_> {
     /// Another replica has sent what it holds in a range of keys. Once all have, the next range follows.
     ///
     /// # Rule 3.5: On message `Recovered`, with its nonce and range
-    /// 1. Raise `promised` to the sender's ballots, and persist. Once all others have answered, *hold* their registers
-    ///    up to the least `last`, where it is a home.
-    /// 2. Go on after that key. If there is none, clear `doubt`, and persist.
+    /// 1. Keep the piece, raise `promised` to the sender's ballots, and persist. Once all others have answered, *hold*
+    ///    their registers up to the least `last` that is not empty, where it is a home.
+    /// 2. *Recover* the range after that key. If every `last` is empty, clear `doubt` instead, and persist.
     pub(crate) fn on_recovered(
         &mut self,
         from: ReplicaId,

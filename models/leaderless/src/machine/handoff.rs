@@ -19,8 +19,9 @@ impl Turn<'_> {
     /// Fallback timeout: homes do not answer, so the coordinator turns to stand-ins.
     ///
     /// # Rule 4.3: On timer `Fallback`
-    /// 1. For each overdue request that waits for w homes, pair the silent homes, by id, with the stand-ins, by
-    ///    preference. Send each stand-in `Keep`; it may be this replica.
+    /// 1. A request is overdue here once the clock is at least 200 ticks (`fallback`) beyond its `since`. For each
+    ///    overdue request that waits for w homes, pair the silent homes, by id, with the stand-ins, by preference. Send
+    ///    each stand-in `Keep`; it may be this replica.
     /// 2. Do the same once for each overdue update in `owed`: those that were answered before every home had stored
     ///    them. Arm the timer while any waits.
     ///

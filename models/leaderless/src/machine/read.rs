@@ -34,7 +34,7 @@ impl Turn<'_> {
     /// Handles a coordinator's question.
     ///
     /// # Rule 2.2: On message `Ask`
-    /// 1. Send `Answer` with the key's register, which may be empty.
+    /// 1. Send `Answer` with `m.tag` and the key's register, which may be empty.
     ///
     /// On the first page.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
@@ -49,12 +49,14 @@ impl Turn<'_> {
     ///
     /// # Rule 2.3: On message `Answer`, while the request is `Asking`
     /// 1. Keep the first answer of each home. With r of them, the one with the highest version is *found*.
-    /// 2. A read returns the found value: at once if the register is empty, otherwise after it has *stored* it
-    ///    (write-back).
-    /// 3. If this very update wrote what is found, *store* that again, with the same outcome; `Indeterminate` for
-    ///    `Take`.
-    /// 4. Otherwise execute the update on the found value. Answer at once if it writes nothing. Else *store* its value,
-    ///    or a tombstone, with the version (the found `time` + 1, `incarnation`, the request, this replica).
+    /// 2. A read has the outcome `Found` with the found value, which is none for a tombstone. Answer at once if the
+    ///    register is empty. Otherwise *store* it first, even if all answers agree (write-back).
+    /// 3. If the found version has this very update as its `author`, *store* that register again. The outcome is
+    ///    `Done`, or `Indeterminate` for `Take`.
+    /// 4. Otherwise a `Take` that finds no value is answered at once with an empty `Found`. `Write` *stores* its value,
+    ///    and `Delete` a tombstone, with the outcome `Done`. `Take` *stores* a tombstone, with the outcome `Found`. The
+    ///    new version is (the found `time` + 1, `incarnation`, the request, this replica); an empty register has the
+    ///    time 0.
     ///
     /// On the first page.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {

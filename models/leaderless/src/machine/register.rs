@@ -104,7 +104,8 @@ impl Turn<'_> {
     /// Merges `register` into what this home holds.
     ///
     /// # Rule 1.2: *Hold* a register
-    /// 1. Of it and the one in `registers`, keep that of the higher version. Persist a change.
+    /// 1. Replace the key's register in `registers` if the new one has a higher version, and then persist. An empty
+    ///    register is below all others, and is never kept.
     ///
     /// On the first page.
     ///

@@ -30,15 +30,16 @@ impl Protocol for Leaderless {
     }
 
     /// # Rule 1.1: On start
-    /// 1. After a crash, add 1 to `incarnation`. Persist.
-    /// 2. Arm the timers of hints, tombstones and anti-entropy, where the settings have them.
+    /// 1. After a crash, add 1 to `incarnation`. Persist, also at the first start.
+    /// 2. With the default settings, arm no timer. Other settings arm those of hints, tombstones and anti-entropy.
     ///
     /// On the first page.
     ///
     /// # Rule 3.6: Doubt the disk, at a start
-    /// 1. If something is missing that was synced, and there are other replicas: first set `doubt` = a new nonce, and
-    ///    `incarnation` = max(`incarnation` + 1, the nonce). `doubt` stays through restarts.
-    /// 2. In doubt, *recover*. Refuse requests with `Behind`, and drop `Ask`.
+    /// 1. If something is missing that was synced, and there are other replicas: set `doubt` = a new nonce, and
+    ///    `incarnation` = max(`incarnation` + 1, the nonce). Then 1.1 adds 1 more. `doubt` stays through restarts.
+    /// 2. Every start in doubt *recovers*. In doubt, drop `Ask`, and refuse every request with `Behind` in place of
+    ///    2.1. That reply is kept in `answered`, too.
     fn start(
         &self,
         me: ReplicaId,

@@ -46,8 +46,8 @@ impl Turn<'_> {
     /// Sends `register` to its homes, and tells the client `outcome` once enough homes have stored it.
     ///
     /// # Rule 2.4: *Store* a register
-    /// 1. The request is `Storing`. Send `Store` to the other homes, and arm `Resend` and `Deadline`. A home *holds*
-    ///    the register, and counts that as a `Stored`.
+    /// 1. The request is `Storing`. Send `Store` to the other homes, and arm `Resend` and `Deadline`. A coordinator
+    ///    that is a home *holds* the register, and counts that as a `Stored`.
     ///
     /// On the first page.
     pub(crate) fn store(
@@ -82,7 +82,8 @@ impl Turn<'_> {
     /// Handles a coordinator's write.
     ///
     /// # Rule 2.5: On message `Store`, at a home
-    /// 1. *Hold* the register, and answer `Stored` with the versions of the message.
+    /// 1. *Hold* the register. Answer `Stored` with `m.tag` and the versions of the message, even if it holds a higher
+    ///    version.
     ///
     /// On the first page.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
