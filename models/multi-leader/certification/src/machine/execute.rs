@@ -14,12 +14,15 @@ impl Turn<'_> {
     /// nothing on this replica: on another one it might.
     ///
     /// # Rule 2.3: *Execute*
-    /// 1. Execute the operation on `exposed`, whose position is the snapshot. TTLs are settled as a single leader does,
-    ///    by this replica's clock.
+    /// 1. Execute the operation on a copy of `exposed`, whose position is the snapshot. First relax its conditions and
+    ///    settle TTLs [as a single leader does](single-leader.md#ttls), but on `exposed` and by this replica's clock.
     /// 2. Answer at once, with the snapshot as the token, if it is a read that finds no expired key, or a condition of
     ///    it has failed with `Conflict`.
-    /// 3. Otherwise add it to `pending`, and send `Submit` to the known leader: the snapshot, its conditions, its
-    ///    writes, its outcome, and the written keys as `compared`.
+    /// 3. Otherwise add it to `pending`, even if it writes nothing. Send `Submit` to the log's `leader`, if one is
+    ///    known: the snapshot, its conditions as `unchanged`, its outcome, and its writes. Those of a `Transact`
+    ///    without TTLs stay as the client gave them.
+    /// 4. `compared` has each written key once, in ascending order, but no TTL register that the snapshot lacks if TTLs
+    ///    were settled.
     ///
     /// On the first page.
     ///

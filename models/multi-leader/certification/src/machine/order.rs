@@ -40,8 +40,9 @@ impl Turn<'_> {
     /// refuses.
     ///
     /// # Rule 2.4: On message `Submit`
-    /// 1. Give the log the request `Certify`, in the name of its client. Each replica that applies it refuses it with
-    ///    `Conflict` if a key in `compared` was written after the snapshot, or a condition in `unchanged` fails.
+    /// 1. Give the log the request `Certify`, in the name of its client. The log's own rule that refuses `Certify` does
+    ///    not apply. Each replica that applies the entry refuses it with `Conflict` if a key in `compared` was written
+    ///    after the snapshot, or a condition in `unchanged` fails.
     ///
     /// On the first page.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {

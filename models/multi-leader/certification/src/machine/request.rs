@@ -14,11 +14,9 @@ impl Turn<'_> {
     /// Handles a client's request.
     ///
     /// # Rule 2.1: On request
-    /// 1. Refuse `Clear`, `Edit`, `Certify`, and `Custom` unless it is a `Timed` update, as `Unsupported`, and a change
-    ///    of members as `ChangeImpossible`.
-    /// 2. Drop it if it or a later request of its client is in `asked` or `pending`. Drop the client's earlier ones
+    /// 1. Drop it if it or a later request of its client is in `asked` or `pending`. Drop the client's earlier ones
     ///    from both.
-    /// 3. Add it to `asked`, with its token as `seen`.
+    /// 2. Add it to `asked`, with its token as `seen`.
     ///
     /// On the first page.
     ///
@@ -112,10 +110,11 @@ impl Turn<'_> {
 
     /// Answers requests that the log has decided, and executes those whose snapshot is complete.
     ///
-    /// # Rule 2.2: After every input
-    /// 1. If the client table of `exposed` has a waiting request, and its entry is committed: answer with the recorded
-    ///    outcome. If it has a later one, drop the request.
-    /// 2. *Execute* each other request in `asked` once `exposed` has reached its `seen`.
+    /// # Rule 2.2: After every input, and after each message to itself
+    /// 1. If the client table of `exposed` has a request of `pending` or `asked`, and its entry is committed: answer
+    ///    with the recorded outcome and token, and forget the request. If it has a later one of that client, drop the
+    ///    request.
+    /// 2. Once `exposed` has reached the `seen` of another request in `asked`, remove that request and *execute* it.
     ///
     /// On the first page.
     pub(crate) fn settle(&mut self) {

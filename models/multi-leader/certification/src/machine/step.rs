@@ -135,8 +135,8 @@ impl<'a> Turn<'a> {
     /// Gives an input to the log's protocol.
     ///
     /// # Rule 1.2: On message `Log`
-    /// 1. Give it to the log. Its effects are this replica's, except for its replies. A replica that does not lead
-    ///    clears `ends`.
+    /// 1. Give it to the log. The log's effects are this replica's, with messages and timers wrapped in `Log`, except
+    ///    for its replies. A replica that does not lead clears `ends`.
     ///
     /// On the first page.
     ///

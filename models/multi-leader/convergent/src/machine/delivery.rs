@@ -21,14 +21,16 @@ impl Turn<'_> {
     /// 1. Skip each event that is in `delivered`. Keep in `waiting`, up to 4,096, each that is not its maker's next, or
     ///    whose past is not within `delivered`.
     /// 2. *Apply* the others, and each waiting event as soon as it is due.
-    /// 3. If any was applied, persist, and answer a message of `batch` events with `Have`.
+    /// 3. If any event was applied, persist. If the message also had `batch` events or more, answer `Have` with
+    ///    `delivered`.
     ///
     /// On the first page.
     ///
     /// # Other settings
     /// - `delivery fifo`, `delivery any`: an event waits only for its maker's earlier ones, or for none.
     /// - `topology ring`, `topology star`: a replica sends to the next id; or to replica 0, which sends to all. It
-    ///   passes on what is new to it, except to the sender and the maker.
+    ///   passes on what is new to it, except to the sender and the maker. `Have` goes to the replicas that send to this
+    ///   one, and 2.4 considers only those that this one sends to.
     /// - `batch N`: the most events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
@@ -94,8 +96,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.2: *Apply* an event
     /// 1. Add its dot to `delivered`, and its dot and past to `seen`. An insertion raises `time` to its own.
-    /// 2. Change the key's cell, by the rule of its data type. Record its request in `answered`, unless a later one is
-    ///    there, and keep it in `events`.
+    /// 2. Change the key's cell, by the rule of its data type. Record its request, outcome and dot in `answered`,
+    ///    unless that request or a later one is there. If there are other replicas, keep the event in `events`.
     ///
     /// On the first page.
     pub(crate) fn apply(&mut self, event: &Event) {

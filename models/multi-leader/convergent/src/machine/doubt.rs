@@ -32,8 +32,10 @@ impl Turn<'_> {
     /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
     ///    replicas and the rules merge states idempotently and without gaps. It stays through restarts: every start in
     ///    doubt takes step 2.
-    /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
-    /// 3. In doubt, refuse requests with `Behind`. `Gossip` also repeats the message of step 2.
+    /// 2. Send `Recover` to the other replicas that have not answered in this phase. The first phase sends no state.
+    ///    Once all have answered it, the second phase begins at once, and sends the own state.
+    /// 3. In doubt, refuse requests with `Behind` and their own context, and record nothing in `answered`. `Gossip`
+    ///    first repeats step 2.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -51,7 +53,8 @@ impl Turn<'_> {
     ///
     /// # Rule 4.2: On message `Recover`
     /// 1. Forget the sender's `known`, and its events in `waiting`. *Merge* its state, if it has one.
-    /// 2. Answer `Recovered`, with the own state if the message has none, or one that lacks updates of the sender.
+    /// 2. Answer `Recovered` with `m.nonce`. Include the own state if the message has no state, or if its `delivered`
+    ///    counts fewer of the sender's updates than the own does.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         // It may have forgotten what it said it had.
         self.replica.known.remove(&from);
@@ -71,7 +74,8 @@ impl Turn<'_> {
     /// Another replica has answered.
     ///
     /// # Rule 4.3: On message `Recovered`, with its nonce
-    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase.
+    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase: the first with a state,
+    ///    and the second without one.
     /// 2. Once all have answered the second phase, set `taken` to the own count in `delivered`, clear `doubt`, and
     ///    persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {

@@ -35,10 +35,11 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.3: Sets
-    /// 1. `Include` adds its dot to the element's additions, unless the dot is in `removed`; then that entry is
-    ///    dropped. An element is in the set while it has an addition.
-    /// 2. `Exclude` names the additions that its maker shows, and changes nothing if there are none. To apply it,
-    ///    remove these, and keep in `removed` those that are not in `delivered`.
+    /// 1. `Include` has the outcome `Done`. To apply it, add its dot to the element's additions, unless the dot is in
+    ///    `removed`; then that entry is dropped. An element is in the set while it has an addition.
+    /// 2. `Exclude` names the element's additions in ascending order, and has the outcome `Found` with the element. If
+    ///    there are none, it changes nothing and finds nothing. To apply it, remove these additions. Keep in `removed`
+    ///    those that are not in `delivered`, each with the least dot that has removed it.
     ///
     /// # Other settings
     /// - `set additions`: nothing is kept in `removed`, and 5.1 takes the union.

@@ -6,7 +6,7 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send `Have` with `delivered` to the replicas that send to this one, and arm the timer.
+    /// 1. Send `Have` with `delivered` to all other replicas, and arm the timer.
     ///
     /// On the first page.
     ///
@@ -43,9 +43,11 @@ impl Turn<'_> {
     /// Another replica says which updates it has: it gets those that it lacks, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. Add it to the sender's `known`. Answer `Events` with up to `batch` kept events that it lacks, and whose pasts
-    ///    it has or gets with them, if there are any.
-    /// 2. Drop the events that every receiver of this replica is known to have, and persist that.
+    /// 1. Add the message's context to the sender's `known`. From `events`, choose up to `batch` that the context
+    ///    lacks: take each maker in turn, by id, and choose its events in order while their pasts are within `known`
+    ///    and the events chosen so far. Repeat that until no more are chosen.
+    /// 2. If any were chosen, answer `Events` with them, in the order of their dots.
+    /// 3. Drop from `events` those that are in the `known` of every other replica. Persist if there were any.
     ///
     /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {

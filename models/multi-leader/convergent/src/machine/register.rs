@@ -77,11 +77,13 @@ impl Register {
     /// Applies a write, perhaps a duplicate.
     ///
     /// # Rule 3.1: Registers
-    /// 1. `Write`, `Delete`, `Take` and a `CompareAndSet` that matches make the change `Write`. The first two make
-    ///    `Replace` if the client's context lacks siblings: those are `beside`. A `Take` with a context changes nothing
-    ///    if it finds nothing.
-    /// 2. A version knows the dots in its past that are not in `beside`. To apply one: skip it if a sibling is it or
-    ///    knows it. Otherwise drop the siblings that it knows, and add it.
+    /// 1. `Write` and `Delete` make the change `Write`, with the outcome `Done`. They make `Replace` instead if the
+    ///    request has a context that lacks siblings: the dots of those siblings are `beside`.
+    /// 2. `Take` makes the change `Write` without a value, and has the outcome of a read. If it has a context and finds
+    ///    no value, it changes nothing.
+    /// 3. A version has the dot, past, stamp and author of its event. It knows the dots in its past that are not in
+    ///    `beside`. To apply one: skip it if a sibling is it or knows it. Otherwise drop the siblings that it knows,
+    ///    and add it. Siblings are kept in the order of their dots.
     ///
     /// On the first page.
     ///

@@ -24,7 +24,7 @@ impl Protocol for Convergent {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state, and arm `Gossip`.
+    /// 1. At the first start, persist the empty state. At every start, arm `Gossip`.
     ///
     /// On the first page.
     fn start(

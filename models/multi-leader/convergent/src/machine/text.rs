@@ -89,10 +89,13 @@ impl Text {
     /// Applies an insertion, perhaps a duplicate.
     ///
     /// # Rule 3.4: Texts
-    /// 1. Refuse with `Behind` unless the client's context is within `delivered`. Places count the elements that this
-    ///    context shows.
-    /// 2. `Insert` names as `left` the element before its place, and as `right` the next that the client knows, erased
-    ///    or not. `Erase` takes an element's value, and leaves its place.
+    /// 1. Refuse with `Behind` unless the client's context is within `delivered`. Places count the elements whose
+    ///    insertion this context has, and no erasure. Without a context, they count the elements that are not erased.
+    /// 2. `Insert` names as `left` the element before its place, or the last one if the place is beyond the end. It
+    ///    names as `right` the next that the client knows, erased or not. Its outcome is `Done`, and its stamp is the
+    ///    element's name. `Erase` has the outcome `Found` with the element's present value; without an element at its
+    ///    place, it changes nothing and finds nothing. To apply it, take the value away, and add the dot to
+    ///    `erased_by`.
     /// 3. To apply an insertion, scan the elements between its neighbours. Stop at one whose left neighbour is further
     ///    left, or that has both the same neighbours and a higher stamp.
     /// 4. The new element goes after the last one scanned, but before a final run in which each element with the same

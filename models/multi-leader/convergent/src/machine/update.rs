@@ -22,10 +22,13 @@ impl Turn<'_> {
     /// Handles a client's read of what this replica has applied.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. `Transact` is `Unsupported`. Answer from the key's cell: its counter if that is used, else its text, else its
-    ///    set, else its register.
-    /// 2. A register shows the value of the sibling with the highest dot that is no deletion. A client that sends a
-    ///    context gets all siblings, and for a register or text the context `delivered`.
+    /// 1. The key *shows* the first of these that its cell has: a counter with a sum, a text that ever had an element,
+    ///    a set with an element, or a register with a value. A counter is answered with `Found` and its total as
+    ///    decimal text, and a text or set with `Elements`.
+    /// 2. Otherwise answer `Found` with the value of the sibling with the highest dot that is no deletion, if there is
+    ///    one. A client that sends a context gets `Siblings` instead if the siblings have several different values.
+    /// 3. If the request has a context, the reply has one: an empty one for a counter or set, and otherwise
+    ///    `delivered`.
     ///
     /// On the first page.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
@@ -43,17 +46,20 @@ impl Turn<'_> {
     /// Handles a client's update: applies it, persists it, answers, and sends it to the others.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Drop a request that is older than the client's in `answered`; repeat the answer to that one.
-    /// 2. Refuse with `Behind` if the client's context is not within `seen`, with `AnotherKind` if the key shows
-    ///    another type of data, and a change of members with `ChangeImpossible`; persist these in `answered`. `Clear`,
-    ///    `Transact`, `Certify` and `Custom` are `Unsupported`.
-    /// 3. Decide the change and the outcome, by the rule of the data type. If nothing changes, persist the outcome in
-    ///    `answered`, answer, and stop.
-    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`) and the past `seen`. Its time is 0, or for an
-    ///    insertion 1 above `time`.
+    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
+    ///    repeat the outcome, with a context as in step 6 if the entry has a dot, and otherwise with the request's
+    ///    context.
+    /// 2. Refuse with `Behind` if the request's context is not within `seen`. Otherwise refuse a change of members with
+    ///    `ChangeImpossible`, and refuse with `AnotherKind` if the key shows another type of data. Otherwise decide the
+    ///    change and the outcome, by the rule of the data type.
+    /// 3. After a refusal, or if nothing changes: record the outcome in `answered` without a dot, persist, answer with
+    ///    the request's context, and stop.
+    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`), the past `seen`, the request as its author,
+    ///    and the outcome. Its stamp is (0, this replica), or for an insertion (`time` + 1, this replica).
     /// 5. *Apply* it, persist, send it to all others as `Events`, and answer.
-    /// 6. For a register or text, the client's context gains the dot, and becomes `delivered` if it covers the whole
-    ///    key. Otherwise that of a register keeps only the dots of siblings.
+    /// 6. The reply has the request's context, if there is one. For a register or text, add the dot to it. If it then
+    ///    has every sibling, or every insertion and erasure of the text, reply with `delivered` instead. Otherwise a
+    ///    register's context keeps only the dots of siblings.
     ///
     /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -270,8 +276,9 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.2: Counters
-    /// 1. `Add` makes the change `Bring`: this replica's sum, with the amount added to `plus` or `minus`. The outcome
-    ///    is the new total over all replicas, or `OutOfRange`.
+    /// 1. `Add` makes the change `Bring`: this replica's sum, with the amount added to `plus`, or its magnitude to
+    ///    `minus` if it is negative. The outcome is `Counted` with the new total over all replicas. Refuse with
+    ///    `OutOfRange` if that total is no `i64`.
     /// 2. To apply it, raise both parts of its maker's sum to those of the change.
     ///
     /// # Other settings

@@ -24,8 +24,9 @@ impl Turn<'_> {
     /// # Rule 3.1: Recover
     /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
     ///    regions. It stays through restarts: every start in doubt takes step 2.
-    /// 2. Send `Recover` without a state to all others. Once all have answered, send it with the own state.
-    /// 3. In doubt, refuse requests with `Behind`. `Gossip` also repeats the message of step 2.
+    /// 2. Send `Recover` to the other regions that have not answered in this phase. The first phase sends no state.
+    ///    Once all have answered it, the second phase begins at once, and sends the own state.
+    /// 3. In doubt, refuse requests with `Behind`, also forwarded ones. `Gossip` first repeats step 2.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -38,8 +39,8 @@ impl Turn<'_> {
     /// Another region is in doubt.
     ///
     /// # Rule 3.2: On message `Recover`
-    /// 1. *Merge* its state, if it has one. Answer `Recovered`, with the own state if the message has none, or is no
-    ///    relay and lacks entries of the sender.
+    /// 1. *Merge* its state, if it has one. Answer `Recovered` with `m.nonce`. Include the own state if the message has
+    ///    no state, or if the nonce is not 0 and its `applied` counts fewer of the sender's entries than the own does.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
@@ -54,8 +55,8 @@ impl Turn<'_> {
     /// Another region has answered.
     ///
     /// # Rule 3.3: On message `Recovered`, with its nonce
-    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase. Once all have answered
-    ///    the second phase, clear `doubt`, and persist.
+    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase: the first with a state,
+    ///    and the second without one. Once all have answered the second phase, clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: this region is not in that doubt.
@@ -86,8 +87,8 @@ impl Turn<'_> {
     /// too. Returns whether that changes anything.
     ///
     /// # Rule 3.4: *Merge* a state
-    /// 1. Take the greater `time`, `applied`, `closed`, request of each client, and (`epoch`, `home`) of each key. The
-    ///    sender's `closed` rises to its `time`.
+    /// 1. Take the greater `time`, `applied`, `closed` of each other region, request of each client, and (`epoch`,
+    ///    `home`) of each key. The sender's `closed` rises to its `time`.
     /// 2. Add its versions, as those of an entry are added. Persist if anything has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();

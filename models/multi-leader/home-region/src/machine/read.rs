@@ -9,10 +9,10 @@ impl Turn<'_> {
     /// Handles a client's read, sent here or forwarded by another region.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. `Transact` is `Unsupported`.
-    /// 2. Unless this region is the key's home, refuse with `Behind` if the token is above the stable time: the least
+    /// 1. Unless this region is the key's home, refuse with `Behind` if the token is above the stable time: the least
     ///    of `time` and the others' `closed`.
-    /// 3. Answer with the key's latest version, and its time as the token.
+    /// 2. Answer `Found` with the value of the key's latest version, and its time as the token. A key without a version
+    ///    has the time 0.
     ///
     /// On the first page.
     ///

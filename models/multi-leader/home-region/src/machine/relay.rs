@@ -16,8 +16,8 @@ impl HomeRegion {
 
 impl Turn<'_> {
     /// # Rule 4.2: *Ask for a relay*, with three regions or more
-    /// 1. Send the other regions `Recovered` with the nonce 0, and a state that has only the silent region's count in
-    ///    `applied`. Arm `Silence` again.
+    /// 1. Send the other regions, except the silent one, `Recovered` with the nonce 0. Its state is empty but for the
+    ///    silent region's count in `applied`, even if that is 0. Arm `Silence` again.
     pub(crate) fn ask_for_relay(&mut self, silent: ReplicaId) {
         let applied = [(silent, self.replica.durable.applied(silent))].into();
         let (closed, records, answered) = (Default::default(), Map::default(), Map::default());

@@ -29,11 +29,13 @@ impl Turn<'_> {
     }
 
     /// # Rule 2.2: *Apply* an entry
-    /// 1. Count it in `applied`. Raise `time`, and another maker's `closed`, to its time.
+    /// 1. Set the maker's count in `applied` to its number. Raise `time`, and another maker's `closed`, to its time. A
+    ///    key without a record gets one, with its first home and epoch 1.
     /// 2. `Put` adds a version with the stamp (epoch, time, maker); `Move` adds the one that it carries. Only the
     ///    latest version is kept.
     /// 3. Raise the key's (`epoch`, `home`) to (the entry's epoch, the maker of a `Put` or the target of a `Move`).
-    ///    Record its requests in `answered`, unless later ones are there.
+    ///    Record its request in `answered`, with the outcome and the entry's time, unless that request or a later one
+    ///    is there. A `Move` carries several such records.
     ///
     /// On the first page.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
@@ -85,7 +87,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.1: On message `Entries`
     /// 1. *Apply* each entry that is the next of the sender's log, and drop the others.
-    /// 2. If any was applied, persist, and answer a message of `batch` entries with `Have`.
+    /// 2. If any entry was applied, persist. If the message also had `batch` entries or more, answer `Have`, as on
+    ///    `Gossip`.
     ///
     /// On the first page.
     ///
@@ -115,7 +118,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send each other region `Have`, and arm the timer.
+    /// 1. Send each other region `Have`, and arm the timer. The message has the receiver's count in `applied`, the own
+    ///    count as `made`, and `time`.
     ///
     /// On the first page.
     pub(crate) fn on_gossip(&mut self) {
@@ -135,10 +139,11 @@ impl Turn<'_> {
     /// Handles another region's progress: it gets the entries that it lacks, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. If it has applied `m.made` entries of the sender, raise its `closed` to `m.time`. Raise its `known` to
-    ///    `m.applied`.
-    /// 2. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
-    /// 3. Answer `Entries` with up to `batch` own entries after `m.applied`, if there are any.
+    /// 1. With three regions or more, arm the sender's `Silence`. Raise the sender's `known` to `m.applied`.
+    /// 2. If at least `m.made` entries of the sender are applied, raise its `closed` to `m.time`. A sender that is
+    ///    missing from `closed` is added, even with the time 0.
+    /// 3. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
+    /// 4. Answer `Entries` with the first `batch` of `entries` after number `m.applied`, if there are any.
     ///
     /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {

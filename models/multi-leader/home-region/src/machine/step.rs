@@ -27,7 +27,8 @@ impl Protocol for HomeRegion {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state, and arm `Gossip`.
+    /// 1. At the first start, persist the empty state. At every start, arm `Gossip`, and with three regions or more
+    ///    also `Silence` for each other region.
     ///
     /// On the first page.
     fn start(
@@ -118,7 +119,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 1.5: On message `Forward`
-    /// 1. Handle it as a client's request.
+    /// 1. Handle it as a client's request. Every reply to it goes as `Answer` to the region `m.by`, unless that is this
+    ///    region.
     ///
     /// On the first page.
     ///

@@ -14,11 +14,11 @@ impl Turn<'_> {
     /// Handles a client's update, sent here or forwarded by another region.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Refuse an operation that does not concern exactly one register.
-    /// 2. Drop a request that is older than the client's in `answered`; repeat the answer to that one. Refuse with
-    ///    `Behind` a token more than 2³² above `time`.
-    /// 3. The key's home *decides*. Another region refuses with `Unavailable` if the request was forwarded for a later
-    ///    epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch.
+    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
+    ///    repeat the outcome, with its time as the token. Refuse with `Behind` a token more than 2³² above `time`.
+    /// 2. The key's home *decides*. Another region refuses with `Unavailable` if the request was forwarded for a later
+    ///    epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch, and as `by` the region that
+    ///    the client has asked.
     ///
     /// On the first page.
     ///
@@ -60,10 +60,11 @@ impl Turn<'_> {
     /// Decides an update as the home: the result is persisted, replicated and answered.
     ///
     /// # Rule 1.4: *Decide*
-    /// 1. Execute the operation on the latest version. Make the next entry of the own log: `Put` if it writes, else
-    ///    `Keep`, at the time max(`time`, the token) + 1.
-    /// 2. *Apply* it, keep it in `entries`, persist, and send it to all others as `Entries`.
-    /// 3. Answer with its time as the token. Every answer to a forwarded request goes as `Answer` to the region `by`.
+    /// 1. Execute the operation on the value of the latest version. Make the next entry of the own log, in the key's
+    ///    epoch and at the time max(`time`, the token) + 1. It is `Put` if the operation writes or deletes, and
+    ///    otherwise `Keep`, also for a refusal such as `NotANumber`.
+    /// 2. *Apply* it, keep it in `entries` if there are other regions, persist, and send it to all others as `Entries`.
+    /// 3. Answer with its time as the token.
     ///
     /// On the first page.
     ///

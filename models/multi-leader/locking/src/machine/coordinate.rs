@@ -12,10 +12,9 @@ impl Turn<'_> {
     /// Handles a client's update, as its coordinator.
     ///
     /// # Rule 2.1: On request to update
-    /// 1. Drop a request that is older than the client's in `answered`, and repeat the answer to that one. Drop it if
-    ///    it or a later one is in `pending`.
-    /// 2. Refuse an operation that does not concern exactly one register. *Abort* the client's earlier transactions,
-    ///    without an answer.
+    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
+    ///    repeat the outcome. Drop it if it or a later one of its client is in `pending`.
+    /// 2. *Abort* the client's earlier transactions, without an answer.
     /// 3. Add 1 to `time`, and persist. Add the transaction (`time`, this replica) to `pending`, and send `Lock` to
     ///    this replica alone.
     ///
@@ -94,11 +93,12 @@ impl Turn<'_> {
     /// Handles a replica's lock.
     ///
     /// # Rule 2.2: On message `Granted`, for a pending transaction without a change
-    /// 1. Keep the sender's highest grant. After its own grant, send `Lock` to the replicas that have not granted. Go
-    ///    on once all have.
-    /// 2. If `answered` has the request by now, *abort* with that answer. If the own lock is gone, *abort* with
-    ///    `Locked`.
-    /// 3. Execute the operation on the own value: that is the change. Send each replica `Prepare`, with its grant.
+    /// 1. Keep the sender's highest grant. Stop unless all replicas have granted; if the grant is its own, first send
+    ///    `Lock` to those that have not.
+    /// 2. If `answered` has the request by now, *abort* with that outcome, and if it has a later one, without an
+    ///    answer. Otherwise *abort* with `Locked` if the own lock is gone. Stop after an abort.
+    /// 3. Execute the operation on the own value. The change has the outcome and the key's value afterwards, which is
+    ///    the old one if the operation writes nothing. Send each replica `Prepare`, with its grant.
     ///
     /// On the first page.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {

@@ -31,9 +31,10 @@ impl Turn<'_> {
     /// # Rule 4.1: Recover
     /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
     ///    replicas. It stays through restarts: every start in doubt takes step 2.
-    /// 2. Send `Disregard` to all others. Once all have answered, send them `Recover`.
-    /// 3. In doubt, refuse requests with `Behind`, and drop all messages but the four of recovery. `Repeat` only
-    ///    repeats the message of step 2.
+    /// 2. Send `Disregard` with the nonce to the other replicas that have not answered it. Once all have, send
+    ///    `Recover` instead, to those that have not sent their state.
+    /// 3. In doubt, refuse requests with `Behind`, and drop all messages but the four of recovery, after arming
+    ///    `Silence`. `Repeat` only repeats step 2, and is armed again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -69,7 +70,7 @@ impl Turn<'_> {
     }
 
     /// # Rule 4.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender, and go on to recover.
+    /// 1. Count the sender. If it is the last one that was missing, send `Recover` to all others.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -93,8 +94,9 @@ impl Turn<'_> {
 
     /// # Rule 4.5: On message `Recovered`, with its nonce, after all have disregarded it
     /// 1. Keep the state. Once all others have sent theirs, clear `doubt`, and raise `time` to the latest.
-    /// 2. From the first that is not in doubt, take `prepared` and the values, and the greater `grants`, `granted` and
-    ///    request of each client. If all are in doubt, take the latest disk (4.6), persist, and stop.
+    /// 2. From the replica with the lowest id that is not in doubt, take `prepared` and the values, and the greater
+    ///    `grants`, `granted` and request of each client. If all are in doubt, take the latest disk (4.6), persist, and
+    ///    stop.
     /// 3. Decide each own transaction that a replica without doubt has prepared: commit if it is in `decided`, or if each
     ///    of those has prepared it or has its value. Record a commit, persist, and send all `Decided`.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {

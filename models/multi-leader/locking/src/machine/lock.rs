@@ -9,11 +9,12 @@ impl Turn<'_> {
     /// Handles a coordinator's request for a lock.
     ///
     /// # Rule 3.1: On message `Lock`
-    /// 1. Raise `time` to the transaction's. If it holds the lock, repeat `Granted`; if it is prepared, drop the
-    ///    message. Stop in both cases.
+    /// 1. Raise `time` to the transaction's, without persisting. If the transaction holds the lock, repeat `Granted`;
+    ///    if it is prepared, drop the message. Stop in both cases.
     /// 2. Answer `Refused` if the key was granted to it or to a younger transaction of its coordinator, and stop.
     /// 3. If the key is neither locked nor prepared, add the transaction to `waiting`, and *pass the key on*.
-    /// 4. Otherwise it waits if it is older than the holder, and gets `Refused` if not.
+    /// 4. Otherwise add it to `waiting` if it is older than the transaction that has locked or prepared the key, and
+    ///    answer `Refused` if not.
     ///
     /// On the first page.
     ///
@@ -95,10 +96,10 @@ impl Turn<'_> {
     /// they may.
     ///
     /// # Rule 3.2: *Pass a key on*
-    /// 1. Take the oldest waiting transaction, if there is one. Add 1 to the cell's `grants`, record the transaction in
-    ///    `granted`, and persist.
-    /// 2. Lock the key for it, and send `Granted` with `grants`. All other waiting transactions are younger, and get
-    ///    `Refused`.
+    /// 1. Take the oldest waiting transaction, and stop if there is none. Add 1 to the cell's `grants`, record the
+    ///    transaction's time under its coordinator in `granted`, and persist.
+    /// 2. Lock the key for it, and send `Granted` with `grants`. All other waiting transactions are younger: remove
+    ///    them from `waiting`, and send them `Refused`.
     ///
     /// On the first page.
     pub(crate) fn pass_on(&mut self, key: &Key) {

@@ -44,9 +44,10 @@ impl Turn<'_> {
     /// Handles the coordinator's decision.
     ///
     /// # Rule 3.4: On message `Decided`
-    /// 1. If the transaction is prepared: with `m.commit`, write its value and record its request in `answered`. Drop
-    ///    it from `prepared`, persist, and *pass the key on*.
-    /// 2. Otherwise *release* it: it waits no longer, and a lock of it is passed on.
+    /// 1. If the transaction is prepared: with `m.commit`, write its value, and record its request and outcome in
+    ///    `answered`, unless that request or a later one is there. Drop it from `prepared`, persist, and *pass the key
+    ///    on*.
+    /// 2. Otherwise *release* it: remove it from `waiting`, and if it holds the lock, unlock the key and *pass it on*.
     /// 3. With `m.commit`, answer `Applied`.
     ///
     /// On the first page.

@@ -8,8 +8,11 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 impl Turn<'_> {
     /// # Rule 3.5: On timer `Repeat`
     /// 1. Arm the timer.
-    /// 2. Repeat `Lock`, `Prepare` and committed `Decided` to the replicas that have not answered. Send `Inquire` for
-    ///    each transaction that is prepared, holds a lock, or waits here.
+    /// 2. For each pending transaction, repeat `Prepare` to the replicas that are not prepared. If it has no change
+    ///    yet, repeat `Lock` instead: to itself alone until it has its own grant, then to the replicas that have not
+    ///    granted.
+    /// 3. For each transaction in `decided`, repeat `Decided` to the replicas that are not in its `heard`.
+    /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then in `locks`, then in `waiting`.
     ///
     /// On the first page.
     pub(crate) fn on_repeat(&mut self) {
@@ -94,7 +97,8 @@ impl Turn<'_> {
     /// prepared replica does not know whether the others have applied the change.
     ///
     /// # Rule 3.6: On timer `Silence`
-    /// 1. Arm the timer. *Release* each transaction of the silent coordinator, unless it is prepared.
+    /// 1. Arm the timer. *Release* each transaction of the silent coordinator that is not prepared: first those in
+    ///    `locks`, then those that were in `waiting`.
     ///
     /// On the first page.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {

@@ -27,7 +27,8 @@ impl Protocol for Locking {
     }
 
     /// # Rule 1.1: On start
-    /// 1. Persist the first state. Arm `Repeat`, and `Silence` for each other replica.
+    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and `Silence` for each other
+    ///    replica.
     ///
     /// On the first page.
     ///
@@ -131,7 +132,7 @@ impl<'a> Turn<'a> {
     }
 
     /// # Rule 1.2: Before every message
-    /// 1. Arm the sender's `Silence`.
+    /// 1. If it comes from another replica, arm the sender's `Silence`.
     /// 2. Drop a message about a transaction unless it comes from its coordinator (`Lock`, `Prepare`, `Decided`) or
     ///    arrives there (all others).
     ///
@@ -188,8 +189,7 @@ impl<'a> Turn<'a> {
     /// Handles a client's read of the local value, unless the key is prepared to change.
     ///
     /// # Rule 1.3: On request to read
-    /// 1. `Transact` is `Unsupported`. Refuse with `Locked` if the key is in `prepared`. Otherwise answer with its
-    ///    value.
+    /// 1. Refuse with `Locked` if the key is in `prepared`. Otherwise answer `Found` with its value.
     ///
     /// On the first page.
     ///
