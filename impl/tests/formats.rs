@@ -16,6 +16,16 @@ use holdfast_node::wire::{Boot, Identity, Wire};
 
 const PAGE: &str = include_str!("../../spec-docs/specification/formats.md");
 
+/// The protocols that nodes run, by their names in cluster files.
+pub(crate) const PROTOCOLS: [&str; 6] = [
+    "single-leader",
+    "leaderless",
+    "multi-leader/convergent",
+    "multi-leader/certification",
+    "multi-leader/home-region",
+    "multi-leader/locking",
+];
+
 fn example(name: &str) -> &'static str {
     let (_, rest) = PAGE.split_once(&format!("```text {name}\n")).expect("the page has it");
     rest.split("```").next().expect("it ends")
@@ -28,17 +38,35 @@ fn bytes(name: &str) -> Vec<u8> {
     digits.map(|byte| u8::from_str_radix(byte, 16).expect("hexadecimal digits")).collect()
 }
 
+/// The page's text of the default settings of `protocol`.
+pub(crate) fn default_settings(protocol: &str) -> &'static str {
+    example(&format!("settings {}", protocol.trim_start_matches("multi-leader/")))
+}
+
 /// Three single-leader nodes with their defaults.
-fn shop() -> Cluster {
+pub(crate) fn shop() -> Cluster {
+    shop_with("single-leader", "")
+}
+
+/// Three nodes of `protocol`, with these lines under `[policies]`.
+pub(crate) fn shop_with(protocol: &str, policies: &str) -> Cluster {
     let replica = |id| {
         format!(
             "[[replicas]]\nid = {id}\npeers = \"127.0.0.1:700{id}\"\nclient = \"127.0.0.1:701{id}\"\n"
         )
     };
     let replicas: String = (0..3).map(replica).collect();
-    let file =
-        format!("name = \"shop\"\nprotocol = \"single-leader\"\nkey = \"shop.key\"\n{replicas}");
+    let head = format!("name = \"shop\"\nprotocol = \"{protocol}\"\nkey = \"shop.key\"");
+    let file = format!("{head}\n[policies]\n{policies}\n{replicas}");
     Cluster::parse(Path::new("shop.toml"), &file).expect("it is a cluster file")
+}
+
+/// The message of the page's datagram.
+pub(crate) fn first_entry() -> Message {
+    let command =
+        Command::Update { client: ClientId(7), request: RequestId(1), operation: write() };
+    let (epoch, previous, commit) = (Epoch(1), LogMark::default(), LogPosition::ZERO);
+    Message::Append { epoch, previous, entries: vec![LogEntry { epoch, command }], commit }
 }
 
 fn write() -> Operation {
@@ -47,8 +75,10 @@ fn write() -> Operation {
 
 #[test]
 fn the_settings_have_the_digest_of_nodes() {
-    let settings = example("settings").as_bytes();
-    assert_eq!(digest(b"holdfast configuration", settings), shop().configuration());
+    for protocol in PROTOCOLS {
+        let of_page = digest(b"holdfast configuration", default_settings(protocol).as_bytes());
+        assert_eq!(of_page, shop_with(protocol, "").configuration(), "{protocol}");
+    }
 }
 
 #[test]
@@ -61,14 +91,7 @@ fn the_datagram_carries_the_first_entry() {
     wire.open(&mut datagram, Moment(1), &mut delivered).expect("it is authentic");
     assert_eq!(datagram[48..datagram.len() - 16], body, "it is decrypted in place");
     assert_eq!(delivered, [(ReplicaId(0), body[2..].to_vec())]);
-    let command =
-        Command::Update { client: ClientId(7), request: RequestId(1), operation: write() };
-    let (epoch, previous, commit) = (Epoch(1), LogMark::default(), LogPosition::ZERO);
-    let entries = vec![LogEntry { epoch, command }];
-    assert_eq!(
-        postcard::from_bytes(&body[2..]),
-        Ok(Message::Append { epoch, previous, entries, commit })
-    );
+    assert_eq!(postcard::from_bytes(&body[2..]), Ok(first_entry()));
 }
 
 #[test]

@@ -13,3 +13,4 @@ mod resp;
 mod simulation;
 mod support;
 mod traffic;
+mod wire_vectors;

@@ -6,8 +6,11 @@ use serde::{Deserialize, Serialize};
 /// A client id with a range of unused request numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Numbers {
+    /// The client id.
     client: ClientId,
+    /// The first request number that the client may use.
     next: RequestId,
+    /// How many consecutive numbers it may use, from `next` on.
     left: u64,
 }
 
