@@ -7,7 +7,8 @@ use holdfast_cluster::{Tier, Verdict};
 use holdfast_space::explore::Reductions;
 
 use crate::catalog::{Entry, Family};
-use crate::explore::{Sought, Supervisor, Trace};
+use crate::explore::{Exploration, Sought, Supervisor, Trace};
+use crate::fallback::{harm_of, take};
 use crate::partition::Partition;
 use crate::report::Outcome;
 use crate::report::alone::{Isolated, WholeRun};
@@ -18,6 +19,9 @@ use crate::scenarios::Exploring;
 use crate::schedule::on_threads;
 use crate::verdict::{Judgement, Statement, Status};
 use crate::walks::{Gait, Place, walk};
+
+/// The number of random steps in each scenario that is too large to exhaust: in the quick tier, and in the thorough one.
+const RANDOM_STEPS: [(Tier, u64); 2] = [(Tier::Quick, 6_000), (Tier::Thorough, 300_000)];
 
 /// How long walks look for a run of a whole cluster, and the most steps of one.
 const WALKING: Duration = Duration::from_secs(5);
@@ -56,7 +60,7 @@ pub(crate) fn explore(
     let explored = on_threads(&numbered, resources.threads, |(at, world)| {
         (*at < last.load(Relaxed)).then(|| {
             let explored = explore_one(world, search);
-            if explored.iter().any(|(world, it)| it.truncated().is_some() || has_harm(world, it)) {
+            if explored.iter().any(|(world, it)| ends_the_check(world, it)) {
                 last.fetch_min(*at, Relaxed);
             }
             explored
@@ -76,7 +80,53 @@ pub(crate) fn explore(
             }
         }
     }
-    (isolated.worlds > 0).then_some(isolated)
+    if !isolated.failed.iter().any(|it| ends_the_check(it.entry, &it.judgement)) {
+        let steps = RANDOM_STEPS
+            .iter()
+            .filter(|(tier, _)| tiers.include(*tier))
+            .map(|(_, steps)| *steps)
+            .max();
+        let mut large = family.alone_at_random();
+        large.retain(|it| partition.is_none_or(|part| part.has(it.name)));
+        try_at_random(
+            &large,
+            steps.unwrap_or_default(),
+            (&supervisor, resources.threads),
+            &mut isolated,
+        );
+    }
+    (isolated.worlds > 0 || isolated.random_steps > 0).then_some(isolated)
+}
+
+fn ends_the_check(world: &Entry, judgement: &Judgement) -> bool {
+    judgement.truncated().is_some() || has_harm(world, judgement)
+}
+
+/// Takes so many random steps in each of `worlds`, and adds the results to `isolated`. The runs can fail, but they verify nothing.
+fn try_at_random(
+    worlds: &[Entry],
+    steps: u64,
+    (supervisor, threads): (&Supervisor, usize),
+    isolated: &mut Isolated,
+) {
+    let run = |world: &Entry| {
+        let ticket = supervisor.watch(Duration::MAX);
+        let walked = world.cluster.walk_guided(steps, &ticket);
+        let (generated, time) = (Some(walked.steps as usize), ticket.elapsed());
+        let nothing = Exploration::partial(vec![None; world.claims.len()]);
+        let mut judgement = world.judgement(Exploration { generated, time, ..nothing });
+        harm_of(walked).for_each(|harm| take(&mut judgement, harm));
+        judgement
+    };
+    for (world, judgement) in
+        on_threads(worlds, threads, |world| explore_one(world, run)).into_iter().flatten()
+    {
+        isolated.random_steps += judgement.exploration.generated.unwrap_or_default();
+        isolated.time += judgement.exploration.time;
+        if judgement.status() > Status::Truncated {
+            isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+        }
+    }
 }
 
 /// Explores `world`. A search ends at its first violation, so if that is only changed behaviour, the relaxed world follows.

@@ -50,12 +50,10 @@ pub(crate) fn cover<'o, 'a: 'o>(
         let ((smaller, of_smaller), walked) = covered?;
         let (entry, states, walks) =
             (outcome.entry, outcome.judgement.exploration.states, walked.walks);
-        let violated =
-            walked.violated.into_iter().map(|(property, _, trace)| (Some(property), trace));
-        let panicked = walked.panicked.map(|(_, trace)| (None, trace));
-        for harm in of_smaller.into_iter().chain(violated).chain(panicked) {
-            take(&mut outcome.judgement, harm);
-        }
+        of_smaller
+            .into_iter()
+            .chain(harm_of(walked))
+            .for_each(|it| take(&mut outcome.judgement, it));
         let has_failed = outcome.judgement.status() > Status::Truncated;
         Some(Fallback { entry, states, smaller, walks, has_failed })
     });
@@ -64,6 +62,12 @@ pub(crate) fn cover<'o, 'a: 'o>(
 
 /// A trace to the violation of the property with this index, or else to a panic.
 type Harm = (Option<usize>, Trace);
+
+/// The violations and the panic that random walks have found.
+pub(crate) fn harm_of(walked: Walked) -> impl Iterator<Item = Harm> {
+    let violated = walked.violated.into_iter().map(|(property, _, trace)| (Some(property), trace));
+    violated.chain(walked.panicked.map(|(_, trace)| (None, trace)))
+}
 
 /// Explores the smaller versions of `entry` from the smallest up, until one is too large or shows harm. Returns the last
 /// one that was finished or showed harm, with that harm.
@@ -132,7 +136,7 @@ fn is_promised(judged: &Judged) -> bool {
 }
 
 /// Adds `harm` to the findings, unless a shorter trace to the same violation is known.
-fn take(judgement: &mut Judgement, (property, trace): Harm) {
+pub(crate) fn take(judgement: &mut Judgement, (property, trace): Harm) {
     let Some(property) = property else {
         let message = "a handler panics at the end of this trace".to_owned();
         judgement.exploration.end = End::Panicked { message, trace: Some(trace) };

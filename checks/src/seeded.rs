@@ -67,23 +67,69 @@ impl Seeded {
         files::write_json(&root.join(FILE), &all)
     }
 
-    /// The results in one sentence, as an item of a list.
+    fn sum(&self, part: fn(&Tally) -> usize) -> usize {
+        self.0.values().map(part).sum()
+    }
+
+    /// The results as an item of a list.
     #[must_use]
     pub fn sentence(&self) -> String {
-        let sum = |part: fn(&Tally) -> usize| self.0.values().map(part).sum::<usize>();
-        let (tried, noticed) = (sum(|tally| tally.tried), sum(|tally| tally.noticed));
-        let (idle, harmless) = (sum(|tally| tally.idle), sum(|tally| tally.harmless));
         format!(
-            "- Of {} [mistakes](spec-docs/testing.md#mistakes-in-the-protocols) put into the handlers one at a time, the \
-             scenarios notice {}\n  and unit tests {} more. {} were *never put to the test*: no explored state makes them matter. {} are argued to do no harm, \
-             and {} survived without a reason.\n",
-            thousands(tried),
-            thousands(noticed),
-            thousands(sum(|tally| tally.unit_tested)),
-            thousands(idle),
-            thousands(harmless),
-            thousands(sum(Tally::unexplained))
+            "- Of {} [mutants](spec-docs/testing.md#mistakes-in-the-protocols) of the handlers, `check` detects {}, and unit tests detect {} more. For {} we know\n  \
+             nothing, because no explored state makes them matter. {} are argued to be harmless, and {} survive without a reason.\n",
+            thousands(self.sum(|it| it.tried)),
+            thousands(self.sum(|it| it.noticed)),
+            thousands(self.sum(|it| it.unit_tested)),
+            thousands(self.sum(|it| it.idle)),
+            thousands(self.sum(|it| it.harmless)),
+            thousands(self.sum(Tally::unexplained))
         )
+    }
+
+    #[cfg(feature = "documents")]
+    fn detections(&self, root: &Path) -> Result<BTreeMap<String, Detections>, Failure> {
+        let detections = Detections::read(root)?;
+        let problem =
+            "it is not of the same protocols as seeded.json: run `seed-faults --record --derived`";
+        if detections.keys().eq(self.0.keys()) {
+            Ok(detections)
+        } else {
+            Err(files::invalid(&root.join(DETECTIONS), problem))
+        }
+    }
+
+    /// A further item that divides the detected mutants into harmful ones and others.
+    #[cfg(feature = "documents")]
+    pub(crate) fn by_harm(&self, root: &Path) -> Result<String, Failure> {
+        let harmful: usize = self.detections(root)?.values().map(|it| it.harmful).sum();
+        Ok(format!(
+            "- Of those that `check` detects, {} were seen to break a guarantee or a proof, or to panic. The other {} only differ from recorded behaviour\n  \
+             or from a restated rule, as far as a short search for harm could tell.\n",
+            thousands(harmful),
+            thousands(self.sum(|it| it.noticed).saturating_sub(harmful))
+        ))
+    }
+
+    /// A table of the mutants that the test vectors detect.
+    #[cfg(feature = "documents")]
+    pub(crate) fn by_vectors(&self, root: &Path) -> Result<String, Failure> {
+        let detections = self.detections(root)?;
+        let row = |(protocol, tally): (&String, &Tally)| {
+            let (detected, by_vectors) =
+                (tally.noticed + tally.unit_tested, detections.get(protocol)?.by_vectors);
+            let share = format!("{} %", by_vectors * 100 / detected.max(1));
+            (by_vectors > 0).then(|| {
+                [
+                    protocol.clone(),
+                    thousands(tally.tried),
+                    thousands(detected),
+                    thousands(by_vectors),
+                    share,
+                ]
+            })
+        };
+        let heads = ["code", "mutants", "detected by anything", "detected by the vectors", "share"];
+        Ok(crate::report::markdown_table(&heads, 1..5, self.0.iter().filter_map(row)))
     }
 }
 

@@ -255,7 +255,14 @@ fn every_link_leads_to_an_existing_file_and_heading() {
             let (path, heading) = target.split_once('#').unwrap_or((target, ""));
             let folder = file.parent().unwrap_or(root());
             let linked = if path.is_empty() { file.clone() } else { folder.join(path) };
-            if !linked.exists() || !heading.is_empty() && !headings(&linked).contains(heading) {
+            let has_place = || match heading.rsplit_once("-L") {
+                // A range of lines, such as a test vector.
+                Some((_, last)) => last
+                    .parse()
+                    .is_ok_and(|last: usize| last <= self::text(&linked).lines().count()),
+                None => heading.is_empty() || headings(&linked).contains(heading),
+            };
+            if !linked.exists() || !has_place() {
                 broken.push(format!("{}: {target}", name(&file)));
             }
         }

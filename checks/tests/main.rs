@@ -44,6 +44,7 @@ mod summary;
 mod support;
 mod threads;
 mod unsupported;
+mod vectors;
 mod verdicts;
 
 // The program's allocator, so that memory limits have the same meaning.

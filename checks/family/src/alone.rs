@@ -12,12 +12,26 @@ pub const SECTION: &str = "Replicas alone";
 #[doc(hidden)]
 pub const ALONE: &str = ":alone";
 
-/// The worlds of a family: all, or the one with the full name `only`.
-pub(crate) fn worlds<P: Protocols>(only: Option<&str>) -> Vec<Entry> {
+/// Some of the worlds of a family.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Wanted<'a> {
+    Exhaustive,
+    Random,
+    /// The one with this full name.
+    Named(&'a str),
+}
+
+/// The `wanted` worlds of a family.
+pub(crate) fn worlds<P: Protocols>(wanted: Wanted<'_>) -> Vec<Entry> {
     let table = P::table();
     let entry = |world: Alone<P>| {
         let name = format!("{}{ALONE}/{}", P::NAME, world.name);
-        only.is_none_or(|only| only == name).then(|| {
+        let is_wanted = match wanted {
+            Wanted::Exhaustive => !world.is_random,
+            Wanted::Random => world.is_random,
+            Wanted::Named(only) => only == name,
+        };
+        is_wanted.then(|| {
             let scenario = scenario(interned(&name), &world);
             Entry::isolated(SECTION, &scenario, table.as_ref(), &|it| world.isolating(it))
         })

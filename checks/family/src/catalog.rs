@@ -9,7 +9,7 @@ use holdfast_prove::theorem::Theorem;
 
 pub use by_flags::{ByFlags, Surrounded};
 
-use crate::alone::{self, ALONE};
+use crate::alone::{self, ALONE, Wanted};
 pub use crate::case::Case;
 use crate::cluster_file;
 pub use crate::configuration::{Choice, Configuration, Worlds};
@@ -55,7 +55,7 @@ pub struct Family {
     by_flags: ByFlags,
     in_file: InFile,
     generated: fn() -> Option<Generated>,
-    alone: fn(Option<&str>) -> Vec<Entry>,
+    alone: fn(Wanted<'_>) -> Vec<Entry>,
 }
 
 type InFile = fn(&Source<'_>, &[(&str, &str)]) -> Result<Option<Vec<Setting>>, ConfigError>;
@@ -141,7 +141,13 @@ impl Family {
     /// The worlds in which one of its replicas is explored alone.
     #[must_use]
     pub fn alone(&self) -> Vec<Entry> {
-        (self.alone)(None)
+        (self.alone)(Wanted::Exhaustive)
+    }
+
+    /// The single-replica scenarios that are too large to exhaust, and get random runs.
+    #[must_use]
+    pub fn alone_at_random(&self) -> Vec<Entry> {
+        (self.alone)(Wanted::Random)
     }
 
     /// The settings that can be chosen.
@@ -203,7 +209,8 @@ fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Fa
     let (of, features) = name.split_once(SEPARATOR)?;
     let family = family(families, of).ok()?;
     let world = if name[of.len()..].starts_with(ALONE) {
-        let world = (family.alone)(Some(&format!("{}{SEPARATOR}{features}", family.name))).pop();
+        let world =
+            (family.alone)(Wanted::Named(&format!("{}{SEPARATOR}{features}", family.name))).pop();
         let names = || family.alone().into_iter().map(|world| world.name);
         world.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
     } else {

@@ -89,7 +89,7 @@ struct CommandLine {
     /// file first to choose all its cases afresh.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults", "rules"])]
     vectors: bool,
-    /// Prints only the faults that survived, and the summary.
+    /// Prints only the faults that no scenario detects, and the summary. With --vectors, prints those that no vector detects.
     #[arg(long)]
     survivors: bool,
     /// Runs the unit tests with each fault that no scenario notices, and records which notice it. With all derived faults of a
@@ -131,9 +131,9 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
         if command_line.list || faults.is_empty() {
             let code = report::list(&faults, &mut io::stdout().lock())
                 .map_err(|error| error.to_string())?;
-            return Ok(
-                code.max(tell_needless(&Harmless::read(&root)?, &scope, &unbuilt, |_| false))
-            );
+            let needless =
+                || Harmless::read(&root).map(|it| tell_needless(&it, &scope, &unbuilt, |_| false));
+            return if command_line.list { Ok(code) } else { needless() };
         }
     }
     let (sources, program) = copy::build(&root, &seeding, &scope)?;
@@ -146,6 +146,10 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     for vectors in &vectors {
         if command_line.vectors {
             println!("{}", vectors.extend()?);
+        }
+        if command_line.survivors {
+            let missed = Vec::from_iter(vectors.missed()?.into_iter().map(|(_, fault)| fault));
+            report::list(&missed, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
         }
         is_complete &= vectors.tell_unreached_rules(&mut io::stdout().lock())?;
     }
@@ -163,8 +167,10 @@ fn try_faults(
         (&command_line.selection, command_line.threads.unwrap_or_else(cores));
     let faults = selection.select(root, sources)?;
     let mut by_vectors = BTreeMap::new();
+    // People make the mistakes that are written by hand. A vector is not enough for these, since an author can accept it.
+    let derived = faults.switched.iter().filter(|(_, it)| it.is_derived).map(|(number, _)| *number);
     for vectors in vectors {
-        by_vectors.extend(vectors.detected(faults.switched.iter().map(|(number, _)| *number))?);
+        by_vectors.extend(vectors.detected(derived.clone())?);
     }
     let scenarios = selection::scenarios(scope, faults.all());
     let wanted: Vec<_> = scenarios.iter().map(|name| &**name).collect();

@@ -157,7 +157,7 @@ impl Trials<'_> {
             None if self.reached.passes(number, self.wanted) => return Ok(Fate::Idle),
             None => return Ok(Fate::Unreached),
         };
-        // People make the mistakes that are written by hand, so these deserve a scenario even if a vector detects them.
+        // People make the mistakes that are written by hand, so these deserve a verdict and not only another length of a trace.
         let effort = |fate: &Fate| match fate {
             Fate::Noticed { noticed, .. } if noticed.by <= By::Panic => None,
             Fate::Noticed { noticed, .. } if fault.is_derived || noticed.by == By::Behaviour => {
@@ -193,7 +193,7 @@ impl Trials<'_> {
     }
 }
 
-/// The first `scenarios`, which have at most so many steps together, and the others.
+/// The first of `scenarios`, with as many further ones as fit into so many steps, and the others.
 fn split_by_cost<T>(
     scenarios: &mut [Costed<T>],
     steps: usize,
@@ -203,7 +203,7 @@ fn split_by_cost<T>(
         Some(*sum)
     });
     let count = sums.take_while(|sum| *sum <= steps).count();
-    scenarios.split_at_mut(count)
+    scenarios.split_at_mut(count.max(1).min(scenarios.len()))
 }
 
 /// [`SOME_WORLDS`] of `worlds`, evenly spaced.

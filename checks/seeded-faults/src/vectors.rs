@@ -9,7 +9,6 @@ use std::time::Duration;
 use holdfast_check::faults::about;
 use holdfast_check::vectors::{Rule, SPECIFIED, Specified};
 use holdfast_mutants::Fault;
-use holdfast_vectors::replay::replay;
 use holdfast_vectors::{Case, Specification, case, choose};
 
 use crate::process::{Heard, Worker, in_parallel};
@@ -72,9 +71,12 @@ impl<'a> Vectors<'a> {
             faults,
             || Worker::new(self.program),
             |worker, &fault| {
-                self.ask(worker, Task::Load(file.to_owned()))?;
-                let done =
-                    self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })?;
+                let mut detect = || {
+                    self.ask(worker, Task::Load(file.to_owned()))?;
+                    self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })
+                };
+                // On a busy machine, one silence does not show that the mutant hangs.
+                let done = detect()?.map_or_else(detect, |done| Ok(Some(done)))?;
                 Ok(if let Some(Done::Detecting(cases)) = done { Some(cases) } else { None })
             },
         )
@@ -103,30 +105,33 @@ impl<'a> Vectors<'a> {
             .collect())
     }
 
+    /// The faults of this protocol and of shared code that the published vectors miss.
+    pub(crate) fn missed(&self) -> Result<Vec<(u32, &'a Fault)>, String> {
+        let own = self
+            .faults
+            .iter()
+            .filter(|(_, it)| self.is_about(it))
+            .map(|(number, it)| (*number, it));
+        let detected = self.detected(own.clone().map(|(number, _)| number))?;
+        Ok(own.filter(|(number, _)| !detected.contains_key(number)).collect())
+    }
+
     /// The published cases, which have to agree with the code.
     fn published(&self) -> Result<Vec<Case>, String> {
-        let (cases, specification) = (
-            self.specified.cases(self.root).map_err(|it| it.to_string())?,
-            (self.specified.specification)(),
-        );
-        if cases.iter().any(|case| replay(&specification, case).change.is_some()) {
+        if self.specified.differs(self.root).map_err(|it| it.to_string())? {
             let file = self.specified.cases_file();
             return Err(format!(
                 "{} differs from the code: review and accept the behaviour diff of `check` first",
                 file.display()
             ));
         }
-        Ok(cases)
+        self.specified.cases(self.root).map_err(|it| it.to_string())
     }
 
     /// Adds cases for the mutants that the vectors miss, and notes the rules of every step. Returns a sentence about the result.
     pub(crate) fn extend(&self) -> Result<String, String> {
         let (specification, mut cases) = ((self.specified.specification)(), self.published()?);
-        let own = Vec::from_iter(
-            self.faults.iter().filter(|(_, it)| self.is_about(it)).map(|(number, _)| *number),
-        );
-        let detected = self.detected(own.iter().copied())?;
-        let missed = Vec::from_iter(own.iter().copied().filter(|it| !detected.contains_key(it)));
+        let missed = Vec::from_iter(self.missed()?.into_iter().map(|(number, _)| number));
         let before = cases.len();
         let (chosen, newly_detected) = self.choose(&specification, &missed)?;
         choose::append(&mut cases, chosen);
@@ -137,13 +142,11 @@ impl<'a> Vectors<'a> {
         }
         self.note_rules(&specification, &mut cases)?;
         self.specified.record(self.root, &specification, &cases).map_err(|it| it.to_string())?;
+        let (file, added) = (self.specified.cases_file(), cases.len() - before);
         Ok(format!(
-            "{}: {} cases, of which {} are new, detect {} of {} mutants.",
-            self.specified.cases_file().display(),
-            cases.len(),
-            cases.len() - before,
-            detected.len() + newly_detected,
-            own.len(),
+            "{}: {added} new cases detect {newly_detected} of the {} mutants that it missed.",
+            file.display(),
+            missed.len()
         ))
     }
 
@@ -204,20 +207,30 @@ impl<'a> Vectors<'a> {
             return Err("the worker has not traced the cases".to_owned());
         };
         for (case, passed) in cases.iter_mut().zip(passed) {
-            // A handler of a later section may be called where it has nothing to do.
-            let sections = case.sections(specification);
-            for (step, passed) in case.steps.iter_mut().zip(passed) {
-                let runs = |(rule, switches): &(&Rule, &BTreeSet<u32>)| {
-                    sections.contains(&rule.section)
-                        && rule.is_for(&step.input) != Some(false)
-                        && passed.iter().any(|it| switches.contains(it))
+            let entered = |at: usize| {
+                let is_entered = |(_, switches): &(&Rule, &BTreeSet<u32>)| {
+                    passed[at].iter().any(|it| switches.contains(it))
                 };
-                step.rules = rules
-                    .iter()
-                    .zip(&switches)
-                    .filter(runs)
-                    .map(|(rule, _)| rule.number.clone())
-                    .collect();
+                Vec::from_iter(rules.iter().zip(&switches).filter(is_entered).map(|(rule, _)| rule))
+            };
+            // The rule of an input needs its section. Any other handler of a later section may be called where it has nothing to do.
+            let mut sections = case.sections(specification);
+            for (at, step) in case.steps.iter().enumerate() {
+                sections.extend(
+                    entered(at)
+                        .iter()
+                        .filter(|it| it.is_for(&step.input) == Some(true))
+                        .map(|it| it.section),
+                );
+            }
+            case.header.section =
+                sections.last().map_or("", |last| specification.sections[*last].title).to_owned();
+            for (at, step) in case.steps.iter_mut().enumerate() {
+                let runs = |rule: &&Rule| {
+                    sections.contains(&rule.section) && rule.is_for(&step.input) != Some(false)
+                };
+                step.rules =
+                    entered(at).into_iter().filter(runs).map(|rule| rule.number.clone()).collect();
                 step.rules.sort_by_cached_key(|it| case::rule_order(it));
             }
             case.update_header(specification);

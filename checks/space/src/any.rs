@@ -22,6 +22,7 @@ use holdfast_search::{search, search_merging, search_together};
 use stateright::Model;
 
 use crate::action::{next_state, possible};
+use crate::corpus;
 use crate::explore::{Explorable, Reductions, Shrunk};
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
@@ -189,6 +190,10 @@ impl Explorable for AnyCluster {
 
     fn walking(&self, most_remembered: usize) -> Walking<'_> {
         Walks::walking(self.0.clone(), most_remembered)
+    }
+
+    fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
+        silently(|| corpus::explore(&self.0, steps, ticket))
     }
 
     fn columns(&self) -> usize {

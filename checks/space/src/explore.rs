@@ -86,6 +86,14 @@ pub trait Explorable: Send + Sync {
         Box::new(|seeds, longest, sought, ticket| self.walk(seeds, longest, sought, ticket))
     }
 
+    /// Tries about so many steps in seeded random runs, each of which goes on from a state with new behaviour. It ends at the first
+    /// panic or violation.
+    #[doc(hidden)]
+    fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
+        let _ = (steps, ticket);
+        Walked::default()
+    }
+
     /// The number of numbers that represent a state.
     fn columns(&self) -> usize;
 

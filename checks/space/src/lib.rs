@@ -13,6 +13,7 @@ mod action;
 #[doc(hidden)]
 pub mod any;
 pub mod explore;
+mod corpus;
 mod faces;
 mod found;
 mod inboxes;

@@ -3,7 +3,8 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::{Outcome, Tone, generated, styled, trace, wrap_whole};
+use super::prose::paragraph;
+use super::{Outcome, Tone, generated, trace, wrap_whole};
 use crate::explore::Trace;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
@@ -19,6 +20,8 @@ pub(crate) struct Isolated {
     pub(crate) time: Duration,
     /// The number of worlds that were explored.
     pub(crate) explored: usize,
+    /// The number of steps of random runs through the scenarios that are too large to exhaust.
+    pub(crate) random_steps: usize,
     /// The worlds that did not pass, and their relaxed versions if these did not pass either.
     pub(crate) failed: Vec<Outcome<'static>>,
     /// What became of the gravest failure in whole clusters, if it is a violation or a panic.
@@ -44,6 +47,7 @@ impl Isolated {
             states: 0,
             time: Duration::ZERO,
             explored: 0,
+            random_steps: 0,
             failed: Vec::new(),
             whole: None,
         }
@@ -108,8 +112,11 @@ pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) ->
     if isolated.iter().any(|it| it.explored < it.worlds) {
         said += " The cases after one that shows harm or ends early were not explored.";
     }
-    for line in wrap_whole(&said, width) {
-        writeln!(out, "{}", styled(Tone::of(status_of(isolated)), &line))?;
+    if isolated.iter().any(|it| it.random_steps > 0) {
+        said += &format!(
+            " Random runs with more requests tried {} further steps.",
+            sum(|of| of.random_steps)
+        );
     }
-    Ok(())
+    paragraph(Tone::of(status_of(isolated)), &said, width, out)
 }

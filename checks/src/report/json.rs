@@ -218,6 +218,7 @@ fn alone(isolated: &Isolated) -> Value {
         "status": word(isolated.status()),
         "worlds": worlds,
         "right": right,
+        "random_steps": isolated.random_steps,
         "states": states,
         "seconds": time.as_secs_f64(),
         "in_a_whole_cluster": run.map(|(name, run)| json!({ "world": name, "trace": told(Some(run)) })),

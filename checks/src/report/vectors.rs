@@ -62,7 +62,9 @@ impl BehaviourDiff {
 
     /// The differences, a sentence or two for each.
     pub(crate) fn sentences(&self) -> Vec<String> {
-        let step = |ChangedStep { sentence, location, cases, .. }: &ChangedStep| match cases - 1 {
+        let step = |ChangedStep { sentence, location, cases, .. }: &ChangedStep| match cases
+            .saturating_sub(1)
+        {
             0 => format!("{sentence} See {location}."),
             1 => format!("{sentence} See {location}, and 1 more case."),
             more => format!("{sentence} See {location}, and {more} more cases."),

@@ -41,6 +41,11 @@ impl Specified {
             });
             steps[at].cases += 1;
         }
+        if cases.is_empty() {
+            let (sentence, location) =
+                ("No case is recorded.".to_owned(), self.cases_file().display().to_string());
+            steps.push(ChangedStep { sentence, location, cases: 0, is_panic: false });
+        }
         Ok(BehaviourDiff {
             family: self.family,
             cases: cases.len(),
@@ -49,6 +54,16 @@ impl Specified {
             encodings: self.changed_encodings(&specification, &self.encodings(root)?),
             is_accepted: false,
         })
+    }
+
+    /// Whether the code differs from the vectors below `root`, as far as there are any.
+    ///
+    /// # Errors
+    /// If a file cannot be read or understood.
+    pub fn differs(&self, root: &Path) -> Result<bool, Failure> {
+        let diff = self.diff(root)?;
+        Ok(diff.cases > 0 && !diff.changed.is_empty()
+            || !diff.encodings.is_empty() && !self.encodings(root)?.is_empty())
     }
 
     /// A change in the case that begins at `line`. The text is the same for similar changes.
@@ -112,6 +127,8 @@ impl Specified {
                 Encoded::NewMessage(name) => {
                     (name.to_owned(), format!("The message {name} is new."))
                 }
+                // Names do not travel. The cases show that one has changed.
+                Encoded::Changed(at, Some(today)) if today.bytes == recorded[at].bytes => continue,
                 Encoded::Changed(at, today) => {
                     let old = &recorded[at];
                     let name = Some(Vec::from_iter(names(&old.value)).join(" "))
@@ -147,6 +164,13 @@ impl Specified {
             recorded.iter().map(|case| silently(|| replay(&specification, case)).case),
         );
         let changed = cases.iter().zip(&recorded).filter(|(today, before)| today != before).count();
+        let steps = |cases: &[Case]| cases.iter().map(|case| case.steps.len()).sum::<usize>();
+        let lost = match steps(&recorded) - steps(&cases) {
+            0 => String::new(),
+            lost => format!(
+                " {lost} steps are no longer possible, and were dropped. `seed-faults --vectors` looks for cases to replace them."
+            ),
+        };
         cases.retain(|case| !case.steps.is_empty());
         let mut new =
             silently(|| choose::for_new_behaviour(&Runs::new(&specification), 0..RUNS, &cases));
@@ -166,7 +190,7 @@ impl Specified {
         choose::append(&mut cases, new);
         self.record(root, &specification, &cases)?;
         Ok(format!(
-            "Accepted in {}: {changed} cases changed, and {added} are new.",
+            "Accepted in {}: {changed} cases changed, and {added} are new.{lost}",
             self.cases_file().display()
         ))
     }

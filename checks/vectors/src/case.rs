@@ -6,7 +6,7 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use crate::json::{self, from_json, is_zero, to_json, variant};
+use crate::json::{self, from_json, to_json, variant};
 use crate::machine::{self, Machine, Opaque};
 use crate::replica::{Event, Observed};
 use crate::specification::{Configuration, Specification};
@@ -220,9 +220,8 @@ impl<'a> Recorder<'a> {
         else {
             return Map::new();
         };
-        let has_changed = |(name, value): &(&String, &Value)| {
-            self.fields.get(*name).map_or(!is_zero(value), |old| old != *value)
-        };
+        let has_changed =
+            |(name, value): &(&String, &Value)| self.fields.get(*name) != Some(*value);
         let changes = fields
             .iter()
             .filter(has_changed)
@@ -259,9 +258,14 @@ impl Case {
             .collect()
     }
 
-    /// Makes the header agree with the steps.
+    /// Makes the header agree with the steps. The section never moves to an earlier one, because `seed-faults` may know more than the steps show.
     pub fn update_header(&mut self, specification: &Specification) {
-        let last = self.sections(specification).last().copied().unwrap_or_default();
+        let last = self
+            .sections(specification)
+            .last()
+            .copied()
+            .max(specification.section(&self.header.section))
+            .unwrap_or_default();
         specification.sections[last].title.clone_into(&mut self.header.section);
         let mut rules = Vec::from_iter(self.steps.iter().flat_map(|step| &step.rules).cloned());
         rules.sort_by_cached_key(|rule| rule_order(rule));

@@ -15,7 +15,7 @@ use crate::specification::Specification;
 pub struct Replayed {
     /// The case with today's outputs. It ends before the first step that has none.
     pub case: Case,
-    /// The first step that differs. Later steps follow from another state, so their differences say little.
+    /// A step that panics, or else the first that differs. Later steps follow from another state, so their differences say little.
     pub change: Option<Change>,
 }
 
@@ -41,8 +41,12 @@ pub fn replay(specification: &Specification, recorded: &Case) -> Replayed {
         }
         case.steps.push(step);
     });
-    let change = change
-        .or_else(|| ended.err().map(|halt| Change { step: case.steps.len(), today: Err(halt) }));
+    // Handlers are total, so a panic counts even after an earlier difference.
+    if let Some(halt) =
+        ended.err().filter(|halt| change.is_none() || matches!(halt, Halt::Panicked(_)))
+    {
+        change = Some(Change { step: case.steps.len(), today: Err(halt) });
+    }
     if change.is_some() {
         case.update_header(specification);
     }

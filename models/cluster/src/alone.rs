@@ -8,13 +8,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::erased::Erased;
-use super::peers::{Isolation, Peers};
+use super::peers::{AnyRequests, Isolation, Peers};
 use super::{
     Action, Address, Body, Cluster, Crash, Envelope, Environment, FaultBudget, Narrate, Property,
     Shared, State, Tier,
 };
 use holdfast_contract::protocol::{Input, Protocol};
-use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId};
 
 /// A world in which one replica is explored alone.
 #[non_exhaustive]
@@ -33,6 +33,8 @@ pub struct Alone<P: Protocol> {
     pub properties: Vec<Property<P>>,
     /// How long it takes.
     pub tier: Tier,
+    /// Whether it is too large to exhaust, so that `check` only takes random runs through it.
+    pub is_random: bool,
     peers: Arc<dyn Peers<P>>,
 }
 
@@ -55,8 +57,30 @@ impl<P: Protocol> Alone<P> {
             environment: environment.with_unclean_crashes(often),
             properties: properties.to_vec(),
             tier: Tier::Quick,
+            is_random: false,
             peers: Arc::new(peers),
         }
+    }
+
+    /// The same world with a further client for each of `operations`. The replica takes up the requests of at most `most` of these
+    /// clients, so a limit of 2 explores every pair. `has_taken_up` says whether a client's request has left a trace in the replica.
+    #[must_use]
+    pub fn asking_any(
+        self,
+        operations: Vec<Operation>,
+        most: usize,
+        has_taken_up: fn(&P::Replica, ClientId) -> bool,
+    ) -> Self {
+        Self {
+            peers: Arc::new(AnyRequests { others: self.peers, operations, most, has_taken_up }),
+            ..self
+        }
+    }
+
+    /// The same world, for random runs instead of an exhaustive search.
+    #[must_use]
+    pub fn at_random(self) -> Self {
+        Self { is_random: true, ..self }
     }
 
     /// The same world with other faults.

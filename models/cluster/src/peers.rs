@@ -1,5 +1,7 @@
 //! What a replica that is explored alone may hear.
 
+use std::sync::Arc;
+
 use holdfast_contract::protocol::{Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId, Request, RequestId};
 
@@ -62,6 +64,36 @@ impl Scripts {
         let messages = sent.into_iter().map(|(from, message)| Input::Message { from, message });
         let requests = self.requests(last).map(|(from, request)| Input::Request { from, request });
         messages.chain(requests).collect()
+    }
+}
+
+/// Peers with further clients, each of which has one generated request.
+pub(super) struct AnyRequests<P: Protocol> {
+    pub(super) others: Arc<dyn Peers<P>>,
+    pub(super) operations: Vec<Operation>,
+    pub(super) most: usize,
+    pub(super) has_taken_up: fn(&P::Replica, ClientId) -> bool,
+}
+
+/// The client of the first generated request. Scripts and the peers' own histories use lower ids.
+const FIRST_GENERATED: u64 = 10;
+
+impl<P: Protocol> Peers<P> for AnyRequests<P> {
+    fn inputs(&self, replica: &P::Replica) -> Vec<Input<P>> {
+        let all = (FIRST_GENERATED..).map(ClientId).zip(&self.operations);
+        let taken: Vec<_> =
+            all.clone().filter(|(client, _)| (self.has_taken_up)(replica, *client)).collect();
+        // At the limit, only duplicates still arrive.
+        let sent = if taken.len() < self.most { all.collect() } else { taken };
+        let request = |(from, operation): (ClientId, &Operation)| Input::Request {
+            from,
+            request: Request::new(RequestId(1), operation.clone()),
+        };
+        self.others.inputs(replica).into_iter().chain(sent.into_iter().map(request)).collect()
+    }
+
+    fn is_within_bounds(&self, replica: &P::Replica) -> bool {
+        self.others.is_within_bounds(replica)
     }
 }
 

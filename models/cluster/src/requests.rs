@@ -3,8 +3,8 @@
 //! Most requests name the key `x` and the values 1 and 2, so that any two of them are likely to interact.
 
 use holdfast_contract::vocabulary::{
-    Edit, Executed, Key, LogPosition, Only, Operation, Outcome, Place, ReplicaId, Timed, Timestamp,
-    Until, Value, deadline_in,
+    Edit, Executed, Key, LogPosition, Only, Operation, Outcome, Place, ReplicaId, Request,
+    RequestId, Timed, Timestamp, Until, Value, deadline_in,
 };
 
 /// The keys of generated requests, in ascending order.
@@ -16,6 +16,17 @@ pub const KEYS: [&str; 4] = ["w", "x", "y", "z"];
 pub fn operations(replicas: u8) -> Vec<Operation> {
     let variants = std::iter::successors(Some(reads()), |last| next_variant(&last[0], replicas));
     variants.flatten().collect()
+}
+
+/// Those of the generated [`operations`] that are about data, and that nodes pass on according to `supports`.
+#[must_use]
+pub fn on_data(supports: impl Fn(&Request) -> bool) -> Vec<Operation> {
+    let mut all = operations(0);
+    all.retain(|it| {
+        !matches!(it, Operation::AddReplica(_) | Operation::RemoveReplica(_))
+            && supports(&Request::new(RequestId(1), it.clone()))
+    });
+    all
 }
 
 /// The operations of the variant after that of `operation`. A new variant does not compile until it has its place here.

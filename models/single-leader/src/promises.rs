@@ -3,8 +3,8 @@
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::properties::*;
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
-    Safeguards, SingleLeader, Truncation, Visibility,
+    AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,
+    Rejoin, Safeguards, SingleLeader, Truncation, Visibility,
 };
 use holdfast_cluster::{Conditions, Promise, Property};
 use holdfast_contract::consistency::Guarantee;
@@ -79,8 +79,10 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[READS_HAVE_A_QUORUM],
-        "where logs match, and members change one by one",
-        |policy, under| policy.keeps_logs(under) && !policy.changes_jointly(),
+        "where logs match, and a change of members counts as soon as it is in the log",
+        |policy, under| {
+            policy.keeps_logs(under) && policy.changing != Changing::JointlyOnceCommitted
+        },
     ),
     Promise::new(
         &[ACKNOWLEDGED_POSITIONS_NEVER_DECREASE],

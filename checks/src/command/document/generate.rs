@@ -87,7 +87,11 @@ impl Generator {
                 Some(counts) => staleness::markdown(&counts),
                 None => "Nothing was counted.\n".to_owned(),
             })),
-            ("seeded", []) => Ok(Self::Known(Seeded::read(root)?.sentence())),
+            ("seeded", []) => Seeded::read(root)
+                .and_then(|it| Ok(Self::Known(it.sentence() + &it.by_harm(root)?))),
+            ("seeded", [part]) if part == "vectors" => {
+                Seeded::read(root)?.by_vectors(root).map(Self::Known)
+            }
             ("commands", []) => Ok(Self::Known(commands())),
             ("specification", [protocol, part @ ..]) => {
                 specified(root, protocol, part).map(Self::Known)

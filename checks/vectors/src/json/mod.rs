@@ -2,7 +2,7 @@
 //!
 //! `serde_json` by itself would write keys and values as arrays of numbers, and it refuses maps whose keys are not text. Here, bytes
 //! are a string if they are UTF-8, and a map is an array of pairs. When a value is read, a missing field is zero or empty, so that
-//! recorded inputs still work after a message has gained a field.
+//! recorded inputs still work after a message has gained a field. If the JSON has one unknown field instead, that field was renamed.
 
 mod read;
 mod write;
@@ -82,14 +82,13 @@ pub fn variant(json: &Value) -> Option<(&str, Option<&Value>)> {
 }
 
 /// Whether `json` consists of zeros, falses, nulls and empty collections.
-#[must_use]
-pub fn is_zero(json: &Value) -> bool {
+pub(crate) fn is_zero(json: &Value) -> bool {
     match json {
         Value::Null => true,
         Value::Bool(it) => !it,
         Value::Number(it) => it.as_u64() == Some(0),
         Value::String(it) => it.is_empty(),
-        Value::Array(it) => it.is_empty(),
+        Value::Array(items) => items.iter().all(is_zero),
         Value::Object(fields) => variant(json).is_none() && fields.values().all(is_zero),
     }
 }
@@ -126,10 +125,17 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_field_is_zero_and_a_wrong_one_is_refused() {
+    fn a_missing_field_is_zero_or_was_renamed_and_a_wrong_one_is_refused() {
         let read = from_json(&json!({ "Add": { "key": "x" } }));
         assert_eq!(read.ok(), Some(Operation::Add { key: "x".into(), amount: 0 }));
-        for wrong in [json!({ "Add": { "amount": "x" } }), json!({ "Subtract": {} }), json!(3)] {
+        let renamed = from_json(&json!({ "Add": { "key": "x", "delta": 2 } }));
+        assert_eq!(renamed.ok(), Some(Operation::Add { key: "x".into(), amount: 2 }));
+        for wrong in [
+            json!({ "Add": { "name": "x", "delta": 2 } }),
+            json!({ "Add": { "amount": "x" } }),
+            json!({ "Subtract": {} }),
+            json!(3),
+        ] {
             assert!(from_json::<Operation>(&wrong).is_err(), "{wrong}");
         }
     }

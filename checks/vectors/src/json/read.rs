@@ -130,7 +130,20 @@ impl<'de> Deserializer<'de> for Reader<'de> {
         if let Some(other) = self.0.filter(|it| !it.is_object()) {
             return Err(Error::custom(format!("{other} is not a `{name}`")));
         }
-        let fields = fields.iter().map(|name| Self(self.0.and_then(|it| it.get(name))));
+        let get = |name: &str| self.0.and_then(|it| it.get(name));
+        let recorded = self.0.and_then(Value::as_object).into_iter().flatten();
+        let unknown = Vec::from_iter(recorded.filter(|(name, _)| !fields.contains(&name.as_str())));
+        let renamed = match (&unknown[..], fields.iter().filter(|name| get(name).is_none()).count())
+        {
+            ([], _) | (_, 0) => None,
+            ([(_, value)], 1) => Some(*value),
+            (_, _) => {
+                return Err(Error::custom(format!(
+                    "several fields of a `{name}` have other names"
+                )));
+            }
+        };
+        let fields = fields.iter().map(|name| Self(get(name).or(renamed)));
         visitor.visit_seq(SeqDeserializer::new(fields))
     }
 

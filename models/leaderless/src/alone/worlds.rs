@@ -2,9 +2,10 @@
 
 use std::slice;
 
+use holdfast_cluster::requests::{KEYS, on_data};
 use holdfast_cluster::{Alone, Ask, Property, properties};
 use holdfast_contract::settings::Deployment;
-use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{ClientId, Key, Outcome, ReplicaId, ReplicaSet};
 
 use super::STEPS_ARE_RIGHT;
 use super::peers::Cast;
@@ -14,7 +15,7 @@ use crate::check::properties::{
     REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN,
 };
 use crate::check::witnesses::A_HINT_IS_KEPT;
-use crate::{Agreement, AntiEntropy, Deletion, Fallback, Leaderless, Versions};
+use crate::{Agreement, AntiEntropy, Deletion, Fallback, Leaderless, Replica, Versions};
 
 type World = Alone<Leaderless>;
 
@@ -85,7 +86,41 @@ pub fn worlds(settings: Vec<(String, Leaderless)>) -> Vec<World> {
         );
     }
     all.extend(settings.into_iter().flat_map(|(name, policy)| roles(&format!("+{name}"), policy)));
+    all.extend(with_any_requests());
     all
+}
+
+/// Generated requests: each pair at an only replica, each one among three, and longer random runs. Also a recovery of all their keys.
+fn with_any_requests() -> Vec<World> {
+    let recovers = Cast::new(home(nodes(3)), 2, &[Helpers]).at(&KEYS);
+    let mut all = vec![
+        world("recovers-four-keys", recovers, IT_RECOVERS)
+            .undisturbed()
+            .with_faults(|it| it.with_older_copies(1)),
+    ];
+    for (how, agreement) in [("", Agreement::Nothing), ("-by-agreement", Agreement::Everything)] {
+        let asking = |name, replicas, parts: &[_], most| {
+            let policy = Leaderless { agreement, ..nodes(replicas) };
+            let cast = Cast::new(home(policy), if replicas > 1 { 3 } else { 0 }, parts).at(&KEYS);
+            world(format!("{name}{how}"), cast, IT_ANSWERS).asking_any(
+                on_data(|it| policy.supports(it)),
+                most,
+                has_taken_up,
+            )
+        };
+        all.extend([
+            asking("takes-any-two-requests", 1, &[], 2).undisturbed(),
+            asking("coordinates-any-request", 3, &[Homes], 1).undisturbed(),
+            asking("serves-at-random", 3, &[Homes, Coordinators, Recovering, Helpers], 6)
+                .with_faults(|it| it.with_older_copies(1))
+                .at_random(),
+        ]);
+    }
+    all
+}
+
+fn has_taken_up(replica: &Replica, client: ClientId) -> bool {
+    replica.answered.contains_key(&client) || replica.pending.keys().any(|it| it.client == client)
 }
 
 fn nodes(replicas: u8) -> Leaderless {

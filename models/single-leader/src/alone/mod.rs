@@ -10,13 +10,14 @@ mod worlds;
 
 use holdfast_cluster::{Handled, Property};
 use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{Command, LogEntry, Operation};
 
 pub use past::{Appends, Past};
 pub use peers::{Cast, Part};
 pub use worlds::worlds;
 
 use crate::check::predicates::voter;
-use crate::{Role, SingleLeader};
+use crate::{Participant, Role, SingleLeader};
 
 /// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
 pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
@@ -41,10 +42,22 @@ pub fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
     let reads = waits
         || matches!(step.input, Some(Input::Request { request, .. }) if !request.operation.is_update());
     if !is_ignored
+        && !meets_a_ttl(step)
         && step.protocol.has_proved_settings()
         && (!reads || step.protocol.reads_as_proved())
     {
         SingleLeader::proof_allows(step)?;
     }
     step.postconditions(duties::are_done)
+}
+
+/// Whether the step appends or answers a request that the leader has rewritten because of a TTL. No theorem covers these.
+fn meets_a_ttl(step: &Handled<'_, SingleLeader>) -> bool {
+    let is_rewritten = |entry: &LogEntry| {
+        matches!(entry.command, Command::Update { operation: Operation::Certify(_), .. })
+    };
+    let has_one = |it: &Participant| {
+        voter(it).is_some_and(|it| it.durable.log.iter().any(|(_, entry)| is_rewritten(entry)))
+    };
+    step.replicas().is_some_and(|(was, is)| has_one(was) || has_one(is))
 }

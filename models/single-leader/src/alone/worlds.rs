@@ -1,5 +1,7 @@
 //! The worlds in which a replica is alone: each role in the pasts that matter to it, with each size and each setting.
 
+mod generated;
+
 use holdfast_cluster::{Alone, Ask, Environment, Property, Tier, properties};
 use holdfast_contract::settings::Deployment;
 use holdfast_contract::vocabulary::{LogPosition, Operation, ReplicaId, ReplicaSet};
@@ -72,6 +74,7 @@ pub fn worlds(settings: Vec<(String, SingleLeader)>) -> Vec<World> {
     all.extend(leaders_of_changes());
     all.extend((2..=7).flat_map(of_size));
     all.extend(settings.into_iter().flat_map(|(name, policy)| with_setting(&name, policy)));
+    all.extend(generated::worlds());
     all.extend(followers(Tier::Thorough));
     all
 }

@@ -36,17 +36,21 @@ properties! { for SingleLeader;
         })
     });
 
-    /// A leader answers a read only after a commit in its epoch, and if a majority has confirmed it or promised a lease.
+    /// A leader answers a read only after a commit in its epoch, and if a majority has confirmed it or promised a lease. During a joint change, it also needs a majority of the outgoing members.
     pub const READS_HAVE_A_QUORUM = transition("reads-have-a-quorum", |before, after| {
         leaders(after).all(|(id, is, leader)| {
             let Some(Role::Leader(was)) = replica_of(before, id).map(|was| &was.role) else { return true };
             let mut answered = leader.served.iter().filter(|(client, reply)| was.served.get(client) != Some(reply));
             answered.all(|(client, _)| {
                 let confirms = |of: &Progress| confirms(after, id, was, *client, of);
-                has_committed(is, is.commit_position)
-                    && is_majority(is.members, |member| {
-                        member == id || leader.followers.get(&member).is_some_and(confirms)
-                    })
+                let counts = |member| member == id || leader.followers.get(&member).is_some_and(confirms);
+                let has_quorum = |replica: &Replica| {
+                    let outgoing = after.protocol().outgoing(&replica.durable);
+                    is_majority(replica.members, counts) && (outgoing.is_empty() || is_majority(outgoing, counts))
+                };
+                // The same step may go on to end a joint change.
+                let was_joint = replica_of(before, id).filter(|was| !after.protocol().outgoing(&was.durable).is_empty());
+                has_committed(is, is.commit_position) && (has_quorum(is) || was_joint.is_some_and(has_quorum))
             })
         })
     });

@@ -74,7 +74,7 @@ impl Duties<'_> {
                 }
                 None => waits != reply.is_some(),
             };
-            demand(is_right, "take up a request once, and repeat its answer (rule 2.1)")?;
+            demand(is_right, "take up a request once, and repeat its answer")?;
         }
         self.was.pending.iter().try_for_each(|(author, it)| self.goes_on(*author, it))?;
         self.is.pending.iter().try_for_each(|(author, it)| self.asks(*author, it))
@@ -116,7 +116,7 @@ impl Duties<'_> {
                 .is_subset(homes.intersection(ReplicaSet::EMPTY.with(self.step.me)));
             demand(
                 self.step.tells(homes.iter(), &question) && has_timers && counts_itself,
-                "ask every home, and wait for them (rules 2.1 and 2.4)",
+                "ask every home, and wait for them",
             )?;
             if let Stage::Storing { register, .. } | Stage::Accepting { register, .. } =
                 &pending.stage
@@ -129,7 +129,7 @@ impl Duties<'_> {
         demand(
             !repeats
                 || self.step.tells(homes.difference(counted(&pending.stage)).iter(), &question),
-            "ask the silent homes again (rule 2.7)",
+            "ask the silent homes again",
         )
     }
 
@@ -141,10 +141,7 @@ impl Duties<'_> {
         };
         let (now, reply) =
             (self.is.pending.get(&author), self.step.reply_to(author.client, author.request));
-        demand(
-            now.is_some() != reply.is_some(),
-            "end a request exactly with its reply (rule 2.6)",
-        )?;
+        demand(now.is_some() != reply.is_some(), "end a request exactly with its reply")?;
         let stays = now
             .filter(|now| self.question(author, now).as_ref() == Some(&question))
             .map(|now| counted(&now.stage));
@@ -168,14 +165,11 @@ impl Duties<'_> {
             Message::Disregard(_) if !matches!(pending.stage, Stage::Asking { .. }) => {
                 return demand(
                     stays == Some(heard.without(from)),
-                    "stop counting on a replica in doubt (rule 3.2)",
+                    "stop counting on a replica in doubt",
                 );
             }
             _ if !answers(message, &question) => {
-                return demand(
-                    stays == Some(heard),
-                    "ignore an answer to another question (rule 2.6)",
-                );
+                return demand(stays == Some(heard), "ignore an answer to another question");
             }
             _ => heard = heard.with(from),
         }
@@ -195,11 +189,11 @@ impl Duties<'_> {
         );
         let is_right =
             if enough.len() < needed { stays == Some(heard) } else { stays.is_none() || may_wait };
-        demand(is_right, "go on exactly with a quorum (rules 2.3, 2.6, 6.3 and 6.5)")?;
+        demand(is_right, "go on exactly with a quorum")?;
         let has_lost_a_value = matches!(pending.operation, Operation::Take { .. });
         let gives_up = outcome == Some(&Outcome::Refused(Refusal::Unavailable))
             || outcome == Some(&Outcome::Indeterminate) && !has_lost_a_value;
-        demand(!gives_up, "answer with a quorum's result (rule 2.6)")
+        demand(!gives_up, "answer with a quorum's result")
     }
 
     fn gives_up(
@@ -217,7 +211,7 @@ impl Duties<'_> {
         let is_early = outcome.is_none() && self.policy.patience.is_some_and(|it| it.deadline > 0);
         demand(
             is_early || outcome == Some(&right),
-            "say whether a request that it gives up may have an effect (rules 2.8 and 6.6)",
+            "say whether a request that it gives up may have an effect",
         )
     }
 }

@@ -13,7 +13,7 @@ pub(super) fn starts(step: &Handled<'_, Leaderless>) -> Verdict {
         return Ok(());
     };
     let tells = step.tells(step.others().iter(), &Message::Disregard(nonce));
-    demand(tells && step.armed.contains(&Timer::Resend), "begin its recovery (rule 3.1)")
+    demand(tells && step.armed.contains(&Timer::Resend), "begin its recovery")
 }
 
 impl Duties<'_> {
@@ -23,7 +23,7 @@ impl Duties<'_> {
                 let is_disregarded = self.is.reaping.values().all(|it| !it.holders.contains(from));
                 demand(
                     is_disregarded && self.step.sent_to(from).eq([&Message::Disregarded(*nonce)]),
-                    "disregard a replica in doubt (rule 3.2)",
+                    "disregard a replica in doubt",
                 )?;
             }
             Some((from, Message::Recover { nonce, after })) => self.helps(from, *nonce, after)?,
@@ -39,10 +39,7 @@ impl Duties<'_> {
                 self.takes(*from, piece, promised)?;
             }
             Some(Input::Message { from, message: Message::Disregarded(of) }) if *of == nonce => {
-                demand(
-                    is.disregarding == was.disregarding.with(*from),
-                    "count who disregards it (rule 3.3)",
-                )?;
+                demand(is.disregarding == was.disregarding.with(*from), "count who disregards it")?;
             }
             Some(Input::Request { .. }) => {
                 let refuses = self
@@ -51,12 +48,9 @@ impl Duties<'_> {
                     .iter()
                     .map(|(_, it)| &it.outcome)
                     .eq([&Outcome::Refused(Refusal::Behind)]);
-                demand(refuses, "refuse requests in doubt (rule 2.1)")?;
+                demand(refuses, "refuse requests in doubt")?;
             }
-            _ => demand(
-                was == is && self.is.durable.doubt == Some(nonce),
-                "stay in doubt (rule 3.5)",
-            )?,
+            _ => demand(was == is && self.is.durable.doubt == Some(nonce), "stay in doubt")?,
         }
         let (question, silent) = if is.disregarding == others {
             (
@@ -77,7 +71,7 @@ impl Duties<'_> {
                 && (!is_due
                     || self.step.tells(silent.iter(), &question)
                         && self.step.armed.contains(&Timer::Resend)),
-            "ask the silent replicas, in turn (rule 3.1)",
+            "ask the silent replicas, in turn",
         )
     }
 
@@ -104,7 +98,7 @@ impl Duties<'_> {
                 && own.eq(registers.iter().map(|(key, it)| (key, it)))
                 && ballots.eq(promised.iter().map(|(key, it)| (key, it)))
         });
-        demand(is_whole, "send its registers and ballots in a range (rule 3.4)")
+        demand(is_whole, "send its registers and ballots in a range")
     }
 
     /// It holds a range once all others have sent it, and ends its doubt with the last.
@@ -113,13 +107,13 @@ impl Duties<'_> {
         let mut ballots = promised.iter();
         let is_promised = ballots
             .all(|(key, ballot)| self.is.durable.promised.get(key).map(rank) >= Some(rank(ballot)));
-        demand(is_promised, "keep the ballots that others have promised (rule 3.5)")?;
+        demand(is_promised, "keep the ballots that others have promised")?;
         let (mut pieces, is) = (self.was.recovery.pieces.clone(), self.is);
         pieces.insert(from, piece.clone());
         if pieces.len() < self.step.others().len() {
             return demand(
                 is.recovery.pieces == pieces && is.durable.doubt.is_some(),
-                "wait for all other replicas (rule 3.5)",
+                "wait for all other replicas",
             );
         }
         let last = pieces.values().filter_map(|it| it.last.as_ref()).min();
@@ -132,11 +126,11 @@ impl Duties<'_> {
             is_erased
                 || self.policy.merge(it, &held(is, key)).versions() == held(is, key).versions()
         });
-        demand(is_held, "hold what the others hold (rule 3.5)")?;
+        demand(is_held, "hold what the others hold")?;
         let goes_on = is.recovery.after.as_ref() == last && is.recovery.pieces.is_empty();
         demand(
             goes_on && is.durable.doubt.is_some() == last.is_some(),
-            "end its doubt exactly with the last range (rule 3.5)",
+            "end its doubt exactly with the last range",
         )
     }
 }

@@ -18,7 +18,7 @@ impl Duties<'_> {
             });
             return demand(
                 is_offered && self.is.durable == self.was.durable,
-                "offer every hint, and keep it (rule 4.6)",
+                "offer every hint, and keep it",
             );
         }
         let Some((from, message)) = self.step.message() else { return Ok(()) };
@@ -33,20 +33,17 @@ impl Duties<'_> {
             | Message::Fetch { .. }
                 if self.was.durable.doubt.is_some() =>
             {
-                demand(
-                    self.step.sent.is_empty() && self.was == self.is,
-                    "keep silent in doubt (rule 2.2)",
-                )
+                demand(self.step.sent.is_empty() && self.was == self.is, "keep silent in doubt")
             }
             Message::Ask { tag, key } if self.policy.homes(key).contains(self.step.me) => answers(
                 Some(Message::Answer { tag: *tag, register: held(self.was, key) }),
-                "answer with its register (rule 2.2)",
+                "answer with its register",
             ),
             Message::Store { tag, key, register } => {
                 self.holds(key, register)?;
                 answers(
                     Some(Message::Stored { tag: *tag, versions: register.versions() }),
-                    "acknowledge a register (rule 2.5)",
+                    "acknowledge a register",
                 )
             }
             Message::Repair { key, register } => self.holds(key, register),
@@ -60,7 +57,7 @@ impl Duties<'_> {
                     .filter(|cell| cell.version != *version || cell.value.is_some());
                 demand(
                     left.eq(held(self.is, key).cells),
-                    "drop exactly the tombstone that all homes hold (rule 4.10)",
+                    "drop exactly the tombstone that all homes hold",
                 )
             }
             Message::Prepare { tag, key, ballot } => self.accepts((from, *tag), key, *ballot, None),
@@ -71,10 +68,9 @@ impl Duties<'_> {
             Message::Summary { after, last, versions } => {
                 self.reconciles(from, (after.as_ref(), last.as_ref()), versions)
             }
-            Message::Fetch { keys } => demand(
-                keys.iter().all(|key| self.repairs(from, key)),
-                "send what is fetched (rule 5.4)",
-            ),
+            Message::Fetch { keys } => {
+                demand(keys.iter().all(|key| self.repairs(from, key)), "send what is fetched")
+            }
             _ => Ok(()),
         }
     }
@@ -87,17 +83,17 @@ impl Duties<'_> {
                 self.holds(key, register)?;
                 answers(
                     Some(Message::HandedOver { key: key.clone(), versions: register.versions() }),
-                    "acknowledge a hint (rule 4.7)",
+                    "acknowledge a hint",
                 )
             }
             Message::Keep { tag, owner, key, register } => {
                 let hint = Hint { owner: *owner, key: key.clone() };
                 let [was, is] = [self.was, self.is]
                     .map(|it| it.durable.hints.get(&hint).cloned().unwrap_or_default());
-                demand(is == self.policy.merge(&was, register), "keep a hint (rule 4.4)")?;
+                demand(is == self.policy.merge(&was, register), "keep a hint")?;
                 answers(
                     Some(Message::Kept { tag: *tag, owner: *owner, versions: register.versions() }),
-                    "acknowledge a hint (rule 4.4)",
+                    "acknowledge a hint",
                 )
             }
             Message::HandedOver { key, versions } => {
@@ -107,7 +103,7 @@ impl Duties<'_> {
                 let left = self.was.durable.hints.iter().filter(|(hint, it)| !is_handed(hint, it));
                 demand(
                     left.eq(self.is.durable.hints.iter()),
-                    "drop exactly the hint that its home holds (rule 4.8)",
+                    "drop exactly the hint that its home holds",
                 )
             }
             _ => Ok(()),
@@ -141,7 +137,7 @@ impl Duties<'_> {
             }];
         }
         cells.retain(|cell| cell.value.is_some() || policy.deletion != Deletion::Erased);
-        demand(held(self.is, key).cells.iter().eq(cells), "hold the versions that win (rule 1.2)")
+        demand(held(self.is, key).cells.iter().eq(cells), "hold the versions that win")
     }
 
     /// An acceptor of Paxos, at a ballot that is prepared or `proposed`.
@@ -164,7 +160,7 @@ impl Duties<'_> {
         let is_promised = self.is.durable.promised.get(key) == Some(&higher.unwrap_or(ballot));
         demand(
             is_promised && self.step.sent_to(from).eq([&answer]),
-            "take exactly the ballots that it has not ruled out (rules 6.2 and 6.4)",
+            "take exactly the ballots that it has not ruled out",
         )
     }
 
@@ -200,7 +196,7 @@ impl Duties<'_> {
         });
         demand(
             answered.eq(differing.map(|(after, part)| (after, part.last.as_ref()))),
-            "answer exactly the ranges that differ (rule 5.2)",
+            "answer exactly the ranges that differ",
         )
     }
 
@@ -216,7 +212,7 @@ impl Duties<'_> {
         let keys: Vec<_> =
             theirs.iter().filter(|it| !own.contains(it)).map(|(key, _)| key.clone()).collect();
         let is_fetched = keys.is_empty() || self.step.tells([from], &Message::Fetch { keys });
-        demand(is_sent && is_fetched, "exchange the registers that differ (rule 5.3)")
+        demand(is_sent && is_fetched, "exchange the registers that differ")
     }
 
     /// Whether `to` is sent its register at `key`, if it has one and `to` is a home.

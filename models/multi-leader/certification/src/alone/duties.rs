@@ -1,9 +1,11 @@
 //! What the rules demand of a step beyond the theorem's actions: snapshots, write sets, results of reads, and whom it tells.
 
+use std::collections::BTreeSet;
+
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::{Effects, Input, Protocol, SyncPolicy};
 use holdfast_contract::vocabulary::{
-    Author, Executed, LogPosition, Operation, Outcome, Refusal, ReplicaId, StateMachine,
+    Author, Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, StateMachine, Timed,
 };
 use holdfast_single_leader::{self as single_leader, Role, SingleLeader};
 
@@ -22,7 +24,7 @@ struct Duties<'a> {
 /// Whether `step` does what the rules demand.
 pub(super) fn are_done(step: &Handled<'_, Certification>) -> Verdict {
     let is_armed = step.after.process.as_ref().is_none_or(|it| it.timers.contains(&Timer::Repeat));
-    demand(is_armed, "keep its timer armed (rules 1.1 and 2.6)")?;
+    demand(is_armed, "keep its timer armed")?;
     let Some((was, is)) = step.replicas() else { return Ok(()) };
     let Some(copies) = was.copy().zip(is.copy()).map(Into::into) else { return Ok(()) };
     let (duties, mut asked) = (Duties { step, was, is, copies }, was.asked.clone());
@@ -50,10 +52,9 @@ pub(super) fn are_done(step: &Handled<'_, Certification>) -> Verdict {
             Message::Log(message) => {
                 duties.runs_log(Input::Message { from: *from, message: message.clone() })?
             }
-            Message::Submit(author, _) => demand(
-                !was.leads() || duties.is_ordered(*author),
-                "append a transaction (rule 2.4)",
-            )?,
+            Message::Submit(author, _) => {
+                demand(!was.leads() || duties.is_ordered(*author), "append a transaction")?
+            }
             Message::End(author) => duties.tells_end(*from, *author)?,
             Message::EndsAt(author, end) => {
                 asked.get_mut(author).into_iter().for_each(|it| it.end = it.end.or(Some(*end)))
@@ -87,7 +88,7 @@ impl Duties<'_> {
             (self.is.leads() || disk.written.as_deref() == Some(&it.durable))
                 && (it.sync == SyncPolicy::Lazy || disk.synced == disk.written)
         });
-        demand(is_sent && is_armed && is_written, "do what its log does (rule 1.2)")
+        demand(is_sent && is_armed && is_written, "do what its log does")
     }
 
     /// Whether the leader's log has the request, or may refuse it.
@@ -114,13 +115,10 @@ impl Duties<'_> {
         let may_refuse = !self.is.leads()
             || is_superseded
             || self.step.protocol.log.read != single_leader::ReadRule::ReadIndex;
-        demand(
-            end.is_some() || waits || may_refuse,
-            "tell where its log ends (rules 2.5 and 3.1)",
-        )?;
+        demand(end.is_some() || waits || may_refuse, "tell where its log ends")?;
         demand(
             end.is_none_or(|end| end <= self.copies[1].durable.log.last_position()),
-            "tell an end within its log (rule 2.5)",
+            "tell an end within its log",
         )
     }
 
@@ -136,7 +134,7 @@ impl Duties<'_> {
         demand(
             is_submitted
                 && open.take(batch).all(|(author, _)| self.tells_leader(&Message::End(*author))),
-            "repeat its requests to the leader (rule 2.6)",
+            "repeat its requests to the leader",
         )
     }
 
@@ -147,13 +145,14 @@ impl Duties<'_> {
         let is_refused = reply.is_some_and(|it| {
             matches!(it.outcome, Outcome::Refused(Refusal::Unsupported | Refusal::ChangeImpossible))
         });
-        if asked.operation.key().is_none() && !matches!(asked.operation, Operation::Transact { .. })
-        {
-            return demand(is_refused, "refuse what is no transaction (rule 2.1)");
+        let is_transaction = matches!(asked.operation, Operation::Transact { .. })
+            || Timed::of(&asked.operation).is_some();
+        if asked.operation.key().is_none() && !is_transaction {
+            return demand(is_refused, "refuse what is no transaction");
         } else if store.answered(author.client).is_some_and(|last| last.request >= author.request) {
             return demand(
                 !self.is.pending.contains_key(&author) || reply.is_none(),
-                "execute a request once (rule 2.2)",
+                "execute a request once",
             );
         }
         // A leader tells itself where the log ends.
@@ -174,25 +173,35 @@ impl Duties<'_> {
             || self.tells_leader(&Message::End(author));
         demand(
             waits != is_ready && is_asking,
-            "begin a transaction exactly once its snapshot is complete (rules 2.1, 2.2 and 3.2)",
+            "begin a transaction exactly once its snapshot is complete",
         )?;
         match (self.is.pending.get(&author), reply) {
             (None, None) if waits => Ok(()),
             (Some(executed), None) => self.submits(author, &asked.operation, executed),
             (None, Some(reply)) => {
-                let outcome = store.after(&asked.operation).1;
+                let operation = self.settled(&asked.operation);
+                let outcome = store.after(&operation).1;
                 let is_final =
-                    !asked.operation.is_update() || outcome == Outcome::Refused(Refusal::Conflict);
+                    !operation.is_update() || outcome == Outcome::Refused(Refusal::Conflict);
                 demand(
                     is_final
                         && (&reply.outcome, reply.token.0) == (&outcome, store.applied.position),
-                    "answer from its snapshot (rule 2.3)",
+                    "answer from its snapshot",
                 )
             }
             (Some(_), Some(_)) | (None, None) => {
-                demand(false, "submit a transaction, or answer it (rule 2.3)")
+                demand(false, "submit a transaction, or answer it")
             }
         }
+    }
+
+    /// What `operation` means on the replica's snapshot, at its time: without conditions that only other keys violate, and with
+    /// TTLs decided.
+    fn settled(&self, operation: &Operation) -> Operation {
+        let (copy, mut operation) = (self.copies[1], operation.clone());
+        copy.exposed.discount_other_deletions(&copy.durable.log, &mut operation);
+        let settled = copy.exposed.settled(&operation, self.step.before.reading());
+        settled.map_or(operation, |it| Operation::Certify(Box::new(it)))
     }
 
     fn submits(&self, author: Author, operation: &Operation, executed: &Executed) -> Verdict {
@@ -200,28 +209,48 @@ impl Duties<'_> {
         let values = |store: StateMachine| {
             store.registers().map(|(key, value)| (key.clone(), value.clone())).collect::<Vec<_>>()
         };
-        let ((right, outcome), (certified, _)) =
-            (store.after(operation), store.after(&Operation::Certify(Box::new(executed.clone()))));
+        let ((right, outcome), (certified, _)) = (
+            store.after(&self.settled(operation)),
+            store.after(&Operation::Certify(Box::new(executed.clone()))),
+        );
         let is_executed = executed.snapshot == store.applied.position
             && executed.outcome == outcome
             && values(right) == values(certified);
-        demand(is_executed, "submit what the transaction does on its snapshot (rule 2.3)")?;
-        let mut compared: Vec<_> = match self.step.protocol.certificate {
-            Certificate::Writes => executed.writes.iter().map(|(key, _)| key).collect(),
-            Certificate::ReadsAndWrites => operation.keys().collect(),
+        demand(is_executed, "submit what the transaction does on its snapshot")?;
+        let written = executed.writes.iter().map(|(key, _)| key);
+        let named = operation
+            .keys()
+            .filter(|_| self.step.protocol.certificate == Certificate::ReadsAndWrites);
+        // A TTL is written together with its key.
+        let [needed, compared] =
+            [Vec::from_iter(written.chain(named)), Vec::from_iter(&executed.compared)].map(
+                |keys| {
+                    BTreeSet::from_iter(
+                        keys.into_iter().map(|key| key.timed().unwrap_or_else(|| key.clone())),
+                    )
+                },
+            );
+        demand(compared == needed, "have exactly its keys compared")?;
+        let conditions = if let Operation::Transact { unchanged, .. } = operation {
+            &unchanged[..]
+        } else {
+            &[]
         };
-        compared.sort();
-        compared.dedup();
-        let conditions =
-            if let Operation::Transact { unchanged, .. } = operation { unchanged.len() } else { 0 };
+        let is_kept = |(key, since): &(Key, LogPosition)| {
+            // A condition that holds on the snapshot may begin there instead.
+            executed
+                .unchanged
+                .iter()
+                .any(|(other, at)| other == key && [*since, executed.snapshot].contains(at))
+        };
         demand(
-            executed.compared.iter().eq(compared) && executed.unchanged.len() == conditions,
-            "have exactly its keys compared (rule 2.3)",
+            conditions.iter().all(is_kept) && executed.unchanged.len() == conditions.len(),
+            "submit the conditions of the transaction",
         )?;
         demand(
             self.tells_leader(&Message::Submit(author, executed.clone()))
                 && self.is_ordered(author),
-            "submit a transaction to the leader (rule 2.3)",
+            "submit a transaction to the leader",
         )
     }
 }

@@ -1,15 +1,16 @@
 //! The worlds in which a replica is alone: as a follower and as the leader, with each size and each setting.
 
+use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
 use holdfast_contract::settings::Deployment;
 use holdfast_contract::vocabulary::{ClientId, Executed, LogPosition, Operation, ReplicaId, Token};
-use holdfast_single_leader::FIRST_LEADER;
 use holdfast_single_leader::alone::{self as log, Appends, Part, Past};
+use holdfast_single_leader::{FIRST_LEADER, Persistence, SingleLeader};
 
 use super::STEPS_ARE_RIGHT;
 use super::peers::{Cast, blind_write};
 use crate::check::properties::{FIRST_COMMITTER_WINS, PARTS_FIT_TOGETHER};
-use crate::{Certification, SnapshotRule};
+use crate::{Certification, Replica, SnapshotRule};
 
 type World = Alone<Certification>;
 
@@ -19,6 +20,11 @@ properties! { for Certification;
     /// The replica certifies a transaction of its first client.
     pub const IT_CERTIFIES = witness("it-certifies", |view| {
         view.running().filter_map(|(_, it)| it.copy()).any(|copy| copy.exposed.answered(ClientId(0)).is_some())
+    });
+
+    /// The replica applies a transaction that sets a TTL.
+    pub const IT_SETS_A_TTL = witness("it-sets-a-ttl", |view| {
+        view.running().filter_map(|(_, it)| it.copy()).any(|copy| copy.exposed.deadline(&"x".into()).is_some())
     });
 }
 
@@ -71,7 +77,39 @@ pub fn worlds(settings: Vec<(String, Certification)>) -> Vec<World> {
         );
         all.push(leader(&format!("leads+{name}"), policy, transacts.clone(), &[]).undisturbed());
     }
+    all.extend(with_any_requests());
     all
+}
+
+/// Generated requests: each pair at an only member, each one at a follower, and longer random runs.
+fn with_any_requests() -> Vec<World> {
+    let (three, none) = (nodes(3), Scripts::default);
+    let asking =
+        |world: World, most| world.asking_any(on_data(|it| three.supports(it)), most, has_taken_up);
+    let quiet = |world: World| {
+        let mut world = world.undisturbed().with_faults(|it| it.with_repeats(0));
+        world.properties.retain(|it| !it.is_witness());
+        world.properties.push(IT_SETS_A_TTL);
+        world
+    };
+    let log = SingleLeader { persistence: Persistence::BeforeAck, ..nodes(1).log };
+    let only_member =
+        leader("takes-any-two-requests", Certification { log, ..nodes(1) }, none(), &[]);
+    let random = [
+        leader("leads-at-random", three, none(), &[blind_write("x", 4)]),
+        follower("follows-at-random", three, none(), &[]),
+    ];
+    let mut all = vec![
+        asking(quiet(only_member), 2).with_faults(|it| it.with_ticks(1)),
+        asking(quiet(follower("submits-any-request", three, none(), &[])), 1),
+    ];
+    all.extend(random.map(|world| asking(world, 6).with_faults(|it| it.with_ticks(3)).at_random()));
+    all
+}
+
+fn has_taken_up(replica: &Replica, client: ClientId) -> bool {
+    replica.asked.keys().chain(replica.pending.keys()).any(|it| it.client == client)
+        || replica.copy().is_some_and(|copy| copy.exposed.answered(client).is_some())
 }
 
 fn nodes(replicas: u8) -> Certification {

@@ -3,6 +3,7 @@
 use holdfast_cluster::Ask::{
     self, Add, CompareAndSet, Delete, Erase, Exclude, Include, Insert, Read, Take, Write,
 };
+use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Property, Scripts, properties};
 use holdfast_contract::settings::Deployment;
 use holdfast_contract::vocabulary::{Context, Dot, Operation, ReplicaId};
@@ -15,7 +16,7 @@ use crate::check::properties::{
     NOTHING_APPLIED_IS_FORGOTTEN, PARTS_FIT_TOGETHER,
 };
 use crate::check::witnesses::A_DOUBT_ENDS;
-use crate::{Convergent, Kind, Limit};
+use crate::{Convergent, Kind, Limit, Replica};
 
 type World = Alone<Convergent>;
 
@@ -37,6 +38,9 @@ properties! { for Convergent;
     pub const IT_MERGES = witness("it-merges", |view| {
         view.running().any(|(_, it)| it.durable.taken > 0 && it.durable.delivered.replicas().count() >= 2)
     });
+
+    /// The replica makes two updates.
+    pub const IT_UPDATES_TWICE = witness("it-updates-twice", |view| view.running().any(|(_, it)| it.durable.taken >= 2));
 }
 
 /// For each type of data: its name, a past with concurrent updates and one that takes something away, and what a client asks.
@@ -143,6 +147,29 @@ pub fn worlds(settings: Vec<(String, Convergent)>) -> Vec<World> {
                 .filter(is_concerned)
                 .map(|kind| with_data(&format!("+{name}"), policy, *kind).undisturbed()),
         );
+    }
+    all.extend(with_any_requests());
+    all
+}
+
+/// Generated requests: each pair at a new replica, and each one beside concurrent updates of every type of data, also in longer
+/// random runs.
+fn with_any_requests() -> Vec<World> {
+    let three = nodes(3);
+    let asking = |name, past, witness, most| {
+        let has_taken_up =
+            |replica: &Replica, client| replica.durable.answered.get(&client).is_some();
+        world(name, three, past, witness, |cast| cast).asking_any(
+            on_data(|it| three.supports(it)),
+            most,
+            has_taken_up,
+        )
+    };
+    let mut all =
+        vec![asking("takes-any-two-requests".to_owned(), &[], IT_UPDATES_TWICE, 2).undisturbed()];
+    for (name, past, _) in [Kind::Register, Kind::Counter, Kind::Set, Kind::Text].map(of_kind) {
+        all.push(asking(format!("{name}-beside-any-request"), past, IT_MERGES, 1).undisturbed());
+        all.push(asking(format!("{name}-at-random"), past, IT_MERGES, 6).at_random());
     }
     all
 }

@@ -1,5 +1,6 @@
 //! The worlds in which a region is alone: each role, with each size and each setting.
 
+use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
 use holdfast_contract::settings::Deployment;
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, Request, Token};
@@ -7,11 +8,11 @@ use holdfast_contract::vocabulary::{LogPosition, ReplicaId, Request, Token};
 use super::STEPS_ARE_RIGHT;
 use super::peers::Did::{Delete, Keep, MoveTo, Write};
 use super::peers::{Cast, KEY};
-use crate::HomeRegion;
 use crate::check::properties::{
     DISKS_HOLD_WHAT_IS_APPLIED, NOTHING_APPLIED_IS_FORGOTTEN, PARTS_FIT_TOGETHER,
 };
 use crate::check::witnesses::A_DOUBT_ENDS;
+use crate::{HomeRegion, Replica};
 
 type World = Alone<HomeRegion>;
 
@@ -93,7 +94,26 @@ pub fn worlds(settings: Vec<(String, HomeRegion)>) -> Vec<World> {
         );
     }
     all.extend(settings.into_iter().flat_map(|(name, policy)| roles(&format!("+{name}"), policy)));
+    all.extend(with_any_requests());
     all
+}
+
+/// Generated requests: each pair at the key's home, each one while the key moves, and longer random runs.
+fn with_any_requests() -> Vec<World> {
+    let asking = |name, cast: Cast, most| {
+        let has_taken_up =
+            |replica: &Replica, client| replica.durable.answered.get(&client).is_some();
+        let operations = on_data(|it| cast.policy.supports(it));
+        world(name, cast, IT_DECIDES).asking_any(operations, most, has_taken_up)
+    };
+    let [_, second, me] = regions(nodes(3));
+    let inherits = || Cast::new((nodes(3), me), &[Write, MoveTo(second), MoveTo(me)]);
+    vec![
+        asking("takes-any-two-requests", Cast::new((nodes(2), regions(nodes(2))[0]), &[]), 2)
+            .undisturbed(),
+        asking("inherits-beside-any-request", inherits(), 1).undisturbed(),
+        asking("inherits-at-random", inherits(), 6).at_random(),
+    ]
 }
 
 fn nodes(replicas: u8) -> HomeRegion {

@@ -1,13 +1,14 @@
 //! The worlds in which a replica is alone: each role, with each size and each setting.
 
+use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
-use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_contract::vocabulary::{ClientId, ReplicaId};
 
 use super::STEPS_ARE_RIGHT;
 use super::peers::{Cast, KEY, transaction};
 use crate::check::properties::{GRANTS_ONLY_GROW, ONLY_THE_OLDER_WAIT, PARTS_FIT_TOGETHER};
 use crate::check::witnesses::A_DOUBT_ENDS;
-use crate::{LockLife, Locking, Prepared};
+use crate::{LockLife, Locking, Prepared, Replica};
 
 type World = Alone<Locking>;
 
@@ -75,7 +76,30 @@ pub fn worlds(settings: Vec<(String, Locking)>) -> Vec<World> {
         );
     }
     all.extend(settings.into_iter().flat_map(|(name, policy)| roles(&format!("+{name}"), policy)));
+    all.extend(with_any_requests());
     all
+}
+
+/// Generated requests: each pair at an only replica, each one beside another coordinator's transaction, and longer random runs.
+fn with_any_requests() -> Vec<World> {
+    let asking = |name, cast: Cast, witness, most| {
+        let operations = on_data(|it| cast.policy.supports(it));
+        world(name, cast, witness).asking_any(operations, most, has_taken_up)
+    };
+    let only = Cast { me: ReplicaId(0), ..cast(Locking::wait_die(1), &[], Scripts::default(), 2) };
+    let beside = |replicas, latest| {
+        cast(Locking::wait_die(replicas), &[transaction(1, 0, 3)], Scripts::default(), latest)
+    };
+    vec![
+        asking("takes-any-two-requests", only, IT_APPLIES, 2).undisturbed(),
+        asking("coordinates-any-request", beside(2, 2), IT_COMMITS, 1).undisturbed(),
+        asking("coordinates-at-random", beside(3, 9), IT_COMMITS, 6).at_random(),
+    ]
+}
+
+fn has_taken_up(replica: &Replica, client: ClientId) -> bool {
+    replica.pending.values().any(|it| it.client == client)
+        || replica.durable.answered.get(&client).is_some()
 }
 
 fn cast(policy: Locking, past: &[Prepared], clients: Scripts, latest: u64) -> Cast {

@@ -30,14 +30,11 @@ impl Duties<'_> {
         if !self.stands() {
             return Ok(());
         }
-        demand(
-            has_cause && self.may_stand(),
-            "wait for its turn to stand (rules 2.1, 2.3 and 6.6)",
-        )?;
+        demand(has_cause && self.may_stand(), "wait for its turn to stand")?;
         let request =
             Message::RequestVote { epoch: is.durable.epoch, last: was.durable.log.last_mark() };
-        demand(self.tells(self.asked(), |it| *it == request), "ask every voter (rule 2.4)")?;
-        demand(step.armed.contains(&Timer::Suspect), "arm its election timeout (rule 2.4)")
+        demand(self.tells(self.asked(), |it| *it == request), "ask every voter")?;
+        demand(step.armed.contains(&Timer::Suspect), "arm its election timeout")
     }
 
     pub(super) fn may_vote(&self) -> bool {
@@ -70,21 +67,21 @@ impl Duties<'_> {
     fn times_out(&self) -> Result<bool, String> {
         let Self { step, policy, was, is } = *self;
         if !self.could_lead() {
-            return demand(is.contact == Contact::None, "stop vouching for its leader (rule 2.1)")
+            return demand(is.contact == Contact::None, "stop vouching for its leader")
                 .map(|()| false);
         }
-        demand(step.armed.contains(&Timer::Suspect), "arm its election timeout (rule 2.1)")?;
+        demand(step.armed.contains(&Timer::Suspect), "arm its election timeout")?;
         let me = ReplicaSet::EMPTY.with(step.me);
         let is_due = self.may_vote()
             && (policy.election == Election::Majority || policy.can_decide(was, me));
-        demand(!is_due || self.stands(), "stand for election (rule 2.1)")?;
+        demand(!is_due || self.stands(), "stand for election")?;
         let question =
             Message::PreVote { epoch: was.durable.epoch, last: was.durable.log.last_mark() };
         let asks =
             self.tells(self.asked(), |it| *it == question) && is.contact == Contact::Missed(me);
         demand(
             is_due || !self.may_vote() || asks && is.role == Role::Follower,
-            "ask every voter for a pre-vote (rule 2.1)",
+            "ask every voter for a pre-vote",
         )?;
         Ok(is_due)
     }
@@ -99,7 +96,7 @@ impl Duties<'_> {
         } else {
             self.is.contact == Contact::Missed(by.with(voter))
         };
-        demand(!is_current || is_counted, "count a pre-vote (rule 2.3)").map(|()| is_enough)
+        demand(!is_current || is_counted, "count a pre-vote").map(|()| is_enough)
     }
 
     /// Returns whether the request lets it stand.
@@ -109,7 +106,7 @@ impl Duties<'_> {
             && self.could_lead()
             && self.may_vote()
             && self.was.durable.log.last_mark() >= last;
-        demand(!is_due || self.stands(), "take over (rule 6.6)").map(|()| is_due)
+        demand(!is_due || self.stands(), "take over").map(|()| is_due)
     }
 
     fn grants_pre_vote(&self, from: ReplicaId, epoch: Epoch, last: LogMark) -> Verdict {
@@ -118,9 +115,6 @@ impl Duties<'_> {
             epoch == was.durable.epoch && (leads(was) || was.contact == Contact::Heard);
         let is_due = self.may_vote() && !has_a_leader && last >= was.durable.log.last_mark();
         let grants = self.step.sent_to(from).any(|it| *it == Message::PreVoted { epoch });
-        demand(
-            grants == is_due,
-            "grant a pre-vote exactly if it misses the leader and would vote (rule 2.2)",
-        )
+        demand(grants == is_due, "grant a pre-vote exactly if it misses the leader and would vote")
     }
 }

@@ -16,10 +16,7 @@ impl Duties<'_> {
             let has_forgotten = epoch == was.durable.epoch && own < (incarnation, position);
             let may_doubt = self.policy.rejoin != Rejoin::Trusted && self.policy.can_doubt();
             let nonce = if has_forgotten && may_doubt { Some(incarnation + 1) } else { was.doubt };
-            return demand(
-                is.doubt == nonce,
-                "doubt its disk exactly if a reminder shows a loss (rule 6.5)",
-            );
+            return demand(is.doubt == nonce, "doubt its disk exactly if a reminder shows a loss");
         }
         let is_from_leader = matches!(
             message,
@@ -28,22 +25,16 @@ impl Duties<'_> {
         if !is_from_leader || leads(was) && was.durable.epoch == is.durable.epoch {
             return Ok(());
         }
-        demand(
-            is.role == Role::Follower && is.leader == Some(from),
-            "follow the leader (rule 1.4)",
-        )?;
+        demand(is.role == Role::Follower && is.leader == Some(from), "follow the leader")?;
         let waits = !self.has_election_timeouts() || self.step.armed.contains(&Timer::Suspect);
         let hears = self.policy.election != Election::PreVote || is.contact == Contact::Heard;
-        demand(waits && hears, "restart its election timeout (rule 1.4)")?;
+        demand(waits && hears, "restart its election timeout")?;
         if let Message::Append { previous, entries, commit, .. } = message {
             self.answers(from, *previous, entries.iter().collect(), *commit)
         } else if let Message::Snapshot { snapshot, entries, commit, .. } = message {
             let is_taken =
                 is.durable.snapshot.applied != snapshot.applied || is.durable.snapshot == *snapshot;
-            demand(
-                is_taken || !self.takes_entries(),
-                "store the snapshot that it was sent (rule 5.2)",
-            )?;
+            demand(is_taken || !self.takes_entries(), "store the snapshot that it was sent")?;
             self.answers(from, snapshot.applied, entries.iter().collect(), *commit)
         } else {
             Ok(())
@@ -80,26 +71,23 @@ impl Duties<'_> {
                 return self.rejects(previous, resume);
             }
             _ => {
-                return demand(
-                    false,
-                    "answer the leader with its incarnation and its doubt (rules 3.4 and 6.2)",
-                );
+                return demand(false, "answer the leader with its incarnation and its doubt");
             }
         };
         if !self.takes_entries() {
             return Ok(());
         }
-        demand(acknowledged == end, "acknowledge the end of the message (rule 3.4)")?;
+        demand(acknowledged == end, "acknowledge the end of the message")?;
         let mut stored =
             (previous.position.0 + 1..).map(|at| log.get(LogPosition(at))).zip(entries);
         demand(
             stored.all(|(own, sent)| own.is_none_or(|own| own == sent)),
-            "store the entries that it was sent (rule 3.4)",
+            "store the entries that it was sent",
         )?;
         let known = commit.min(end);
         let is_shown =
             self.is.commit_position >= known && self.is.exposed.applied.position >= known;
-        demand(is_shown, "apply what the leader has committed (rule 3.4)")
+        demand(is_shown, "apply what the leader has committed")
     }
 
     /// A rejection has to bring the leader nearer to where the logs agree, and asks for no more than that.
@@ -113,6 +101,6 @@ impl Duties<'_> {
                     || previous.position <= log.base().position
             }
         };
-        demand(is_useful, "tell the leader where the logs may agree (rule 3.5)")
+        demand(is_useful, "tell the leader where the logs may agree")
     }
 }

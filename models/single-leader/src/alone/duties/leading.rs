@@ -25,7 +25,7 @@ impl Duties<'_> {
             self.is.durable.log.last_position() > self.was.durable.log.last_position();
         demand(
             !has_appended || self.tells(self.others().union(is.learners), carries_log),
-            "replicate a new entry (rule 3.3)",
+            "replicate a new entry",
         )?;
         let Some(was) = was else { return Ok(()) };
         self.confirms(was, is)?;
@@ -33,10 +33,7 @@ impl Duties<'_> {
             Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
             Some(Input::Timeout(Timer::CheckQuorum)) => {
                 let is_heard = self.policy.can_decide(self.was, was.heard.with(self.step.me));
-                demand(
-                    is_heard && is.heard.is_empty(),
-                    "count the answers since the last check (rule 2.8)",
-                )
+                demand(is_heard && is.heard.is_empty(), "count the answers since the last check")
             }
             Some(Input::Message { from, message }) if *from != self.step.me => {
                 self.hears((was, is), *from, message)
@@ -64,7 +61,7 @@ impl Duties<'_> {
                     && self.tells(self.others(), carries_log)
             }
         };
-        demand(has_cause, "keep leading (rules 2.8, 5.4 and 7.1)")
+        demand(has_cause, "keep leading")
     }
 
     fn copies_its_log(&self, to: ReplicaId, message: &Message) -> Verdict {
@@ -85,7 +82,7 @@ impl Duties<'_> {
         };
         let is_changed = self.was.durable.log != durable.log && self.step.sent_to(to).count() > 1;
         let is_copied = is_copy(&durable.log) || is_copy(&self.was.durable.log) || is_changed;
-        demand(is_copied, "send the next entries of its log (rule 3.3)")
+        demand(is_copied, "send the next entries of its log")
     }
 
     fn beats(&self, was: &Leader) -> Verdict {
@@ -100,10 +97,7 @@ impl Duties<'_> {
                 }
                 other => carries_log(other),
             });
-            demand(
-                repeats,
-                "repeat what a follower has not acknowledged, with its commit index (rule 3.9)",
-            )?;
+            demand(repeats, "repeat what a follower has not acknowledged, with its commit index")?;
         }
         Ok(())
     }
@@ -113,18 +107,12 @@ impl Duties<'_> {
         if self.policy.read != ReadRule::ReadIndex || is.reads.is_empty() {
             return Ok(());
         }
-        demand(
-            is.reads.iter().any(|read| read.round <= is.round),
-            "begin a round for a read (rule 4.4)",
-        )?;
+        demand(is.reads.iter().any(|read| read.round <= is.round), "begin a round for a read")?;
         let is_due = is.round > was.round
             || matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
         let asks =
             |it: &Message| matches!(it, Message::Confirm { round, .. } if *round == is.round);
-        demand(
-            !is_due || self.tells(self.others(), asks),
-            "ask every member to confirm it (rules 3.9 and 4.4)",
-        )
+        demand(!is_due || self.tells(self.others(), asks), "ask every member to confirm it")
     }
 
     fn hears(&self, (was, is): (&Leader, &Leader), from: ReplicaId, message: &Message) -> Verdict {
@@ -140,9 +128,9 @@ impl Duties<'_> {
                 } else {
                     LogPosition::ZERO
                 };
-                demand(now.matched == earlier.max(position), "note an acknowledgement (rule 3.6)")?;
+                demand(now.matched == earlier.max(position), "note an acknowledgement")?;
                 let has_more = position > earlier && known.next.max(position.next()) <= last;
-                demand(!has_more || is_sent_to, "send the next entries (rule 3.6)")?;
+                demand(!has_more || is_sent_to, "send the next entries")?;
             }
             Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
                 if incarnation >= known.incarnation =>
@@ -150,27 +138,21 @@ impl Duties<'_> {
                 let recorded = is.tip.answered(ClientId::of(from)).map(|last| last.request);
                 demand(
                     recorded == Some(RequestId(nonce)) && now.held >= position,
-                    "record a return (rule 6.3)",
+                    "record a return",
                 )?;
             }
             Message::NotAppended { resume, incarnation, .. } => {
                 self.goes_back(from, known, (resume, incarnation))?
             }
             Message::Appended { .. } => {
-                demand(
-                    now == known,
-                    "ignore an acknowledgement from before a restart (rule 3.10)",
-                )?;
+                demand(now == known, "ignore an acknowledgement from before a restart")?;
             }
             Message::Confirmed { round, .. } => {
-                demand(now.round == known.round.max(round), "note a confirmation (rule 4.3)")?
+                demand(now.round == known.round.max(round), "note a confirmation")?
             }
             _ => return Ok(()),
         }
-        demand(
-            !self.policy.counts_answers() || is.heard.contains(from),
-            "count an answer (rule 3.10)",
-        )
+        demand(!self.policy.counts_answers() || is.heard.contains(from), "count an answer")
     }
 
     fn goes_back(
@@ -190,14 +172,11 @@ impl Duties<'_> {
             };
             let is_done =
                 sent.eq(Some(&reminder).filter(|_| self.policy.rejoin != Rejoin::Trusted));
-            return demand(
-                is_done,
-                "remind a follower that claims less than it has acknowledged (rule 6.4)",
-            );
+            return demand(is_done, "remind a follower that claims less than it has acknowledged");
         }
         let reminds =
             self.step.sent_to(from).any(|it| matches!(it, Message::AppendedInDoubt { .. }));
-        demand(!reminds, "trust a follower that claims all that it has acknowledged (rule 6.4)")?;
+        demand(!reminds, "trust a follower that claims all that it has acknowledged")?;
         let log = &self.is.durable.log;
         let resume =
             resume.map(|it| it.min(log.last_position())).filter(|it| *it >= log.base().position);
@@ -206,7 +185,7 @@ impl Duties<'_> {
             other => carries_log(other) && resume.is_none(),
         });
         let is_due = incarnation >= known.incarnation && !self.policy.without_data().contains(from);
-        demand(!is_due || continues, "continue where the follower says (rule 3.8)")
+        demand(!is_due || continues, "continue where the follower says")
     }
 
     /// A request is answered or waits, unless its client has gone on.
@@ -225,10 +204,7 @@ impl Duties<'_> {
             .map(|it| it.request)
             .max(was.served.get(&client).map(|it| it.request));
         let is_answered = self.step.reply_to(client, request.id).is_some();
-        demand(
-            waits || is_answered || latest > Some(request.id),
-            "take up a request (rules 3.1 and 4.1)",
-        )?;
+        demand(waits || is_answered || latest > Some(request.id), "take up a request")?;
         if latest >= Some(request.id) {
             return Ok(());
         }
@@ -243,15 +219,36 @@ impl Duties<'_> {
                     !self.has_plain_majorities()
                         || !self.policy.checks_changes()
                         || learns && is_told,
-                    "let a replica learn (rule 5.3)",
+                    "let a replica learn",
                 )?;
                 self.changes_members(was, self.was.members.with(added))
             }
             Operation::RemoveReplica(removed) => {
                 self.changes_members(was, self.was.members.without(removed))
             }
-            _ => Ok(()),
+            _ => self.executes((was, is), client, request),
         }
+    }
+
+    /// A new entry has the effect and the outcome that the request has on a single store, at the leader's time.
+    fn executes(
+        &self,
+        (was, is): (&Leader, &Leader),
+        client: ClientId,
+        request: &Request,
+    ) -> Verdict {
+        let Some(answered) = is.tip.answered(client).filter(|it| it.request == request.id) else {
+            return Ok(());
+        };
+        let (store, mut operation) = (&was.tip, request.operation.clone());
+        store.discount_other_deletions(&self.was.durable.log, &mut operation);
+        let settled = store.settled(&operation, self.step.before.reading());
+        let (right, outcome) =
+            store.after(&settled.map_or(operation, |it| Operation::Certify(Box::new(it))));
+        demand(
+            answered.outcome == outcome && is.tip.registers().eq(right.registers()),
+            "append an entry that does what the request asks for",
+        )
     }
 
     fn has_plain_majorities(&self) -> bool {
@@ -270,15 +267,12 @@ impl Duties<'_> {
         let is_easy =
             self.was.commit_position == last && !others.is_empty() && others.iter().all(is_ready);
         let is_begun = self.is.members == members;
-        demand(
-            !self.has_plain_majorities() || !is_easy || is_begun,
-            "begin a change of members (rule 5.3)",
-        )?;
+        demand(!self.has_plain_majorities() || !is_easy || is_begun, "begin a change of members")?;
         let answering = members.intersection(was.heard.with(self.step.me)).len();
         let is_checked = self.policy.checks_changes() && members != self.was.members;
         demand(
             !is_checked || !is_begun || 2 * answering > members.len(),
-            "refuse a change that cannot commit (rule 5.3)",
+            "refuse a change that cannot commit",
         )
     }
 }

@@ -26,7 +26,16 @@ pub(super) fn of_read(is: Machine<'_>, operation: &Operation, reply: &Reply) -> 
     let Durable { log, .. } = is.durable;
     let store = replay(is.durable, reply.token.0.clamp(log.base().position, log.last_position()));
     let (_, outcome) = store.after(operation);
-    if outcome == reply.outcome { Ok(()) } else { Err(differs(reply, &outcome)) }
+    // A condition on an absent key also holds if no entry since has written that key. Entries may have been compacted
+    // since the request arrived, so this check cannot see a handler that ignores compacted ones.
+    let mut relaxed = operation.clone();
+    if let Operation::Transact { unchanged, .. } = &mut relaxed {
+        let absent = unchanged.iter_mut().filter(|(key, _)| store.read(key).is_none());
+        absent.for_each(|(_, since)| *since = log.base().position.max(*since));
+    }
+    store.discount_other_deletions(log, &mut relaxed);
+    let is_right = outcome == reply.outcome || store.after(&relaxed).1 == reply.outcome;
+    if is_right { Ok(()) } else { Err(differs(reply, &outcome)) }
 }
 
 /// Whether the entry of the request that has arrived, if there is one, writes what the client has asked for.

@@ -23,7 +23,7 @@ impl Duties<'_> {
             demand(
                 is_applied == is_due(event)
                     && is_applied != (is.waiting.get(&event.dot) == Some(event)),
-                "apply exactly the updates that are due (rule 2.1)",
+                "apply exactly the updates that are due",
             )?;
             if is_applied {
                 let last = is.durable.answered.get(&event.author.client).map(|it| it.request);
@@ -31,23 +31,20 @@ impl Duties<'_> {
                     last >= Some(event.author.request) && event.past.is_subset(&is.durable.seen);
                 demand(
                     is_noted && is.durable.events.get(&event.dot) == Some(event),
-                    "note an update, and keep it for others (rule 2.2)",
+                    "note an update, and keep it for others",
                 )?;
                 let receivers = policy.passes_on(step.me, from, event.dot.replica);
                 demand(
                     step.tells(receivers.iter(), &Message::Events(vec![event.clone()])),
-                    "pass an update on (rule 2.1)",
+                    "pass an update on",
                 )?;
             }
         }
-        demand(
-            earlier != delivered || was.durable == is.durable,
-            "apply an update once (rule 2.1)",
-        )?;
+        demand(earlier != delivered || was.durable == is.durable, "apply an update once")?;
         let is_full = earlier != delivered && events.len() >= usize::from(policy.batch);
         demand(
             !is_full || step.tells([from], &Message::Have(delivered.clone())),
-            "ask for the next updates (rule 2.1)",
+            "ask for the next updates",
         )
     }
 
@@ -62,7 +59,7 @@ impl Duties<'_> {
                 step.tells(policy.neighbours(step.me).iter(), &Message::State(is.durable.told()))
             }
         };
-        demand(is_told, "say what it has (rule 2.3)")
+        demand(is_told, "say what it has")
     }
 
     /// It sends a receiver updates that bring it forward, and keeps exactly those that one may lack.
@@ -85,7 +82,7 @@ impl Duties<'_> {
             was.durable.events.iter().filter(|(dot, _)| !receivers.iter().all(|id| has(id, **dot)));
         demand(
             kept.eq(is.durable.events.iter()) && is.known.get(&from) == Some(&known),
-            "keep exactly the updates that a receiver may lack (rule 2.4)",
+            "keep exactly the updates that a receiver may lack",
         )?;
         let sent: Vec<_> = step
             .sent_to(from)
@@ -99,7 +96,7 @@ impl Duties<'_> {
         let useful = was.durable.events.iter().filter(|(_, it)| is_useful(it)).count();
         demand(
             sent.iter().all(|it| is_useful(it)) && sent.len() == useful.min(policy.batch.into()),
-            "send what a receiver lacks and can apply (rule 2.4)",
+            "send what a receiver lacks and can apply",
         )
     }
 }

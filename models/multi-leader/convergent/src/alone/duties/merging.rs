@@ -15,7 +15,7 @@ pub(super) fn asks(step: &Handled<'_, Convergent>, is: &Replica) -> Verdict {
         Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
     demand(
         step.tells(step.others().difference(is.recovery.answered).iter(), &question),
-        "ask the silent replicas (rule 4.1)",
+        "ask the silent replicas",
     )
 }
 
@@ -24,7 +24,7 @@ impl Duties<'_> {
     pub(super) fn merges(&self, told: Option<&Told>) -> Verdict {
         let (was, is) = (self.was.durable.told(), &self.is.durable);
         let Some(told) = told else {
-            return demand(was == is.told(), "keep its state (rules 4.2 and 4.3)");
+            return demand(was == is.told(), "keep its state");
         };
         let mut delivered = was.delivered.clone();
         delivered.merge(&told.delivered);
@@ -37,7 +37,7 @@ impl Duties<'_> {
             told.removed.iter().all(|(addition, _)| is.removed.get(addition).is_some());
         demand(
             is_counted && are_known && are_remembered,
-            "note the updates, requests and tombstones of a state (rule 4.4)",
+            "note the updates, requests and tombstones of a state",
         )?;
         if self.policy.merges_once() {
             merge::is_right(self.policy, [&was, told], &is.cells)
@@ -52,7 +52,7 @@ impl Duties<'_> {
             policy.passes_on(step.me, from, from).iter(),
             &Message::State(is.durable.told()),
         );
-        demand(was.durable == is.durable || is_passed_on, "pass a new state on (rule 5.1)")?;
+        demand(was.durable == is.durable || is_passed_on, "pass a new state on")?;
         self.merges(Some(told))
     }
 
@@ -60,14 +60,11 @@ impl Duties<'_> {
         let is = self.is;
         let is_disregarded =
             !is.known.contains_key(&from) && is.waiting.keys().all(|dot| dot.replica != from);
-        demand(is_disregarded, "forget what a replica in doubt has said (rule 4.2)")?;
+        demand(is_disregarded, "forget what a replica in doubt has said")?;
         let is_wanted = told
             .is_none_or(|told| told.delivered.counter(from) < is.durable.delivered.counter(from));
         let answer = Message::Recovered { nonce, told: is_wanted.then(|| is.durable.told()) };
-        demand(
-            self.step.sent_to(from).eq([&answer]),
-            "send its state exactly if that is wanted (rule 4.2)",
-        )?;
+        demand(self.step.sent_to(from).eq([&answer]), "send its state exactly if that is wanted")?;
         self.merges(told)
     }
 
@@ -90,13 +87,10 @@ impl Duties<'_> {
         }
         demand(
             (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all others in each phase of its doubt (rule 4.3)",
+            "wait for all others in each phase of its doubt",
         )?;
         let continues = is.durable.taken == is.durable.delivered.counter(step.me);
-        demand(
-            !is_over || doubt.is_some() || continues,
-            "name its next update after its last (rule 4.3)",
-        )?;
+        demand(!is_over || doubt.is_some() || continues, "name its next update after its last")?;
         if is_over || matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
             asks(step, is)
         } else {

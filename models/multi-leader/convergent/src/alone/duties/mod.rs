@@ -23,13 +23,13 @@ struct Duties<'a> {
 /// Whether `step` does what the rules demand, with any settings of nodes.
 pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
     let Some(process) = &step.after.process else { return Ok(()) };
-    demand(process.timers.contains(&Timer::Gossip), "keep its timer armed (rules 1.1 and 2.3)")?;
+    demand(process.timers.contains(&Timer::Gossip), "keep its timer armed")?;
     let Some((was, is)) = step.replicas() else { return merging::asks(step, &process.replica) };
     let duties = Duties { step, policy: step.protocol, was, is };
     let mut registers = is.durable.cells.iter().map(|(_, cell)| cell.register.versions());
     demand(
         registers.all(|it| it.is_sorted_by_key(|it| it.dot)),
-        "keep siblings in the order of their dots (rule 1.2)",
+        "keep siblings in the order of their dots",
     )?;
     duties.recovers()?;
     match step.input {

@@ -24,37 +24,31 @@ impl Duties<'_> {
         if was.durable.doubt.is_some() {
             return demand(
                 was == is && outcome == Some(&Outcome::Refused(Refusal::Behind)),
-                "refuse requests in doubt (rules 1.2 and 1.3)",
+                "refuse requests in doubt",
             );
         } else if let Some(last) = last {
             return demand(
                 was == is && outcome == (last.request == request.id).then_some(&last.outcome),
-                "repeat an answer (rule 1.3)",
+                "repeat an answer",
             );
         }
         let Some(key) = request.operation.key() else {
             let is_remembered = outcome != Some(&Outcome::Refused(Refusal::Unsupported));
             let is_refused =
                 matches!(outcome, Some(Outcome::Refused(_))) && is_remembered != (was == is);
-            return demand(is_refused, "refuse what is not about one key (rule 1.3)");
+            return demand(is_refused, "refuse what is not about one key");
         };
         let right = self.outcome(request, &cell(was, key));
-        demand(
-            outcome == Some(&right),
-            &format!("answer \"{right}\", which its state gives (rules 1.2 and 1.3)"),
-        )?;
+        demand(outcome == Some(&right), &format!("answer \"{right}\", which its state gives"))?;
         let noted = is.durable.answered.get(&client).map(|it| (it.request, &it.outcome));
         demand(
             !request.operation.is_update() || noted == Some((request.id, &right)),
-            "remember its answer (rule 1.3)",
+            "remember its answer",
         )?;
         if let (Operation::Add { amount, .. }, Outcome::Counted(total)) =
             (&request.operation, &right)
         {
-            demand(
-                cell(is, key).counter.total() == i128::from(*total),
-                &format!("add {amount} (rule 3.2)"),
-            )?;
+            demand(cell(is, key).counter.total() == i128::from(*total), &format!("add {amount}"))?;
         }
         if let (Operation::Add { amount, .. }, Outcome::Refused(Refusal::Unavailable)) =
             (&request.operation, &right)
@@ -150,7 +144,7 @@ impl Duties<'_> {
         demand(
             was.durable.taken == is.durable.taken
                 || step.tells(policy.neighbours(step.me).iter(), &message),
-            "send its update (rule 1.3)",
+            "send its update",
         )
     }
 
@@ -167,7 +161,7 @@ impl Duties<'_> {
         };
         demand(
             step.others().iter().filter(has_rights).all(is_asked),
-            "ask for the rights that it lacks (rule 3.2)",
+            "ask for the rights that it lacks",
         )
     }
 
@@ -181,7 +175,7 @@ impl Duties<'_> {
         let gift = if is_due { want.lacking.max(own / 2).min(own) } else { 0 };
         demand(
             is.given(me, to) == was.given(me, to) + gift,
-            "give the rights that are lacking, once (rule 5.2)",
+            "give the rights that are lacking, once",
         )?;
         self.tells_update()
     }

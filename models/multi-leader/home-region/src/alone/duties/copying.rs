@@ -15,7 +15,7 @@ pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
         Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
     demand(
         step.tells(step.others().difference(is.recovery.answered).iter(), &question),
-        "ask the silent regions (rule 3.1)",
+        "ask the silent regions",
     )
 }
 
@@ -61,16 +61,10 @@ impl Duties<'_> {
         let (known, is) = (self.known(), &self.is.durable);
         demand(
             (known.time, &known.applied) == (is.time, &is.applied),
-            "count exactly the next entries (rules 2.1, 2.2 and 3.4)",
+            "count exactly the next entries",
         )?;
-        demand(
-            known.closed == is.closed,
-            "close exactly the times up to which it has all (rules 2.2, 2.4 and 3.4)",
-        )?;
-        demand(
-            known.answered == is.answered,
-            "keep the last answer to each client (rules 2.2 and 3.4)",
-        )?;
+        demand(known.closed == is.closed, "close exactly the times up to which it has all")?;
+        demand(known.answered == is.answered, "keep the last answer to each client")?;
         let seen_from = if self.policy.read == ReadRule::Snapshot {
             is.stable(self.policy, self.step.me)
         } else {
@@ -83,10 +77,7 @@ impl Duties<'_> {
             (own.home, own.epoch, own.latest()) == (right.home, right.epoch, right.latest())
                 && seen.all(|(stamp, value)| own.versions.get(stamp) == Some(value))
         });
-        demand(
-            is_held,
-            "hold the latest home, and the versions that readers see (rules 2.2 and 3.4)",
-        )
+        demand(is_held, "hold the latest home, and the versions that readers see")
     }
 
     pub(super) fn says_how_far(&self, to: ReplicaId) -> bool {
@@ -109,13 +100,13 @@ impl Duties<'_> {
         let is_kept = was.durable.entries.after(Some(&everywhere)).eq(is.durable.entries.iter());
         demand(
             is_kept && is.known.get(&from) == Some(&known(from)),
-            "keep exactly the entries that a region may lack (rule 2.4)",
+            "keep exactly the entries that a region may lack",
         )?;
         let lacking = is.durable.entries.after(Some(&applied)).take(policy.batch.into());
         let lacking: Vec<_> = lacking.map(|(_, entry)| entry.clone()).collect();
         demand(
             step.sent_to(from).eq(&(!lacking.is_empty()).then_some(Message::Entries(lacking))),
-            "send what a region lacks (rule 2.4)",
+            "send what a region lacks",
         )
     }
 
@@ -130,7 +121,7 @@ impl Duties<'_> {
         );
         demand(
             !self.policy.relays() || asks && self.step.armed.contains(&Timer::Silence(silent)),
-            "ask for a relay (rule 4.2)",
+            "ask for a relay",
         )
     }
 
@@ -150,10 +141,7 @@ impl Duties<'_> {
         } else {
             return Ok(());
         };
-        demand(
-            self.step.sent_to(from).eq(&right),
-            "send its state exactly if that is wanted (rules 3.2 and 4.3)",
-        )
+        demand(self.step.sent_to(from).eq(&right), "send its state exactly if that is wanted")
     }
 
     /// Each phase counts its own answers, and ends with those of all others.
@@ -175,7 +163,7 @@ impl Duties<'_> {
         }
         demand(
             (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all others in each phase of its doubt (rule 3.3)",
+            "wait for all others in each phase of its doubt",
         )?;
         if is_over || matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
             asks(step, is)

@@ -24,7 +24,7 @@ struct Duties<'a> {
 /// Whether `step` does what the rules demand, with any settings of nodes.
 pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
     let (Some(process), policy) = (&step.after.process, step.protocol) else { return Ok(()) };
-    demand(process.timers.contains(&Timer::Gossip), "keep its timer armed (rules 1.1 and 2.3)")?;
+    demand(process.timers.contains(&Timer::Gossip), "keep its timer armed")?;
     let Some((was, is)) = step.replicas() else { return copying::asks(step, &process.replica) };
     let duties = Duties { step, policy, was, is };
     duties.suspects()?;
@@ -38,25 +38,20 @@ pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
             Message::Forward { client, ref request, by, epoch } => {
                 duties.serves(Asked { client, request, by, epoch })
             }
-            Message::Answer { client, ref reply } => demand(
-                step.reply_to(client, reply.request) == Some(reply),
-                "pass a reply on (rule 1.6)",
-            ),
+            Message::Answer { client, ref reply } => {
+                demand(step.reply_to(client, reply.request) == Some(reply), "pass a reply on")
+            }
             Message::Entries(ref entries) => {
                 let is_full = entries.len() >= usize::from(policy.batch)
                     && is.durable.applied(*from) > was.durable.applied(*from);
-                demand(
-                    !is_full || duties.says_how_far(*from),
-                    "ask for the next entries (rule 2.1)",
-                )
+                demand(!is_full || duties.says_how_far(*from), "ask for the next entries")
             }
             Message::Have { applied, .. } => duties.repeats(*from, applied),
             Message::Recover { .. } | Message::Recovered { .. } => duties.helps(*from, message),
         },
-        Some(Input::Timeout(Timer::Gossip)) => demand(
-            step.others().iter().all(|to| duties.says_how_far(to)),
-            "say how far it is (rule 2.3)",
-        ),
+        Some(Input::Timeout(Timer::Gossip)) => {
+            demand(step.others().iter().all(|to| duties.says_how_far(to)), "say how far it is")
+        }
         Some(Input::Timeout(Timer::Silence(silent))) => duties.asks_for_relay(*silent),
         None => Ok(()),
     }
@@ -78,6 +73,6 @@ impl Duties<'_> {
             Some(Input::Timeout(_) | Input::Request { .. }) | None => (suspected, None),
         };
         let waits = heard.is_none_or(|from| self.step.armed.contains(&Timer::Silence(from)));
-        demand(self.is.suspected == right && waits, "suspect exactly the silent regions (rule 4.1)")
+        demand(self.is.suspected == right && waits, "suspect exactly the silent regions")
     }
 }

@@ -26,13 +26,13 @@ impl Duties<'_> {
             return self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Behind), 0)),
-                "refuse requests in doubt (rules 1.2 and 1.3)",
+                "refuse requests in doubt",
             );
         }
         let Some(key) = request.operation.register() else {
             return demand(
                 matches!(self.answer(asked), Some((Outcome::Refused(_), _))),
-                "refuse what is not about one register (rule 1.3)",
+                "refuse what is not about one register",
             );
         };
         if let Some(last) =
@@ -41,7 +41,7 @@ impl Duties<'_> {
             return self.only_answers(
                 asked,
                 (last.request == request.id).then(|| (last.outcome.clone(), last.time)),
-                "repeat an answer (rule 1.3)",
+                "repeat an answer",
             );
         }
         let record = was.record(self.policy, key);
@@ -52,18 +52,15 @@ impl Duties<'_> {
             self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Unavailable), 0)),
-                "refuse before the key has arrived (rule 1.3)",
+                "refuse before the key has arrived",
             )
         } else if is_home || is_update && self.is.suspected.contains(record.home) {
             self.decides(asked, key, &record)
         } else {
             let forward =
                 Message::Forward { client, request: request.clone(), by, epoch: record.epoch };
-            demand(
-                self.step.tells([record.home], &forward),
-                "forward a request to the home (rule 1.3)",
-            )?;
-            self.only_answers(asked, None, "leave a request to the home (rule 1.3)")
+            demand(self.step.tells([record.home], &forward), "forward a request to the home")?;
+            self.only_answers(asked, None, "leave a request to the home")
         }
     }
 
@@ -98,11 +95,7 @@ impl Duties<'_> {
                     if is_snapshot { stable } else { version.map_or(0, |(stamp, _)| stamp.time) };
                 (Outcome::Found(version.and_then(|(_, value)| value.clone())), time)
             };
-        self.only_answers(
-            asked,
-            Some(right),
-            "read the version that its session may see (rule 1.2)",
-        )
+        self.only_answers(asked, Some(right), "read the version that its session may see")
     }
 
     /// It takes the key over if it is not the home, decides, and hands the key over if homes follow writers.
@@ -134,7 +127,7 @@ impl Duties<'_> {
             decision.is_some_and(|entry| self.answer(asked) == Some((outcome, entry.time)));
         demand(
             is_answered,
-            "execute an update on the latest version, after all that it and the session have seen (rule 1.4)",
+            "execute an update on the latest version, after all that it and the session have seen",
         )?;
         let now = is.durable.record(policy, key);
         let is_moved = made.last().is_some_and(|entry| {
@@ -144,11 +137,8 @@ impl Duties<'_> {
         let right = if moves_on { (by, epoch.next()) } else { (step.me, epoch) };
         demand(
             is_moved == moves_on && (now.home, now.epoch) == right,
-            "move the key exactly as its settings say (rule 1.4)",
+            "move the key exactly as its settings say",
         )?;
-        demand(
-            step.tells(step.others().iter(), &Message::Entries(made)),
-            "send its entries to all (rule 1.4)",
-        )
+        demand(step.tells(step.others().iter(), &Message::Entries(made)), "send its entries to all")
     }
 }

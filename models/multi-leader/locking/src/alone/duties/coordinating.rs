@@ -23,7 +23,7 @@ impl Duties<'_> {
                     Message::Decided { transaction: *transaction, key: key.clone(), commit };
                 demand(
                     step.tells([*from], &decision) != was.pending.contains_key(transaction),
-                    "tell a decision (rule 2.7)",
+                    "tell a decision",
                 )
             }
             Some(Input::Message { from, message: Message::Applied(transaction) }) => {
@@ -31,7 +31,7 @@ impl Duties<'_> {
                     is.heard.get(transaction).is_some_and(|heard| heard.contains(*from));
                 demand(
                     is_counted == is.durable.decided.get(transaction).is_some(),
-                    "count who has applied a decision (rule 2.6)",
+                    "count who has applied a decision",
                 )
             }
             Some(Input::Timeout(Timer::Repeat)) => {
@@ -47,7 +47,7 @@ impl Duties<'_> {
                     let is_own_applied = !is.durable.is_prepared(*transaction, key);
                     demand(
                         step.tells(silent.iter(), &decision) && is_own_applied,
-                        "repeat a decision (rule 3.5)",
+                        "repeat a decision",
                     )
                 })
             }
@@ -75,7 +75,7 @@ impl Duties<'_> {
             is.durable.time > was.durable.time
                 && (waits && outcome.is_none() || is_refused || step.protocol.replicas == 1)
         };
-        demand(is_right, "take up a request once, and repeat its answer (rule 2.1)")
+        demand(is_right, "take up a request once, and repeat its answer")
     }
 
     /// Each phase begins with a message to all others, which `Repeat` repeats to the silent ones.
@@ -98,7 +98,7 @@ impl Duties<'_> {
             Some((_, Message::Refused(of))) => *of != transaction,
             Some(_) | None => true,
         };
-        demand(is_counted, "count an answer (rules 2.2 to 2.4)")?;
+        demand(is_counted, "count an answer")?;
         let Some(change) = &pending.change else {
             let has_own = |it: &Pending| it.granted.contains_key(&step.me);
             let is_due = has_own(pending) && (repeats || !earlier.is_some_and(has_own));
@@ -106,7 +106,7 @@ impl Duties<'_> {
                 step.others().iter().filter(|it| is_due && !pending.granted.contains_key(it));
             return demand(
                 step.tells(silent, &Message::Lock(transaction, key.clone())),
-                "ask for all locks (rules 2.2 and 3.5)",
+                "ask for all locks",
             );
         };
         let is_new = earlier.is_none_or(|it| it.change.is_none());
@@ -116,7 +116,7 @@ impl Duties<'_> {
             is.durable.answered.get(&author.client).is_some_and(|it| it.request >= author.request);
         demand(
             !is_new || !is_done && *change == Change { value, author, outcome },
-            "execute a new request on its value (rule 2.2)",
+            "execute a new request on its value",
         )?;
         let mut silent = pending
             .granted
@@ -133,7 +133,7 @@ impl Duties<'_> {
                 },
             )
         });
-        demand(is_asked, "ask for all votes (rules 2.2 and 3.5)")
+        demand(is_asked, "ask for all votes")
     }
 
     /// A transaction ends with a decision to all, and aborts only for a cause.
@@ -149,10 +149,7 @@ impl Duties<'_> {
             step.others().iter(),
             &Message::Decided { transaction, key: key.clone(), commit },
         );
-        demand(
-            is_told && !is.durable.is_prepared(transaction, key),
-            "tell all its decision (rules 2.3 and 2.5)",
-        )?;
+        demand(is_told && !is.durable.is_prepared(transaction, key), "tell all its decision")?;
         let locked = Some(Outcome::Refused(Refusal::Locked));
         let known =
             is.durable.answered.get(&pending.client).filter(|it| it.request >= pending.request.id);
@@ -181,16 +178,10 @@ impl Duties<'_> {
             }
             _ if !has_lock => locked,
             _ => {
-                return demand(
-                    false,
-                    "go on with a transaction that nothing refuses (rules 2.2 and 2.3)",
-                );
+                return demand(false, "go on with a transaction that nothing refuses");
             }
         };
         let outcome = step.reply_to(pending.client, pending.request.id).map(|reply| &reply.outcome);
-        demand(
-            outcome == right.as_ref(),
-            "answer with what has become of the transaction (rules 2.2 to 2.5)",
-        )
+        demand(outcome == right.as_ref(), "answer with what has become of the transaction")
     }
 }

@@ -26,14 +26,11 @@ pub(super) fn are_done(step: &Handled<'_, Locking>) -> Verdict {
     let is_synced = |disk: &Durable| Durable { time: disk.time, ..is.durable.clone() } == *disk;
     demand(step.after.disk.synced.as_deref().is_some_and(is_synced), "sync its state")?;
     let mut timers = step.others().iter().map(Timer::Silence).chain([Timer::Repeat]);
-    demand(
-        timers.all(|it| process.timers.contains(&it)),
-        "keep its timers armed (rules 1.1, 3.5 and 3.6)",
-    )?;
+    demand(timers.all(|it| process.timers.contains(&it)), "keep its timers armed")?;
     let Some((was, is)) = step.replicas() else { return recovering::asks(step, is) };
     let duties = Duties { step, was, is };
     if let Some(Input::Message { from, .. }) = step.input {
-        demand(step.armed.contains(&Timer::Silence(*from)), "note a sign of life (rule 1.2)")?;
+        demand(step.armed.contains(&Timer::Silence(*from)), "note a sign of life")?;
     }
     duties.helps()?;
     if let Some(nonce) = was.durable.doubt {

@@ -26,7 +26,7 @@ impl Duties<'_> {
             let is_oldest = is.waiting.get(key).into_iter().flatten().all(|it| lock.holder < *it);
             demand(
                 is_told && is_oldest && lock.grant > was.durable.cell(key).grants,
-                "grant a key to the oldest, with a new token (rule 3.2)",
+                "grant a key to the oldest, with a new token",
             )?;
         }
         if let Some((_, Message::Decided { transaction, key, commit: true })) = step.message()
@@ -36,7 +36,7 @@ impl Duties<'_> {
             let last = is.durable.answered.get(&change.author.client);
             demand(
                 last.map(|it| it.request) >= Some(change.author.request),
-                "record an applied request (rule 3.4)",
+                "record an applied request",
             )?;
         }
         match step.input {
@@ -57,7 +57,7 @@ impl Duties<'_> {
                 demand(
                     step.sent_to(*from).eq([&answer])
                         && prepared.is_none_or(|it| it.change == *change),
-                    "vote on the change (rule 3.3)",
+                    "vote on the change",
                 )
             }
             Some(Input::Timeout(Timer::Repeat)) => {
@@ -67,7 +67,7 @@ impl Duties<'_> {
                     involved.all(|(of, key)| {
                         step.tells([of.coordinator], &Message::Inquire(of, key.clone()))
                     }),
-                    "ask for decisions (rule 3.5)",
+                    "ask for decisions",
                 )
             }
             Some(Input::Request { from, request }) if !request.operation.is_update() => {
@@ -83,7 +83,7 @@ impl Duties<'_> {
                 };
                 demand(
                     step.reply_to(*from, request.id).map(|it| &it.outcome) == Some(&right),
-                    "read its value unless that is prepared to change (rule 1.3)",
+                    "read its value unless that is prepared to change",
                 )
             }
             Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => {
@@ -113,7 +113,7 @@ impl Duties<'_> {
             || self.step.tells([transaction.coordinator], &Message::Refused(transaction));
         demand(
             if is_over { !stays } else { stays || may_go },
-            "release a transaction exactly when it is over (rules 3.4 and 3.6)",
+            "release a transaction exactly when it is over",
         )
     }
 
@@ -127,7 +127,7 @@ impl Duties<'_> {
 
     fn locks(&self, transaction: Transaction, key: &Key) -> Verdict {
         let Self { step, was, is } = *self;
-        demand(is.durable.time >= transaction.time, "raise its time (rule 3.1)")?;
+        demand(is.durable.time >= transaction.time, "raise its time")?;
         let answers = |answer: Option<Message>| {
             step.sent_to(transaction.coordinator).filter(|it| matches!(it, Message::Granted { transaction: of, .. } | Message::Refused(of) if *of == transaction)).eq(&answer)
         };
@@ -136,7 +136,7 @@ impl Duties<'_> {
                 || self.has_expired(key);
             return demand(
                 is_free && answers(Some(Message::Granted { transaction, grant: lock.grant })),
-                "grant exactly a free key (rule 3.1)",
+                "grant exactly a free key",
             );
         }
         let holder = is
@@ -149,14 +149,11 @@ impl Duties<'_> {
             was.durable.cell(key).granted.get(&transaction.coordinator) >= Some(&transaction.time);
         demand(
             is_spent || !self.has_expired(key) || is.locks.get(key) != was.locks.get(key),
-            "take over an expired lock (rule 3.1)",
+            "take over an expired lock",
         )?;
         let waits = match step.protocol.conflict {
             _ if holder == Some(transaction) => {
-                return demand(
-                    answers(None),
-                    "ignore the lock of a prepared transaction (rule 3.1)",
-                );
+                return demand(answers(None), "ignore the lock of a prepared transaction");
             }
             _ if is_spent => false,
             Conflict::Wait => true,
@@ -166,7 +163,7 @@ impl Duties<'_> {
         let is_queued = wanting(is).any(|it| it == (transaction, key));
         demand(
             (is_queued || !waits) && answers((!waits).then_some(Message::Refused(transaction))),
-            "let a transaction wait exactly if it may (rule 3.1)",
+            "let a transaction wait exactly if it may",
         )
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn asks(step: &Handled<'_, Locking>, is: &Replica) -> Verdict {
     let is_only = step.sent.iter().all(|(_, it)| *it == question);
     demand(
         is_only && step.tells(step.others().difference(done).iter(), &question),
-        "ask the silent replicas, in turn (rule 4.1)",
+        "ask the silent replicas, in turn",
     )
 }
 
@@ -38,12 +38,12 @@ impl Duties<'_> {
                     is.pending.is_empty() && is.heard.values().all(|it| !it.contains(from));
                 demand(
                     is_disregarded && step.tells([from], &Message::Disregarded(*nonce)),
-                    "disregard a replica in doubt (rule 4.2)",
+                    "disregard a replica in doubt",
                 )
             }
             Some((from, Message::Recover(nonce))) => demand(
                 step.tells([from], &Message::Recovered(*nonce, told(&was.durable))),
-                "send its state (rule 4.4)",
+                "send its state",
             ),
             Some(_) | None => Ok(()),
         }
@@ -65,7 +65,7 @@ impl Duties<'_> {
                 let outcomes = step.replies.iter().map(|(_, it)| &it.outcome);
                 demand(
                     outcomes.eq([&Outcome::Refused(Refusal::Behind)]),
-                    "refuse requests in doubt (rules 1.3 and 2.1)",
+                    "refuse requests in doubt",
                 )?;
             }
             Some(Input::Timeout(Timer::Repeat)) => asks(step, is)?,
@@ -83,10 +83,7 @@ impl Duties<'_> {
                     | Message::Recovered(..)
             )
         });
-        demand(
-            *is == right && is_silent,
-            "take no part until all others have answered (rules 1.2, 4.3 and 4.5)",
-        )?;
+        demand(*is == right && is_silent, "take no part until all others have answered")?;
         if was.recovery.disregarding != others && is.recovery.disregarding == others {
             asks(step, is)
         } else {
@@ -99,7 +96,7 @@ impl Duties<'_> {
         let is_later = states.values().all(|it| it.time <= is.time);
         demand(
             is.doubt.is_none() && is_later && self.is.recovery == Default::default(),
-            "end its doubt at the latest time (rule 4.5)",
+            "end its doubt at the latest time",
         )?;
         let trusted: Vec<_> = states.values().filter(|it| !it.is_in_doubt).collect();
         let sources = trusted
@@ -116,10 +113,7 @@ impl Duties<'_> {
                     is.answered.get(client).map(|it| it.request) >= Some(last.request)
                 })
         };
-        demand(
-            sources.iter().all(has_all),
-            "keep the latest grants and requests (rules 4.5 and 4.6)",
-        )?;
+        demand(sources.iter().all(has_all), "keep the latest grants and requests")?;
         let Some(source) = trusted.first() else {
             let mut latest = sources
                 .iter()
@@ -131,7 +125,7 @@ impl Duties<'_> {
             let mut agreed = own.prepared.iter().filter(|it| is_agreed(*it));
             let is_applied = agreed.all(|(key, it)| is.cell(key).value == it.change.value)
                 && latest.all(|(key, it)| is.cell(key).value == it.value);
-            return demand(is.prepared.is_empty() && is_applied, "take the latest disk (rule 4.6)");
+            return demand(is.prepared.is_empty() && is_applied, "take the latest disk");
         };
         self.decides_own(&trusted)?;
         source.cells.iter().try_for_each(|(key, cell)| {
@@ -142,7 +136,7 @@ impl Duties<'_> {
             demand(
                 is.cell(key).value == *value
                     && is.prepared.get(key) == prepared.filter(|_| own.is_none()),
-                "take the state of a replica without doubt (rule 4.5)",
+                "take the state of a replica without doubt",
             )
         })
     }
@@ -165,7 +159,7 @@ impl Duties<'_> {
                 );
                 demand(
                     is_told && self.is.durable.decided.get(&transaction).is_some() == commit,
-                    "commit exactly what all others may have voted for (rule 4.5)",
+                    "commit exactly what all others may have voted for",
                 )
             },
         )

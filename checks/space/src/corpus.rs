@@ -1,0 +1,90 @@
+//! Random runs that keep the states in which they find new behaviour, and go on from there, as a coverage-guided fuzzer does.
+//!
+//! Behaviour is new if two kinds of steps have not followed each other before with the same kinds of steps possible next. What is
+//! possible next stands for the role and the stage of a replica, so this needs no knowledge of the protocol.
+
+use std::collections::BTreeMap;
+use std::mem::{Discriminant, discriminant};
+
+use holdfast_cluster::{Body, Kind};
+use holdfast_contract::vocabulary::Operation;
+use holdfast_search::supervisor::Ticket;
+use holdfast_search::walk::Random;
+use rustc_hash::FxHashSet;
+
+use crate::action::{next_state, possible};
+use crate::model::{Action, Cluster, State};
+use crate::walk::{Walked, replayed};
+
+/// The number of steps that a run takes from a kept state.
+const STRIDE: usize = 12;
+
+/// The kind of a step, and the variant of its operation if it is a request.
+type Label = (Kind, Option<Discriminant<Operation>>);
+
+fn label(action: &Action) -> Label {
+    let operation = action.arriving().and_then(|envelope| match &envelope.body {
+        Body::Request(request) => Some(discriminant(&request.operation)),
+        Body::Message(_) | Body::Reply(_) => None,
+    });
+    (Kind::of(action), operation)
+}
+
+/// The possible actions by kind. A run draws a kind first, so that a hundred requests do not crowd out one timer.
+fn choices(cluster: &Cluster, state: &State) -> BTreeMap<Kind, Vec<Action>> {
+    let mut choices: BTreeMap<Kind, Vec<Action>> = BTreeMap::new();
+    possible(cluster, state)
+        .into_iter()
+        .for_each(|action| choices.entry(Kind::of(&action)).or_default().push(action));
+    choices
+}
+
+/// Tries about so many `steps`, and ends at the first panic or violation of a safety property.
+pub(crate) fn explore(cluster: &Cluster, steps: u64, ticket: &Ticket) -> Walked {
+    let (mut walked, mut random, mut seen) = (Walked::default(), Random(0), FxHashSet::default());
+    let mut corpus = vec![(cluster.initial_state(), Vec::<Action>::new())];
+    for seed in (0..steps / STRIDE as u64).take_while(|_| !ticket.is_stopped()) {
+        // Later states are deeper, and are drawn more often.
+        let (mut state, mut path) =
+            corpus[random.below(corpus.len()).max(random.below(corpus.len()))].clone();
+        let mut next_steps = choices(cluster, &state);
+        walked.walks += 1;
+        for _ in 0..STRIDE {
+            let Some(alike) = next_steps.values().nth(random.below(next_steps.len().max(1))) else {
+                break;
+            };
+            let action = alike[random.below(alike.len())].clone();
+            walked.steps += 1;
+            let Some(next) = next_state(cluster, &state, &action) else { continue };
+            let labels = (path.last().map(label), label(&action));
+            path.push(action);
+            if next.panicked.is_some() {
+                return Walked {
+                    panicked: replayed(cluster, path, None).map(|trace| (seed, trace)),
+                    ..walked
+                };
+            } else if let Some(property) = violated(cluster, &next) {
+                walked.violated.extend(
+                    replayed(cluster, path, Some(property)).map(|trace| (property, seed, trace)),
+                );
+                return walked;
+            }
+            (next_steps, state) = (choices(cluster, &next), next);
+            if !next_steps.is_empty()
+                && seen.insert((labels, Vec::from_iter(next_steps.keys().copied())))
+            {
+                corpus.push((state.clone(), path.clone()));
+            }
+        }
+    }
+    walked
+}
+
+fn violated(cluster: &Cluster, state: &State) -> Option<usize> {
+    let mut safety = cluster
+        .properties
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| !it.is_witness() && !it.is_liveness());
+    safety.find(|(at, _)| !cluster.judge(*at, state)).map(|(at, _)| at)
+}
