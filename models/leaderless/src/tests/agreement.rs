@@ -1,7 +1,7 @@
 //! Agreement by Paxos: promises, proposals, and values of earlier ballots.
 
-use super::bench::{Bench, receivers, register, replies, tag, version, write, x};
-use crate::{Agreement, Leaderless, Message, Register};
+use super::bench::{Bench, register, replies, tag, version, write, x};
+use crate::{Agreement, Leaderless, Message};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value, Version};
 
 const AGREEING: Leaderless =
@@ -48,21 +48,6 @@ fn a_promise_survives_a_restart() {
 }
 
 #[test]
-fn a_proposer_starts_from_the_latest_accepted_value() {
-    let mut bench = Bench::start(AGREEING, 0);
-    let effects = bench.ask(1, 1, Operation::Add { key: x(), amount: 1 });
-    let ballot = version(1, 1, 0);
-    assert_eq!(receivers(&effects), [1, 2]);
-    let accepted = register(version(0, 7, 2), "41");
-    let promise = Message::Promise { tag: tag(1, 1), ballot, register: accepted };
-    let effects = bench.receive(2, promise);
-    let proposal = Message::Propose { tag: tag(1, 1), key: x(), register: register(ballot, "42") };
-    assert_eq!(effects.send, [(ReplicaId(1), proposal.clone()), (ReplicaId(2), proposal)]);
-    let effects = bench.receive(1, Message::Accepted { tag: tag(1, 1), ballot });
-    assert_eq!(replies(&effects), [(1, Outcome::Counted(42))]);
-}
-
-#[test]
 fn a_promise_of_an_earlier_ballot_counts_for_nothing() {
     let mut bench = Bench::start(AGREEING, 0);
     bench.ask(1, 1, Operation::Add { key: x(), amount: 1 });
@@ -103,17 +88,6 @@ fn a_proposer_preempted_before_it_proposes_has_changed_nothing() {
     let effects = bench.receive(1, Message::Preempted { tag: tag(1, 1), ballot, promised });
     assert_eq!(replies(&effects), [(1, Outcome::Refused(Refusal::Unavailable))]);
     assert_eq!(ballot_of(&bench.ask(1, 2, write("1"))), 9, "it has heard of a higher ballot");
-}
-
-#[test]
-fn a_proposer_preempted_after_it_proposed_answers_indeterminate() {
-    let mut bench = Bench::start(AGREEING, 0);
-    bench.ask(1, 1, write("1"));
-    let (ballot, promised) = (version(1, 1, 0), version(8, 9, 2));
-    let nothing = Register::default();
-    bench.receive(1, Message::Promise { tag: tag(1, 1), ballot, register: nothing });
-    let effects = bench.receive(2, Message::Preempted { tag: tag(1, 1), ballot, promised });
-    assert_eq!(replies(&effects), [(1, Outcome::Indeterminate)]);
 }
 
 #[test]

@@ -64,15 +64,6 @@ fn both_replicas_end_with_the_newer_version_of_each_key() {
 }
 
 #[test]
-fn a_replica_with_equal_digests_does_not_answer() {
-    let mut pair = [holding(64, 0, &[(1, 1), (2, 1)]), holding(64, 1, &[(1, 1), (2, 1)])];
-    let effects = pair[0].fire(Timer::Compare);
-    assert_eq!(effects.send.len(), 1);
-    let (_, compare) = effects.send[0].clone();
-    assert!(pair[1].receive(0, compare).is_empty());
-}
-
-#[test]
 fn small_batches_are_enough() {
     for batch in [1, 2, 3] {
         let many: Vec<_> = (0..12).map(|number| (number, 1)).collect();

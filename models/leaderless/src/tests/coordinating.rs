@@ -1,38 +1,13 @@
 //! Coordination: duplicate requests, restarts, and updates that read first.
 
-use super::bench::{Bench, author, quorums, read, register, replies, tag, version, write, x};
+use super::bench::{Bench, author, quorums, read, replies, tag, write, x};
 use crate::{Leaderless, Message, Register, Timer};
-use holdfast_contract::vocabulary::{
-    Edit, Operation, Outcome, Refusal, ReplicaId, RequestId, Value,
-};
+use holdfast_contract::vocabulary::{Edit, Operation, Outcome, Refusal, RequestId, Value};
 
 const ALONE: Leaderless = Leaderless::majority(1);
 
 fn add(amount: i64) -> Operation {
     Operation::Add { key: x(), amount }
-}
-
-#[test]
-fn a_duplicate_of_a_request_under_way_is_ignored() {
-    let mut bench = Bench::start(quorums(2, 2, 3), 0);
-    bench.ask(1, 1, write("1"));
-    assert!(bench.ask(1, 1, write("1")).is_empty());
-}
-
-#[test]
-fn a_duplicate_of_an_answered_request_is_answered_again() {
-    let mut bench = Bench::start(ALONE, 0);
-    assert_eq!(replies(&bench.ask(1, 1, add(2))), [(1, Outcome::Counted(2))]);
-    let again = bench.ask(1, 1, add(2));
-    assert_eq!(replies(&again), [(1, Outcome::Counted(2))]);
-    assert!(again.persist.is_none());
-}
-
-#[test]
-fn a_request_before_the_last_is_ignored() {
-    let mut bench = Bench::start(ALONE, 0);
-    bench.ask(1, 2, add(2));
-    assert!(bench.ask(1, 1, add(2)).is_empty());
 }
 
 #[test]
@@ -70,27 +45,6 @@ fn an_answer_from_before_a_restart_counts_for_nothing() {
 }
 
 #[test]
-fn an_update_that_reads_first_gets_a_higher_version_than_it_finds() {
-    let mut bench = Bench::start(Leaderless::majority(3), 0);
-    bench.ask(1, 1, write("2"));
-    let found = register(version(7, 2, 1), "1");
-    let effects = bench.receive(1, Message::Answer { tag: tag(1, 1), register: found });
-    let stored = register(version(8, 1, 0), "2");
-    let store = Message::Store { tag: tag(1, 1), key: x(), register: stored };
-    assert_eq!(effects.send, [(ReplicaId(1), store.clone()), (ReplicaId(2), store)]);
-}
-
-#[test]
-fn a_compare_and_set_that_finds_another_value_changes_nothing() {
-    let mut bench = Bench::start(ALONE, 0);
-    bench.ask(1, 1, write("1"));
-    let (expected, value) = (Some(Value::from("0")), Value::from("2"));
-    let change = Operation::CompareAndSet { key: x(), expected, value };
-    assert_eq!(replies(&bench.ask(1, 2, change)), [(1, Outcome::Swapped(false))]);
-    assert_eq!(bench.held().map(Register::values), Some(vec![Value::from("1")]));
-}
-
-#[test]
 fn a_sum_that_is_no_number_is_refused() {
     let mut bench = Bench::start(ALONE, 0);
     bench.ask(1, 1, write("many"));
@@ -104,16 +58,6 @@ fn a_sum_that_is_out_of_range_is_refused() {
     bench.ask(1, 1, write(&i64::MAX.to_string()));
     let refused = Outcome::Refused(Refusal::OutOfRange);
     assert_eq!(replies(&bench.ask(1, 2, add(1))), [(1, refused)]);
-}
-
-#[test]
-fn a_taken_value_is_returned_and_removed() {
-    let mut bench = Bench::start(ALONE, 0);
-    let take = || Operation::Take { key: x() };
-    bench.ask(1, 1, write("1"));
-    let taken = Outcome::Found(Some(Value::from("1")));
-    assert_eq!(replies(&bench.ask(1, 2, take())), [(1, taken)]);
-    assert_eq!(replies(&bench.ask(2, 1, take())), [(2, Outcome::Found(None))]);
 }
 
 #[test]
@@ -135,14 +79,6 @@ fn clearing_sets_and_texts_are_refused() {
     assert_eq!(replies(&bench.ask(1, 2, include)), [(1, refused())]);
     let custom = Operation::Custom(Value::from("1"));
     assert_eq!(replies(&bench.ask(2, 1, custom)), [(2, refused())]);
-}
-
-#[test]
-fn membership_changes_are_refused_where_homes_are_configured() {
-    let mut bench = Bench::start(ALONE, 0);
-    let change = Operation::AddReplica(ReplicaId(1));
-    let refused = Outcome::Refused(Refusal::ChangeImpossible);
-    assert_eq!(replies(&bench.ask(1, 1, change)), [(1, refused)]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use super::bench::{
     Bench, delete, quorums, read, receivers, register, replies, tag, version, write, x,
 };
 use crate::{Cell, Deletion, Leaderless, Message, Register, Timer, Versions};
-use holdfast_contract::vocabulary::{Outcome, ReplicaId};
+use holdfast_contract::vocabulary::Outcome;
 
 fn deleted(deletion: Deletion) -> (Bench, super::bench::Effects) {
     let mut bench = Bench::start(Leaderless { deletion, ..quorums(1, 1, 3) }, 0);
@@ -41,13 +41,6 @@ fn a_tombstone_is_dropped_once_every_home_has_stored_it() {
 }
 
 #[test]
-fn a_tombstone_that_some_home_lacks_is_sent_again() {
-    let (mut bench, first) = deleted(Deletion::ReapedEverywhere);
-    bench.receive(1, stored_tombstone());
-    assert_eq!(bench.fire(Timer::Resend).send, first.send[1..]);
-}
-
-#[test]
 fn only_the_tombstone_of_that_version_is_dropped() {
     let (mut bench, _) = deleted(Deletion::ReapedEverywhere);
     let key = x();
@@ -62,14 +55,6 @@ fn a_tombstone_expires_where_the_policy_says_so() {
     assert!(bench.restart().arm.contains(&Timer::Reap));
     bench.fire(Timer::Reap);
     assert_eq!(bench.held(), None);
-}
-
-#[test]
-fn an_erased_value_leaves_nothing() {
-    let (bench, effects) = deleted(Deletion::Erased);
-    assert_eq!(bench.held(), None);
-    assert_eq!(effects.send.len(), 2);
-    assert!(effects.send.iter().all(|(to, _)| *to != ReplicaId(0)));
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! Recovery of a replica whose disk has forgotten registers and promises.
 
-use super::bench::{Bench, delete, quorums, read, tag};
+use super::bench::{Bench, delete, quorums, tag};
 use crate::{Agreement, Deletion, Durable, Leaderless, Message, Timer};
 use holdfast_contract::bench::Network;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, RequestId, Value};
+use holdfast_contract::vocabulary::{Key, Operation, Value};
 
 const NONCE: u64 = 7;
 
@@ -45,13 +45,6 @@ fn a_replica_in_doubt_asks_again() {
     network.fire(1, Timer::Resend);
     network.deliver();
     assert_eq!(network.replicas[1].durable.doubt, None);
-}
-
-#[test]
-fn a_replica_in_doubt_refuses_requests() {
-    let effects = forgotten().replicas[1].ask(2, 5, read());
-    let [(_, reply)] = &effects.reply[..] else { panic!("{effects:?}") };
-    assert_eq!((reply.request, &reply.outcome), (RequestId(5), &Outcome::Refused(Refusal::Behind)));
 }
 
 /// Its tags and ballots then differ from those that it has forgotten.

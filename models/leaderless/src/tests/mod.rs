@@ -1,4 +1,4 @@
-//! The protocol, rule by rule and as a whole.
+//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
 //!
 //! `bench` runs one replica alone, `generate` makes up configurations and inputs.
 

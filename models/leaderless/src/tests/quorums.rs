@@ -1,8 +1,6 @@
 //! Quorum intersection: as arithmetic for every small n, and in the behaviour of coordinators.
 
-use super::bench::{
-    Bench, author, quorums, read, receivers, register, replies, tag, version, write,
-};
+use super::bench::{Bench, quorums, read, register, replies, tag, version, write};
 use crate::config::staleness::{missed_by_quorums_at_random, missed_where_all_are_asked};
 use crate::{Leaderless, Message, Register};
 use holdfast_contract::vocabulary::{Outcome, ReplicaId, ReplicaSet, Value, quorums_meet};
@@ -113,14 +111,6 @@ fn a_coordinator_never_waits_for_more_homes_than_a_key_has() {
         let problem = five(policy).validate().expect_err(setting);
         assert_eq!(problem.setting, setting, "others hold nothing of the key");
     }
-}
-
-#[test]
-fn all_other_homes_are_asked() {
-    let mut bench = Bench::start(quorums(2, 2, 5), 3);
-    assert_eq!(receivers(&bench.ask(1, 1, write("1"))), [0, 1, 2, 4]);
-    assert_eq!(receivers(&bench.ask(2, 1, read())), [0, 1, 2, 4]);
-    assert!(bench.replica.pending.contains_key(&author(2, 1)));
 }
 
 /// The share of all pairs of groups that do not intersect.

@@ -35,15 +35,6 @@ fn handed_over(register: &Register) -> Message {
     Message::HandedOver { key: z(), versions: register.versions() }
 }
 
-#[test]
-fn a_stand_in_receives_the_home_that_a_hint_is_for() {
-    let mut bench = Bench::start(policy(Fallback::KeepsHints), 0);
-    bench.ask(1, 1, write());
-    let effects = bench.fire(Timer::Fallback);
-    let keep = Message::Keep { tag: tag(1, 1), owner: ReplicaId(1), key: z(), register: written() };
-    assert_eq!(effects.send, [(ReplicaId(3), keep)]);
-}
-
 /// Replicas 1 and 2 are the homes of `z`; 0 stands in first, and then 3.
 const fn two_homes(fallback: Fallback) -> Leaderless {
     Leaderless { replicas: 4, fallback, ..quorums(2, 2, 2) }
@@ -59,17 +50,6 @@ fn each_stand_in_keeps_hints_for_a_different_home() {
     assert_eq!(effects.send, [(ReplicaId(3), keep)], "replica 0 keeps it for 1");
     let kept = Message::Kept { tag, owner, versions: written().versions() };
     assert_eq!(replies(&bench.receive(3, kept)), [(1, Outcome::Done)]);
-}
-
-#[test]
-fn a_read_asks_every_stand_in() {
-    let mut bench = Bench::start(two_homes(Fallback::CountsForReads), 0);
-    bench.ask(1, 1, Operation::Read { key: z() });
-    let tag = tag(1, 1);
-    let effects = bench.fire(Timer::Fallback);
-    assert_eq!(effects.send, [(ReplicaId(3), Message::Ask { tag, key: z() })]);
-    let effects = bench.receive(3, Message::Answer { tag, register: written() });
-    assert_eq!(replies(&effects), [(1, Outcome::Found(Some(Value::from("1"))))]);
 }
 
 #[test]

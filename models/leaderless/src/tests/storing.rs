@@ -1,32 +1,8 @@
 //! Writes: which homes store them, which are waited for, what is persisted.
 
-use super::bench::{Bench, on, quorums, receivers, register, replies, tag, version, write, x};
-use crate::{Leaderless, Message, PartialWrite, Timer, Versions};
-use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, Terms};
-
-#[test]
-fn a_home_persists_an_update_before_it_acknowledges() {
-    let mut bench = Bench::start(quorums(2, 2, 3), 1);
-    let written = register(version(1, 1, 0), "1");
-    let store = Message::Store { tag: tag(1, 1), key: x(), register: written.clone() };
-    let effects = bench.receive(0, store);
-    assert!(effects.persist.is_some());
-    let versions = vec![version(1, 1, 0)];
-    assert_eq!(effects.send, [(ReplicaId(0), Message::Stored { tag: tag(1, 1), versions })]);
-    assert_eq!(bench.held(), Some(&written));
-}
-
-#[test]
-fn an_older_version_is_acknowledged_and_not_stored() {
-    let mut bench = Bench::start(quorums(2, 2, 3), 1);
-    let newer = register(version(2, 1, 0), "2");
-    bench.receive(0, Message::Store { tag: tag(1, 2), key: x(), register: newer.clone() });
-    let older = register(version(1, 1, 0), "1");
-    let effects = bench.receive(0, Message::Store { tag: tag(1, 1), key: x(), register: older });
-    assert_eq!(receivers(&effects), [0]);
-    assert!(effects.persist.is_none());
-    assert_eq!(bench.held(), Some(&newer));
-}
+use super::bench::{Bench, on, quorums, register, replies, tag, version, write};
+use crate::{Leaderless, Message, Timer, Versions};
+use holdfast_contract::vocabulary::{Outcome, Terms};
 
 #[test]
 fn a_replica_that_is_no_home_stores_nothing() {
@@ -38,38 +14,11 @@ fn a_replica_that_is_no_home_stores_nothing() {
 }
 
 #[test]
-fn a_replica_that_is_no_home_may_coordinate() {
-    let policy = Leaderless { replicas: 4, ..quorums(1, 1, 3) };
-    let mut bench = Bench::start(policy, 3);
-    let key = holdfast_contract::vocabulary::Key::from("z");
-    let value = "1".into();
-    let effects = bench.ask(1, 1, holdfast_contract::vocabulary::Operation::Write { key, value });
-    assert_eq!(receivers(&effects), [0, 1, 2]);
-    assert!(effects.reply.is_empty());
-    let versions = vec![version(1, 1, 3)];
-    let effects = bench.receive(2, Message::Stored { tag: tag(1, 1), versions });
-    assert_eq!(replies(&effects), [(1, Outcome::Done)]);
-}
-
-#[test]
 fn an_acknowledgement_of_another_version_counts_for_nothing() {
     let mut bench = Bench::start(quorums(2, 2, 3), 0);
     bench.ask(1, 1, write("1"));
     let versions = vec![version(7, 1, 0)];
     assert!(bench.receive(1, Message::Stored { tag: tag(1, 1), versions }).is_empty());
-}
-
-#[test]
-fn an_update_that_too_few_homes_stored_in_time_gets_the_policys_outcome() {
-    for (partial, outcome) in [
-        (PartialWrite::Indeterminate, Outcome::Indeterminate),
-        (PartialWrite::Failed, Outcome::Refused(Refusal::Unavailable)),
-    ] {
-        let mut bench = Bench::start(Leaderless { partial, ..quorums(2, 2, 3) }, 0);
-        bench.ask(1, 1, write("1"));
-        assert_eq!(replies(&bench.fire(Timer::Deadline)), [(1, outcome)]);
-        assert!(bench.held().is_some(), "nothing is taken back");
-    }
 }
 
 #[test]

@@ -19,13 +19,6 @@ fn issued(time: u64, tick: u64, request: u64) -> Option<Version> {
 }
 
 #[test]
-fn a_single_writer_numbers_its_own_updates() {
-    let mut bench = alone(Versions::SingleWriter);
-    bench.ask(1, 4, write("1"));
-    assert_eq!(last(&bench), issued(4, 0, 4));
-}
-
-#[test]
 fn versions_from_a_query_differ_before_and_after_a_restart() {
     let mut bench = alone(Versions::Query);
     bench.ask(1, 1, write("1"));
@@ -33,16 +26,6 @@ fn versions_from_a_query_differ_before_and_after_a_restart() {
     bench.restart();
     bench.ask(1, 2, write("2"));
     assert_eq!(last(&bench), issued(2, 1, 2));
-}
-
-#[test]
-fn a_write_is_lost_if_the_wall_clock_has_gone_back() {
-    let mut bench = alone(Versions::WallClock);
-    bench.now = Timestamp(5);
-    bench.ask(1, 1, write("1"));
-    bench.now = Timestamp(3);
-    bench.ask(1, 2, write("2"));
-    assert_eq!(last(&bench), issued(5, 0, 1), "the later write is lost");
 }
 
 #[test]

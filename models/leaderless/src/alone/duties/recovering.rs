@@ -22,7 +22,7 @@ impl Duties<'_> {
             Some((from, Message::Disregard(nonce))) => {
                 let is_disregarded = self.is.reaping.values().all(|it| !it.holders.contains(from));
                 demand(
-                    is_disregarded && self.step.sent_to(from).eq([&Message::Disregarded(*nonce)]),
+                    is_disregarded && self.step.tells([from], &Message::Disregarded(*nonce)),
                     "disregard a replica in doubt",
                 )?;
             }

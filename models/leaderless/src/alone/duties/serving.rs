@@ -1,5 +1,7 @@
 //! Duties of a home and of a stand-in.
 
+use std::mem::discriminant;
+
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
@@ -22,8 +24,6 @@ impl Duties<'_> {
             );
         }
         let Some((from, message)) = self.step.message() else { return Ok(()) };
-        let answers =
-            |answer: Option<Message>, what| demand(self.step.sent_to(from).eq(&answer), what);
         match message {
             Message::Ask { .. }
             | Message::Prepare { .. }
@@ -35,14 +35,17 @@ impl Duties<'_> {
             {
                 demand(self.step.sent.is_empty() && self.was == self.is, "keep silent in doubt")
             }
-            Message::Ask { tag, key } if self.policy.homes(key).contains(self.step.me) => answers(
-                Some(Message::Answer { tag: *tag, register: held(self.was, key) }),
-                "answer with its register",
-            ),
+            Message::Ask { tag, key } if self.policy.homes(key).contains(self.step.me) => self
+                .answers(
+                    from,
+                    &Message::Answer { tag: *tag, register: held(self.was, key) },
+                    "answer with its register",
+                ),
             Message::Store { tag, key, register } => {
                 self.holds(key, register)?;
-                answers(
-                    Some(Message::Stored { tag: *tag, versions: register.versions() }),
+                self.answers(
+                    from,
+                    &Message::Stored { tag: *tag, versions: register.versions() },
                     "acknowledge a register",
                 )
             }
@@ -75,14 +78,19 @@ impl Duties<'_> {
         }
     }
 
+    /// `to` is sent `answer`, and no other message of that kind.
+    fn answers(&self, to: ReplicaId, answer: &Message, duty: &str) -> Verdict {
+        let alike = self.step.sent_to(to).filter(|it| discriminant(*it) == discriminant(answer));
+        demand(alike.eq([answer]), duty)
+    }
+
     fn hands_off(&self, from: ReplicaId, message: &Message) -> Verdict {
-        let answers =
-            |answer: Option<Message>, what| demand(self.step.sent_to(from).eq(&answer), what);
         match message {
             Message::HandOver { key, register } => {
                 self.holds(key, register)?;
-                answers(
-                    Some(Message::HandedOver { key: key.clone(), versions: register.versions() }),
+                self.answers(
+                    from,
+                    &Message::HandedOver { key: key.clone(), versions: register.versions() },
                     "acknowledge a hint",
                 )
             }
@@ -91,8 +99,9 @@ impl Duties<'_> {
                 let [was, is] = [self.was, self.is]
                     .map(|it| it.durable.hints.get(&hint).cloned().unwrap_or_default());
                 demand(is == self.policy.merge(&was, register), "keep a hint")?;
-                answers(
-                    Some(Message::Kept { tag: *tag, owner: *owner, versions: register.versions() }),
+                self.answers(
+                    from,
+                    &Message::Kept { tag: *tag, owner: *owner, versions: register.versions() },
                     "acknowledge a hint",
                 )
             }
@@ -158,8 +167,14 @@ impl Duties<'_> {
         };
         self.holds(key, proposed.filter(|_| higher.is_none()).unwrap_or(&Register::default()))?;
         let is_promised = self.is.durable.promised.get(key) == Some(&higher.unwrap_or(ballot));
+        let votes = self.step.sent_to(from).filter(|it| {
+            matches!(
+                it,
+                Message::Preempted { .. } | Message::Promise { .. } | Message::Accepted { .. }
+            )
+        });
         demand(
-            is_promised && self.step.sent_to(from).eq([&answer]),
+            is_promised && votes.eq([&answer]),
             "take exactly the ballots that it has not ruled out",
         )
     }
@@ -209,9 +224,11 @@ impl Duties<'_> {
         let own = self.shared(from, range);
         let is_sent =
             own.iter().filter(|it| !theirs.contains(it)).all(|(key, _)| self.repairs(from, key));
-        let keys: Vec<_> =
-            theirs.iter().filter(|it| !own.contains(it)).map(|(key, _)| key.clone()).collect();
-        let is_fetched = keys.is_empty() || self.step.tells([from], &Message::Fetch { keys });
+        let is_fetched = theirs.iter().filter(|it| !own.contains(it)).all(|(key, _)| {
+            self.step
+                .sent_to(from)
+                .any(|it| matches!(it, Message::Fetch { keys } if keys.contains(key)))
+        });
         demand(is_sent && is_fetched, "exchange the registers that differ")
     }
 

@@ -168,13 +168,7 @@ impl Duties<'_> {
         let waits = self.is.asked.get(&author).is_some_and(|it| {
             (&it.operation, it.seen) == (&asked.operation, asked.seen) && it.end >= asked.end
         });
-        let is_asking = self.was.asked.contains_key(&author)
-            || !has_barrier
-            || self.tells_leader(&Message::End(author));
-        demand(
-            waits != is_ready && is_asking,
-            "begin a transaction exactly once its snapshot is complete",
-        )?;
+        demand(waits != is_ready, "begin a transaction exactly once its snapshot is complete")?;
         match (self.is.pending.get(&author), reply) {
             (None, None) if waits => Ok(()),
             (Some(executed), None) => self.submits(author, &asked.operation, executed),

@@ -1,7 +1,7 @@
 //! Certification: which of several concurrent transactions commit.
 
 use super::bench::{Bench, Copies, over_one_leader, transact, transact_unless, write};
-use crate::{Certificate, Certification, Safeguard};
+use crate::{Certificate, Certification};
 use holdfast_contract::vocabulary::{Outcome, Refusal, Value};
 
 const ABORTED: Outcome = Outcome::Refused(Refusal::Conflict);
@@ -23,17 +23,6 @@ fn of_two_concurrent_writes_to_a_key_the_first_in_the_log_commits() {
     }
     bench.ask(1, 5, 1, transact(&[], &[("x", "2"), ("y", "2")]));
     assert_eq!(bench.heard(), [(5, ABORTED)], "for good");
-}
-
-#[test]
-fn a_transaction_that_has_seen_the_first_commits_too() {
-    let mut bench = start(Certificate::ReadsAndWrites);
-    bench.ask(0, 6, 1, write("x", "1"));
-    bench.deliver();
-    bench.ask(1, 5, 1, transact(&["x"], &[("x", "2")]));
-    bench.deliver();
-    let found = Outcome::Transacted(vec![Some(Value::from("1"))]);
-    assert_eq!(bench.heard(), [(6, Outcome::Done), (5, found)]);
 }
 
 #[test]
@@ -73,16 +62,4 @@ fn a_read_only_transaction_is_aborted_at_once_if_a_required_register_has_changed
     let found = Outcome::Transacted(vec![Some(Value::from("1"))]);
     assert_eq!(bench.heard(), [(5, found), (5, ABORTED)], "the earlier place counts");
     assert!(bench.in_flight.is_empty());
-}
-
-#[test]
-fn without_first_committer_wins_every_transaction_commits() {
-    let all = over_one_leader(2);
-    let safeguards = all.safeguards.without(Safeguard::FirstCommitterWins);
-    let mut bench = Bench::start(Certification { safeguards, ..all });
-    bench.ask(1, 5, 1, write("x", "2"));
-    bench.ask(0, 6, 1, write("x", "1"));
-    bench.deliver();
-    assert_eq!(bench.heard(), [(6, Outcome::Done), (5, Outcome::Done)]);
-    assert_eq!(bench.value(0, "x"), Some(Value::from("2")));
 }

@@ -1,6 +1,6 @@
 //! Execution: the snapshot that a transaction reads, and what is submitted to the log.
 
-use super::bench::{Bench, Copies, add, over_one_leader, read, transact, transact_unless, write};
+use super::bench::{Bench, Copies, add, over_one_leader, read, transact_unless, write};
 use crate::{Certificate, Certification, Message, Safeguard};
 use holdfast_contract::vocabulary::{
     Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Value,
@@ -21,30 +21,6 @@ fn handed_in(bench: &mut Bench, operation: Operation) -> Executed {
     match bench.in_flight.pop_front() {
         Some((1, 0, Message::Submit(_, executed))) => executed,
         other => panic!("not handed in: {other:?}"),
-    }
-}
-
-#[test]
-fn a_read_only_transaction_is_answered_at_once_and_not_submitted() {
-    let mut bench = start(Certificate::Writes);
-    bench.ask(1, 5, 1, transact(&["x", "y"], &[]));
-    bench.ask(1, 5, 2, read("x"));
-    let one = || Some(Value::from("1"));
-    let found = [Outcome::Transacted(vec![one(), None]), Outcome::Found(one())];
-    assert_eq!(bench.heard(), found.map(|outcome| (5, outcome)));
-    assert!(bench.in_flight.is_empty());
-}
-
-#[test]
-fn a_submitted_transaction_carries_its_snapshot_and_the_keys_to_compare() {
-    for (certificate, compared) in
-        [(Certificate::Writes, &["z"][..]), (Certificate::ReadsAndWrites, &["x", "y", "z"])]
-    {
-        let executed = handed_in(&mut start(certificate), transact(&["x", "y"], &[("z", "2")]));
-        assert_eq!(executed.snapshot, LogPosition(1));
-        assert_eq!(executed.compared, compared.iter().copied().map(Key::from).collect::<Vec<_>>());
-        assert_eq!(executed.writes, [(Key::from("z"), Some(Value::from("2")))]);
-        assert_eq!(executed.outcome, Outcome::Transacted(vec![Some(Value::from("1")), None]));
     }
 }
 

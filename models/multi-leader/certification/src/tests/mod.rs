@@ -1,6 +1,6 @@
-//! The protocol, rule by rule and as a whole.
+//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
 //!
-//! One file for each section of the protocol; one rule a test. `bench` runs a few replicas together.
+//! One file for each section of the protocol. `bench` runs a few replicas together.
 
 mod bench;
 

@@ -55,21 +55,6 @@ fn a_lost_transaction_is_submitted_again_and_counts_once() {
 }
 
 #[test]
-fn a_client_that_sends_a_new_request_gives_up_the_earlier_one() {
-    let mut bench = Bench::start(over_one_leader(2));
-    bench.ask(1, 5, 1, add(1));
-    bench.ask(1, 6, 1, add(1));
-    bench.at(1, |replica| replica.request(5, after(9, 2, add(2))));
-    bench.in_flight.clear();
-    bench.ask(1, 5, 1, add(1));
-    assert!(bench.in_flight.is_empty(), "its client has gone on");
-    bench.at(1, |replica| replica.request(5, after(9, 3, add(3))));
-    let waiting = &bench.replicas[1];
-    let handed_in: Vec<_> = waiting.pending.keys().map(|author| author.client.0).collect();
-    assert_eq!((handed_in, waiting.asked.len()), (vec![6], 1));
-}
-
-#[test]
 fn a_client_is_answered_once_a_majority_has_the_transaction_and_its_replica_shows_it() {
     let mut bench = Bench::start(Certification::write_sets(3));
     bench.ask(2, 5, 1, add(1));

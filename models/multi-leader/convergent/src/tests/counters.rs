@@ -1,30 +1,12 @@
 //! Counters, their limits, and escrow.
 
-use super::bench::{Bench, Updates, add, key, made, receivers};
-use crate::{Change, Convergent, Counter, CounterRule, Limit, Message, Propagation, Sum};
+use super::bench::{Bench, Updates, add, key, made};
+use crate::{Change, Convergent, Counter, CounterRule, Limit, Message, Propagation};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value};
 
 fn limited(limit: Limit) -> Convergent {
     Convergent { limit, ..Convergent::keeping_all(2) }
-}
-
-#[test]
-fn each_replica_sends_its_own_sum() {
-    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
-    let mut one = Bench::start(Convergent::keeping_all(2), 1);
-    let first = made(&zero.ask(1, 1, add(5)));
-    let second = made(&zero.ask(1, 2, add(-2)));
-    assert_eq!(one.outcome(2, 1, add(10)), Outcome::Counted(10));
-    one.hear(0, &[&first, &second]);
-    assert_eq!(one.value(), Some(13));
-    assert_eq!(one.cell().counter.of(ReplicaId(0)), Sum { plus: 5, minus: 2 });
-}
-
-#[test]
-fn without_a_limit_a_counter_may_fall_below_zero() {
-    let mut zero = Bench::start(limited(Limit::None), 0);
-    assert_eq!(zero.outcome(1, 1, add(-3)), Outcome::Counted(-3));
 }
 
 #[test]
@@ -76,18 +58,6 @@ fn a_replica_that_lacks_rights_receives_them_once_despite_duplicate_requests() {
     let gift = made(&zero.receive(1, want));
     assert_eq!(gift.change, Change::Give { to: ReplicaId(1), rights: 10 }, "all that are left");
     assert_eq!(zero.outcome(1, 3, add(-1)), Outcome::Refused(Refusal::Unavailable));
-}
-
-#[test]
-fn every_replica_with_rights_is_asked_for_some() {
-    let [mut zero, mut one, mut two] =
-        [0, 1, 2].map(|me| Bench::start(Convergent { replicas: 3, ..limited(Limit::Escrow) }, me));
-    let most = made(&zero.ask(1, 1, add(5)));
-    let some = made(&two.ask(2, 1, add(3)));
-    assert!(one.ask(3, 1, add(-1)).send.is_empty(), "it knows of none");
-    one.hear(0, &[&most]);
-    one.hear(2, &[&some]);
-    assert_eq!(receivers(&one.ask(3, 2, add(-1))), [0, 2]);
 }
 
 #[test]

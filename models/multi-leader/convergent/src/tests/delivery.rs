@@ -1,8 +1,7 @@
 //! Delivery of other replicas' updates.
 
-use super::bench::{Bench, Updates, add, made, receivers};
-use crate::{Convergent, CounterRule, Delivery, Event, Message, Topology};
-use holdfast_contract::vocabulary::Dot;
+use super::bench::{Bench, Updates, add, made};
+use crate::{Convergent, CounterRule, Delivery, Event, Message};
 
 fn delivering(delivery: Delivery) -> Convergent {
     Convergent { delivery, ..Convergent::keeping_all(3) }
@@ -44,18 +43,6 @@ fn fifo_delivery_waits_for_earlier_updates_of_the_same_replica() {
 }
 
 #[test]
-fn unordered_delivery_applies_updates_as_they_arrive() {
-    let [_, second, _] = updates(Delivery::Any);
-    let mut two = Bench::start(delivering(Delivery::Any), 2);
-    two.hear(0, &[&second]);
-    assert_eq!(two.applied(), [second.dot]);
-    assert_eq!(
-        two.replica.durable.delivered.next(second.dot.replica),
-        Dot { counter: 1, ..second.dot }
-    );
-}
-
-#[test]
 fn a_duplicate_update_changes_nothing() {
     let policy = Convergent { counter: CounterRule::Additions, ..delivering(Delivery::Any) };
     let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
@@ -68,43 +55,10 @@ fn a_duplicate_update_changes_nothing() {
 }
 
 #[test]
-fn in_a_ring_each_replica_forwards_to_the_next_but_not_to_the_maker() {
-    let policy = Convergent { topology: Topology::Ring, ..Convergent::keeping_all(3) };
-    let mut ring = [0, 1, 2].map(|me| Bench::start(policy, me));
-    let effects = ring[0].ask(1, 1, add(1));
-    assert_eq!(receivers(&effects), [1]);
-    let event = made(&effects);
-    assert_eq!(receivers(&ring[1].hear(0, &[&event])), [2]);
-    assert!(receivers(&ring[2].hear(1, &[&event])).is_empty(), "replica 0 made it");
-}
-
-#[test]
-fn in_a_star_the_hub_forwards_to_all_other_replicas() {
-    let policy = Convergent { topology: Topology::Star, ..Convergent::keeping_all(4) };
-    let mut star = [0, 1, 2, 3].map(|me| Bench::start(policy, me));
-    let effects = star[2].ask(1, 1, add(1));
-    assert_eq!(receivers(&effects), [0]);
-    let event = made(&effects);
-    assert_eq!(receivers(&star[0].hear(2, &[&event])), [1, 3]);
-    assert!(receivers(&star[1].hear(0, &[&event])).is_empty());
-}
-
-#[test]
 fn messages_of_unknown_replicas_are_ignored() {
     let mut zero = Bench::start(Convergent::keeping_all(2), 0);
     let before = zero.replica.clone();
     let effects = zero.receive(7, Message::Have(zero.replica.durable.delivered.clone()));
     assert!(effects.is_empty());
     assert_eq!(zero.replica, before);
-}
-
-#[test]
-fn delayed_updates_of_a_replica_in_doubt_are_dropped() {
-    let [_, second, answer] = updates(Delivery::Causal);
-    let mut two = Bench::start(delivering(Delivery::Causal), 2);
-    two.hear(0, &[&second]);
-    two.hear(1, &[&answer]);
-    two.receive(0, Message::Recover { nonce: 1, told: None });
-    let waiting: Vec<_> = two.replica.waiting.values().collect();
-    assert_eq!(waiting, [&answer]);
 }

@@ -1,41 +1,7 @@
 //! Gossip: repetition of updates that may have been lost.
 
-use super::bench::{Bench, Updates, add, made, receivers};
+use super::bench::{Bench, Updates, add, receivers};
 use crate::{Convergent, Message, Propagation, Timer, Topology};
-
-#[test]
-fn a_replica_receives_the_updates_that_it_lacks() {
-    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
-    let mut one = Bench::start(Convergent::keeping_all(2), 1);
-    let events = [1, 2, 3].map(|request| zero.write(1, request));
-    one.hear(0, &[&events[0]]);
-    let asks = one.fire(Timer::Gossip);
-    assert_eq!(asks.arm, [Timer::Gossip]);
-    let [(to, have)] = &asks.send[..] else { panic!("it says what it has: {asks:?}") };
-    assert_eq!(to.0, 0);
-    let tells = zero.receive(1, have.clone());
-    let [(_, Message::Events(told))] = &tells.send[..] else { panic!("{tells:?}") };
-    assert_eq!(*told, [events[1].clone(), events[2].clone()]);
-    one.receive(0, Message::Events(told.clone()));
-    assert_eq!(one.applied().len(), 3);
-}
-
-#[test]
-fn a_message_carries_at_most_one_batch_and_a_full_one_is_followed_by_another() {
-    let policy = Convergent { batch: 2, ..Convergent::keeping_all(2) };
-    let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
-    let events = [1, 2, 3, 4, 5].map(|request| zero.write(1, request));
-    let mut asks = one.fire(Timer::Gossip).send;
-    let mut lengths = Vec::new();
-    while let Some((_, have)) = asks.pop() {
-        let tells = zero.receive(1, have);
-        let Some((_, Message::Events(told))) = tells.send.first() else { break };
-        lengths.push(told.len());
-        asks = one.receive(0, Message::Events(told.clone())).send;
-    }
-    assert_eq!((lengths, one.applied().len()), (vec![2, 2, 1], 5));
-    assert!(one.receive(0, Message::Events(events.to_vec())).send.is_empty(), "it knows them");
-}
 
 /// An update whose predecessors are lacking too would only wait for them, and take up their place for ever.
 #[test]
@@ -73,17 +39,6 @@ fn updates_that_all_replicas_have_are_dropped() {
 }
 
 #[test]
-fn a_restarted_replica_does_not_remember_which_updates_others_have() {
-    let mut zero = Bench::start(Convergent::keeping_all(3), 0);
-    let event = zero.write(1, 1);
-    zero.receive(1, Message::Have([event.dot].into_iter().collect()));
-    zero.restart();
-    let again = zero;
-    assert!(again.replica.known.is_empty());
-    assert_eq!(again.applied(), [event.dot]);
-}
-
-#[test]
 fn in_a_ring_a_replica_asks_its_predecessor() {
     let policy = Convergent { topology: Topology::Ring, ..Convergent::keeping_all(3) };
     let mut one = Bench::start(policy, 1);
@@ -108,11 +63,4 @@ fn states_are_sent_in_full() {
     assert!(one.receive(0, state.clone()).is_empty(), "it knows that");
     assert_eq!(one.replica, before);
     assert!(one.applied().is_empty(), "there is nothing to tell one by one");
-}
-
-#[test]
-#[should_panic(expected = "no update was told")]
-fn states_contain_no_updates() {
-    let policy = Convergent { propagation: Propagation::States, ..Convergent::keeping_all(2) };
-    made(&Bench::start(policy, 0).ask(1, 1, add(3)));
 }

@@ -1,7 +1,7 @@
 //! Causal contexts: clients that track what they have seen, and send it with their requests.
 
 use super::bench::{Bench, Effects, Updates, erase, exclude, insert, key, made};
-use crate::{Convergent, Delivery, Event, RegisterRule};
+use crate::{Convergent, Delivery, Event};
 use holdfast_contract::vocabulary::{
     Context, Dot, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Terms, Value,
 };
@@ -191,17 +191,6 @@ fn offline_insertions_go_where_their_client_placed_them() {
 }
 
 #[test]
-fn rules_that_keep_one_version_return_no_context() {
-    let policy =
-        Convergent { register: RegisterRule::HighestReplica, ..Convergent::keeping_all(2) };
-    let (mut zero, mut client) = (Bench::start(policy, 0), Knowing::new(1));
-    client.outcome(&mut zero, write("a"));
-    client.outcome(&mut zero, write("b"));
-    assert_eq!(client.outcome(&mut zero, read()), found("b"));
-    assert!(client.context.is_empty());
-}
-
-#[test]
 fn a_deleted_key_may_become_a_set() {
     let (mut zero, mut client) = (bench(0), Knowing::new(1));
     client.outcome(&mut zero, write("a"));
@@ -254,13 +243,6 @@ fn only_a_client_with_a_context_is_shown_siblings_in_order_and_once() {
     let effects = zero.ask(5, 1, read);
     let [(_, Reply { outcome, context, .. })] = &effects.reply[..] else { panic!("{effects:?}") };
     assert_eq!((outcome, context), (&Outcome::Found(Some(Value::from(20))), &None));
-}
-
-#[test]
-fn a_take_that_finds_nothing_makes_no_update() {
-    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
-    let (outcome, effects) = Knowing::new(1).ask(&mut zero, Operation::Take { key: key() });
-    assert_eq!((outcome, effects.send), (Outcome::Found(None), vec![]));
 }
 
 #[test]

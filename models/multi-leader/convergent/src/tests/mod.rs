@@ -1,6 +1,6 @@
-//! The protocol, rule by rule and as a whole.
+//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
 //!
-//! One file for each section of the protocol; one rule a test. `bench` runs a replica alone.
+//! One file for each section of the protocol. `bench` runs a replica alone.
 
 mod bench;
 mod carrying;

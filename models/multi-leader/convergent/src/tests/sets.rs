@@ -92,26 +92,6 @@ fn elements_are_shown_once_and_in_order() {
 }
 
 #[test]
-fn excluding_an_absent_element_changes_nothing() {
-    let mut zero = Bench::start(ruled(SetRule::Context), 0);
-    zero.ask(1, 1, include("a"));
-    let before = zero.data();
-    assert_eq!(zero.outcome(1, 2, exclude("b")), Outcome::Found(None));
-    assert_eq!(zero.data(), before);
-}
-
-#[test]
-fn a_duplicate_exclusion_gets_the_same_reply() {
-    let mut zero = Bench::start(ruled(SetRule::Context), 0);
-    zero.ask(1, 1, include("a"));
-    let excluded = Outcome::Found(Some(Value::from("a")));
-    assert_eq!(zero.outcome(2, 1, exclude("a")), excluded);
-    zero.ask(1, 2, include("a"));
-    assert_eq!(zero.outcome(2, 1, exclude("a")), excluded);
-    assert_eq!(zero.text(), "a");
-}
-
-#[test]
 fn a_set_is_no_register_and_no_counter() {
     let mut zero = Bench::start(ruled(SetRule::Context), 0);
     zero.ask(1, 1, include("a"));

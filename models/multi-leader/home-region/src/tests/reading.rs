@@ -1,8 +1,8 @@
 //! Reads.
 
-use super::bench::{Bench, add, forwarded, outcome, passed_on, read, replicated};
+use super::bench::{Bench, add, read, replicated};
 use crate::{HomeRegion, Message, ReadRule};
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, Value};
+use holdfast_contract::vocabulary::{Outcome, Refusal, Value};
 
 const BEHIND: Outcome = Outcome::Refused(Refusal::Behind);
 
@@ -42,17 +42,4 @@ fn a_snapshot_shows_every_key_as_it_was_at_one_moment() {
     assert_eq!(read(&mut copy, "x", 2), BEHIND);
     copy.receive(0, Message::Have { applied: 1, made: 1, time: 2 });
     assert_eq!(read(&mut copy, "x", 2), found(4));
-}
-
-#[test]
-fn a_read_at_home_is_forwarded_and_answered_there() {
-    let read = Operation::Read { key: Key::from("y") };
-    let mut copy = Bench::start(reading(ReadRule::Home), 1);
-    let effects = copy.ask(1, 1, read.clone());
-    assert!(matches!(effects.send[..], [(_, Message::Forward { .. })]), "{effects:?}");
-    let mut home = Bench::start(reading(ReadRule::Home), 0);
-    assert_eq!(outcome(&home.ask(1, 1, add("y", 2))), Outcome::Counted(2));
-    assert_eq!(passed_on(&home.receive(1, forwarded(1, 1, read.clone()))), found(2));
-    let refused = passed_on(&copy.receive(0, forwarded(0, 2, read)));
-    assert_eq!(refused, Outcome::Refused(Refusal::Unavailable), "it is not the home yet");
 }

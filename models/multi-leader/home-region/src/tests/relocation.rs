@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, add, forwarded, number, outcome, passed_on, record, replicated};
 use crate::{Disaster, Entry, HomeRegion, Homing, Message, Timer};
-use holdfast_contract::vocabulary::{Epoch, Outcome, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
 
 fn following(regions: u8) -> HomeRegion {
     HomeRegion { homing: Homing::FollowsWriters, ..HomeRegion::fixed(regions) }
@@ -10,34 +10,6 @@ fn following(regions: u8) -> HomeRegion {
 
 fn taking_over() -> HomeRegion {
     HomeRegion { disaster: Disaster::TakeOver, ..HomeRegion::fixed(2) }
-}
-
-#[test]
-fn a_home_moves_to_the_region_that_forwarded_an_update_after_applying_it() {
-    let mut home = Bench::start(following(2), 0);
-    assert_eq!(passed_on(&home.receive(1, forwarded(1, 1, add("y", 2)))), Outcome::Counted(2));
-    assert_eq!(record(&home, "y").home, ReplicaId(1));
-    assert_eq!(record(&home, "y").epoch, Epoch(2));
-    assert_eq!(home.made().len(), 2, "the update, then the move");
-}
-
-#[test]
-fn an_update_in_the_home_region_does_not_move_the_key() {
-    let mut home = Bench::start(following(2), 0);
-    home.ask(1, 1, add("y", 2));
-    assert_eq!(record(&home, "y").home, ReplicaId(0));
-}
-
-#[test]
-fn the_old_home_forwards_updates_to_the_new_one() {
-    let mut home = Bench::start(following(2), 0);
-    home.receive(1, forwarded(1, 1, add("y", 2)));
-    home.restart();
-    let effects = home.ask(1, 1, add("y", 4));
-    let [(to, Message::Forward { epoch, .. })] = &effects.send[..] else {
-        panic!("it is forwarded: {effects:?}")
-    };
-    assert_eq!((*to, *epoch), (ReplicaId(1), Epoch(2)));
 }
 
 #[test]
@@ -53,15 +25,6 @@ fn the_new_home_decides_only_once_it_has_all_entries() {
     assert_eq!(refused, Outcome::Refused(Refusal::Unavailable));
     new.receive(0, replicated(&entries));
     assert_eq!(outcome(&new.ask(3, 1, add("y", 4))), Outcome::Counted(7));
-}
-
-#[test]
-fn a_region_that_suspects_the_home_takes_over_when_an_update_arrives() {
-    let mut away = Bench::start(taking_over(), 1);
-    away.fire(Timer::Silence(ReplicaId(0)));
-    assert_eq!(record(&away, "y").home, ReplicaId(0), "no update has arrived");
-    assert_eq!(outcome(&away.ask(1, 1, add("y", 1))), Outcome::Counted(1));
-    assert_eq!((record(&away, "y").home, record(&away, "y").epoch), (ReplicaId(1), Epoch(2)));
 }
 
 #[test]

@@ -44,20 +44,6 @@ fn the_entry_with_the_highest_number_is_applied_once() {
 }
 
 #[test]
-fn a_region_receives_the_entries_that_it_lacks() {
-    let mut home = home();
-    let effects = home.receive(1, have(1, 0, 0));
-    let [(_, Message::Entries(entries))] = &effects.send[..] else { panic!("{effects:?}") };
-    assert_eq!(entries.iter().map(|entry| entry.number).collect::<Vec<_>>(), [2, 3]);
-    let mut few = Bench::start(HomeRegion { batch: 1, ..HomeRegion::fixed(2) }, 0);
-    few.ask(1, 1, add("y", 1));
-    few.ask(1, 2, add("y", 1));
-    let effects = few.receive(1, have(0, 0, 0));
-    let [(_, Message::Entries(entries))] = &effects.send[..] else { panic!("{effects:?}") };
-    assert_eq!(entries.len(), 1, "no more than a message carries");
-}
-
-#[test]
 fn a_region_that_was_away_asks_on_while_there_are_more_entries() {
     let policy = HomeRegion { batch: 2, ..HomeRegion::fixed(2) };
     let (mut home, mut copy) = (Bench::start(policy, 0), Bench::start(policy, 1));
@@ -101,15 +87,6 @@ fn stable_time_advances_only_when_all_earlier_entries_have_arrived() {
     assert_eq!(stable(&copy), 3, "the other may still make something earlier");
     copy.receive(0, have(0, 3, 9));
     assert_eq!(stable(&copy), 4, "and this region may");
-}
-
-#[test]
-fn a_region_sends_its_progress_to_every_other_region() {
-    let mut copy = Bench::start(HomeRegion::fixed(2), 1);
-    copy.receive(0, replicated(&home().made()));
-    let effects = copy.fire(Timer::Gossip);
-    assert_eq!(effects.send, [(ReplicaId(0), have(3, 0, 3))]);
-    assert_eq!(effects.arm, [Timer::Gossip]);
 }
 
 #[test]

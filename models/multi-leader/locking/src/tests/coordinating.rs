@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, add, decided, granted, key, lock, outcomes, sent, transaction};
 use crate::{Locking, Message};
-use holdfast_contract::vocabulary::{Edit, Operation, Outcome, Refusal, ReplicaId, Value};
+use holdfast_contract::vocabulary::{Operation, Outcome, Value};
 
 const FIRST: crate::Transaction = transaction(1, 0);
 
@@ -13,41 +13,6 @@ fn committed() -> (Bench, super::bench::Effects) {
     zero.receive(1, granted(FIRST, 1));
     let effects = zero.receive(1, Message::Prepared(FIRST));
     (zero, effects)
-}
-
-#[test]
-fn an_update_begins_by_locking_the_key_at_all_replicas() {
-    let mut zero = Bench::start(Locking::wait_die(3), 0);
-    let effects = zero.ask(1, 1, add(2));
-    assert_eq!(sent(&effects), [(1, lock(FIRST)), (2, lock(FIRST))]);
-    assert_eq!(zero.replica.locks[&key()].holder, FIRST, "itself at once");
-    assert!(effects.reply.is_empty());
-}
-
-#[test]
-fn the_younger_of_two_at_one_coordinator_is_refused_before_others_are_asked() {
-    let mut zero = Bench::start(Locking::wait_die(2), 0);
-    zero.ask(1, 1, add(2));
-    let effects = zero.ask(2, 1, add(3));
-    assert_eq!(outcomes(&effects), [Outcome::Refused(Refusal::Locked)]);
-    assert!(!sent(&effects).contains(&(1, lock(transaction(2, 0)))));
-}
-
-#[test]
-fn a_coordinator_prepares_each_replica_with_its_own_grant_once_all_have_locked() {
-    let mut zero = Bench::start(Locking::wait_die(3), 0);
-    zero.ask(1, 1, add(2));
-    assert!(sent(&zero.receive(1, granted(FIRST, 7))).is_empty(), "one is missing");
-    let effects = zero.receive(2, granted(FIRST, 3));
-    let grants: Vec<_> = sent(&effects)
-        .into_iter()
-        .map(|(to, message)| match message {
-            Message::Prepare { grant, .. } => (to, grant),
-            other => panic!("{other:?}"),
-        })
-        .collect();
-    assert_eq!(grants, [(1, 7), (2, 3)]);
-    assert!(zero.is_prepared(), "itself at once");
 }
 
 #[test]
@@ -66,17 +31,6 @@ fn a_decision_is_dropped_once_all_replicas_have_applied_it() {
     let (mut zero, _) = committed();
     zero.receive(1, Message::Applied(FIRST));
     assert!(zero.replica.durable.decided.is_empty());
-}
-
-#[test]
-fn a_refused_transaction_is_aborted_and_the_others_are_told() {
-    let mut zero = Bench::start(Locking::wait_die(2), 0);
-    zero.ask(1, 1, add(2));
-    let effects = zero.receive(1, Message::Refused(FIRST));
-    assert_eq!(outcomes(&effects), [Outcome::Refused(Refusal::Locked)]);
-    assert_eq!(sent(&effects), [(1, decided(FIRST, false))]);
-    assert!(zero.replica.locks.is_empty() && zero.replica.pending.is_empty());
-    assert!(zero.receive(1, granted(FIRST, 1)).send.is_empty(), "it is over");
 }
 
 #[test]
@@ -117,25 +71,6 @@ fn a_failed_compare_and_set_changes_nothing_and_is_remembered() {
     assert_eq!(outcomes(&one.ask(3, 1, add(1))), [Outcome::Counted(3)]);
     assert_eq!(outcomes(&one.ask(2, 1, swap(3))), [Outcome::Swapped(false)], "as it was");
     assert_eq!(outcomes(&one.ask(2, 2, swap(3))), [Outcome::Swapped(true)]);
-}
-
-#[test]
-fn unsupported_operations_are_refused_without_a_lock() {
-    let mut zero = Bench::start(Locking::wait_die(2), 0);
-    let include = Operation::Edit { key: key(), edit: Edit::Include(Value::from(1)) };
-    for operation in [Operation::Clear, include] {
-        let effects = zero.ask(1, 1, operation);
-        assert_eq!(outcomes(&effects), [Outcome::Refused(Refusal::Unsupported)]);
-        assert!(effects.send.is_empty());
-    }
-}
-
-#[test]
-fn membership_changes_are_refused() {
-    let mut zero = Bench::start(Locking::wait_die(2), 0);
-    let effects = zero.ask(1, 1, Operation::RemoveReplica(ReplicaId(1)));
-    assert_eq!(outcomes(&effects), [Outcome::Refused(Refusal::ChangeImpossible)]);
-    assert!(zero.replica.pending.is_empty());
 }
 
 #[test]

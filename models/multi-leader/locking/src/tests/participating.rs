@@ -37,13 +37,6 @@ fn a_prepared_transaction_survives_a_crash_and_is_applied() {
 }
 
 #[test]
-fn an_aborted_transaction_is_forgotten() {
-    let mut zero = prepared(Locking::wait_die(2));
-    assert!(sent(&zero.receive(1, decided(THEIRS, false))).is_empty());
-    assert_eq!((zero.number(), zero.is_prepared()), (None, false));
-}
-
-#[test]
 fn a_replica_is_not_prepared_without_a_lock() {
     let mut zero = Bench::start(Locking::wait_die(2), 0);
     let refused = [(1, Message::Refused(THEIRS))];

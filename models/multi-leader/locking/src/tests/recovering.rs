@@ -13,32 +13,6 @@ fn zero() -> Bench {
 }
 
 #[test]
-fn a_coordinator_repeats_unanswered_messages() {
-    let mut zero = zero();
-    zero.ask(1, 1, add(2));
-    assert_eq!(sent(&zero.fire(Timer::Repeat)), [(1, lock(OURS))]);
-    zero.receive(1, granted(OURS, 1));
-    let repeated = sent(&zero.fire(Timer::Repeat));
-    assert!(matches!(repeated[..], [(1, Message::Prepare { grant: 1, .. })]), "{repeated:?}");
-    zero.receive(1, Message::Prepared(OURS));
-    assert_eq!(sent(&zero.fire(Timer::Repeat)), [(1, decided(OURS, true))]);
-    zero.receive(1, Message::Applied(OURS));
-    assert!(sent(&zero.fire(Timer::Repeat)).is_empty());
-    assert!(zero.heard.is_empty());
-}
-
-#[test]
-fn a_replica_asks_the_coordinator_about_transactions_that_hold_its_keys() {
-    let mut zero = zero();
-    zero.receive(1, lock(THEIRS));
-    let asked = [(1, Message::Inquire(THEIRS, key()))];
-    assert_eq!(sent(&zero.fire(Timer::Repeat)), asked);
-    zero.receive(1, prepare(THEIRS, 1, 5));
-    zero.restart();
-    assert_eq!(sent(&zero.fire(Timer::Repeat)), asked, "also after a crash");
-}
-
-#[test]
 fn a_transaction_unknown_to_its_coordinator_was_aborted() {
     let inquiry = || Message::Inquire(OURS, key());
     let mut zero = zero();
@@ -107,9 +81,4 @@ fn answers_about_decided_transactions_are_obsolete() {
     zero.receive(1, Message::Applied(OURS));
     assert!(is_obsolete(&zero, Message::Applied(OURS)));
     assert!(!is_obsolete(&zero, Message::Inquire(OURS, key())));
-}
-
-#[test]
-fn a_message_restarts_the_silence_timeout_of_its_sender() {
-    assert_eq!(zero().receive(1, lock(THEIRS)).arm, [Timer::Silence(ReplicaId(1))]);
 }

@@ -7,9 +7,9 @@ use super::{Duties, Verdict};
 use crate::{Delivery, Event, Message, Propagation};
 
 impl Duties<'_> {
-    /// It applies exactly the updates that are due, keeps the others, and passes the new ones on.
-    pub(super) fn delivers(&self, from: ReplicaId, events: &[Event]) -> Verdict {
-        let Self { step, policy, was, is } = *self;
+    /// It applies exactly the updates that are due, and keeps the others.
+    pub(super) fn delivers(&self, events: &[Event]) -> Verdict {
+        let Self { policy, was, is, .. } = *self;
         let (earlier, delivered) = (&was.durable.delivered, &is.durable.delivered);
         let is_due = |event: &Event| match policy.delivery {
             Delivery::Any => true,
@@ -33,19 +33,9 @@ impl Duties<'_> {
                     is_noted && is.durable.events.get(&event.dot) == Some(event),
                     "note an update, and keep it for others",
                 )?;
-                let receivers = policy.passes_on(step.me, from, event.dot.replica);
-                demand(
-                    step.tells(receivers.iter(), &Message::Events(vec![event.clone()])),
-                    "pass an update on",
-                )?;
             }
         }
-        demand(earlier != delivered || was.durable == is.durable, "apply an update once")?;
-        let is_full = earlier != delivered && events.len() >= usize::from(policy.batch);
-        demand(
-            !is_full || step.tells([from], &Message::Have(delivered.clone())),
-            "ask for the next updates",
-        )
+        demand(earlier != delivered || was.durable == is.durable, "apply an update once")
     }
 
     pub(super) fn gossips(&self) -> Verdict {
@@ -93,9 +83,11 @@ impl Duties<'_> {
             !theirs.contains(it.dot)
                 && (policy.delivery != Delivery::Causal || it.past.is_subset(&known))
         };
-        let useful = was.durable.events.iter().filter(|(_, it)| is_useful(it)).count();
+        let is_due = was.durable.events.iter().any(|(_, it)| is_useful(it));
         demand(
-            sent.iter().all(|it| is_useful(it)) && sent.len() == useful.min(policy.batch.into()),
+            sent.iter().all(|it| is_useful(it))
+                && is_due != sent.is_empty()
+                && sent.len() <= policy.batch.into(),
             "send what a receiver lacks and can apply",
         )
     }

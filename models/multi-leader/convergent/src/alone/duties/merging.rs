@@ -64,7 +64,8 @@ impl Duties<'_> {
         let is_wanted = told
             .is_none_or(|told| told.delivered.counter(from) < is.durable.delivered.counter(from));
         let answer = Message::Recovered { nonce, told: is_wanted.then(|| is.durable.told()) };
-        demand(self.step.sent_to(from).eq([&answer]), "send its state exactly if that is wanted")?;
+        let answers = self.step.sent_to(from).filter(|it| matches!(it, Message::Recovered { .. }));
+        demand(answers.eq([&answer]), "send its state exactly if that is wanted")?;
         self.merges(told)
     }
 

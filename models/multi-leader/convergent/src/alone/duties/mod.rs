@@ -31,11 +31,18 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
         registers.all(|it| it.is_sorted_by_key(|it| it.dot)),
         "keep siblings in the order of their dots",
     )?;
+    // Others drop what it acknowledges, and a crash loses the updates that only wait.
+    let overstates =
+        |it: &Message| matches!(it, Message::Have(said) if !said.is_subset(&is.durable.delivered));
+    demand(
+        !step.sent.iter().any(|(_, it)| overstates(it)),
+        "acknowledge only updates that it has applied",
+    )?;
     duties.recovers()?;
     match step.input {
         Some(Input::Request { from, request }) => duties.serves(*from, request),
         Some(Input::Message { from, message }) => match message {
-            Message::Events(events) => duties.delivers(*from, events),
+            Message::Events(events) => duties.delivers(events),
             Message::Have(theirs) => duties.repeats(*from, theirs),
             Message::Want(want) => duties.gives(*from, want),
             Message::State(told) => duties.takes_state(*from, told),

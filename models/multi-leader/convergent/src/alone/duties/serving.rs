@@ -55,7 +55,7 @@ impl Duties<'_> {
         {
             self.wants(key, *amount)?;
         }
-        self.tells_update()
+        self.keeps_update()
     }
 
     /// What `request` gives on `cell`.
@@ -132,19 +132,15 @@ impl Duties<'_> {
         }
     }
 
-    /// A new update goes to all receivers at once.
-    fn tells_update(&self) -> Verdict {
+    /// A new update is kept, so that gossip can repeat it.
+    fn keeps_update(&self) -> Verdict {
         let Self { step, policy, was, is } = *self;
-        let message = match policy.propagation {
-            Propagation::Events => Message::Events(Vec::from_iter(
-                is.durable.events.get(&was.durable.delivered.next(step.me)).cloned(),
-            )),
-            Propagation::States => Message::State(is.durable.told()),
-        };
+        let is_needed = was.durable.taken != is.durable.taken
+            && policy.propagation == Propagation::Events
+            && !policy.neighbours(step.me).is_empty();
         demand(
-            was.durable.taken == is.durable.taken
-                || step.tells(policy.neighbours(step.me).iter(), &message),
-            "send its update",
+            !is_needed || is.durable.events.get(&was.durable.delivered.next(step.me)).is_some(),
+            "keep its update for others",
         )
     }
 
@@ -172,11 +168,11 @@ impl Duties<'_> {
             && was.given(me, to) <= want.given
             && self.policy.neighbours(me).contains(to);
         let own = u64::try_from(was.rights(me)).unwrap_or(0);
-        let gift = if is_due { want.lacking.max(own / 2).min(own) } else { 0 };
+        let gifts = if is_due { want.lacking.min(own)..=own } else { 0..=0 };
         demand(
-            is.given(me, to) == was.given(me, to) + gift,
+            is.given(me, to).checked_sub(was.given(me, to)).is_some_and(|it| gifts.contains(&it)),
             "give the rights that are lacking, once",
         )?;
-        self.tells_update()
+        self.keeps_update()
     }
 }

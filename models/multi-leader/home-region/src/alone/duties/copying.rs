@@ -92,6 +92,16 @@ impl Duties<'_> {
         )
     }
 
+    /// If it answers entries with its progress, it claims no more than is true.
+    pub(super) fn acknowledges(&self, to: ReplicaId) -> Verdict {
+        let is = &self.is.durable;
+        let overstates = self.step.sent_to(to).any(|it| {
+            let Message::Have { applied, made, time } = *it else { return false };
+            applied > is.applied(to) || made != is.applied(self.step.me) || time > is.time
+        });
+        demand(!overstates, "report only progress that it has made")
+    }
+
     pub(super) fn repeats(&self, from: ReplicaId, applied: u64) -> Verdict {
         let Self { step, policy, was, is } = *self;
         let known =
@@ -103,9 +113,13 @@ impl Duties<'_> {
             "keep exactly the entries that a region may lack",
         )?;
         let lacking = is.durable.entries.after(Some(&applied)).take(policy.batch.into());
-        let lacking: Vec<_> = lacking.map(|(_, entry)| entry.clone()).collect();
+        let lacking: Vec<_> = lacking.map(|(_, entry)| entry).collect();
+        let sent: Vec<_> = step
+            .sent_to(from)
+            .flat_map(|it| if let Message::Entries(entries) = it { &entries[..] } else { &[] })
+            .collect();
         demand(
-            step.sent_to(from).eq(&(!lacking.is_empty()).then_some(Message::Entries(lacking))),
+            lacking.starts_with(&sent) && sent.is_empty() == lacking.is_empty(),
             "send what a region lacks",
         )
     }
@@ -141,7 +155,11 @@ impl Duties<'_> {
         } else {
             return Ok(());
         };
-        demand(self.step.sent_to(from).eq(&right), "send its state exactly if that is wanted")
+        let answers = self
+            .step
+            .sent_to(from)
+            .filter(|it| matches!(it, Message::Recover { .. } | Message::Recovered { .. }));
+        demand(answers.eq(&right), "send its state exactly if that is wanted")
     }
 
     /// Each phase counts its own answers, and ends with those of all others.

@@ -41,11 +41,7 @@ pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
             Message::Answer { client, ref reply } => {
                 demand(step.reply_to(client, reply.request) == Some(reply), "pass a reply on")
             }
-            Message::Entries(ref entries) => {
-                let is_full = entries.len() >= usize::from(policy.batch)
-                    && is.durable.applied(*from) > was.durable.applied(*from);
-                demand(!is_full || duties.says_how_far(*from), "ask for the next entries")
-            }
+            Message::Entries(_) => duties.acknowledges(*from),
             Message::Have { applied, .. } => duties.repeats(*from, applied),
             Message::Recover { .. } | Message::Recovered { .. } => duties.helps(*from, message),
         },

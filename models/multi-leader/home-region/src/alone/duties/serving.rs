@@ -138,7 +138,6 @@ impl Duties<'_> {
         demand(
             is_moved == moves_on && (now.home, now.epoch) == right,
             "move the key exactly as its settings say",
-        )?;
-        demand(step.tells(step.others().iter(), &Message::Entries(made)), "send its entries to all")
+        )
     }
 }

@@ -78,7 +78,7 @@ impl Duties<'_> {
         demand(is_right, "take up a request once, and repeat its answer")
     }
 
-    /// Each phase begins with a message to all others, which `Repeat` repeats to the silent ones.
+    /// Each phase counts its answers, and `Repeat` asks the silent replicas.
     fn asks(&self, transaction: Transaction, pending: &Pending) -> Verdict {
         let Self { step, was, is } = *self;
         let Some(key) = pending.request.operation.key() else { return Ok(()) };
@@ -100,8 +100,7 @@ impl Duties<'_> {
         };
         demand(is_counted, "count an answer")?;
         let Some(change) = &pending.change else {
-            let has_own = |it: &Pending| it.granted.contains_key(&step.me);
-            let is_due = has_own(pending) && (repeats || !earlier.is_some_and(has_own));
+            let is_due = repeats && pending.granted.contains_key(&step.me);
             let silent =
                 step.others().iter().filter(|it| is_due && !pending.granted.contains_key(it));
             return demand(
@@ -118,10 +117,8 @@ impl Duties<'_> {
             !is_new || !is_done && *change == Change { value, author, outcome },
             "execute a new request on its value",
         )?;
-        let mut silent = pending
-            .granted
-            .iter()
-            .filter(|(to, _)| (is_new || repeats) && !pending.prepared.contains(**to));
+        let mut silent =
+            pending.granted.iter().filter(|(to, _)| repeats && !pending.prepared.contains(**to));
         let is_asked = silent.all(|(to, grant)| {
             step.tells(
                 [*to],
@@ -136,7 +133,7 @@ impl Duties<'_> {
         demand(is_asked, "ask for all votes")
     }
 
-    /// A transaction ends with a decision to all, and aborts only for a cause.
+    /// A transaction ends with one decision, and aborts only for a cause.
     fn ends(&self, transaction: Transaction, pending: &Pending) -> Verdict {
         let Self { step, was, is } = *self;
         let (false, Some(key)) =
@@ -145,11 +142,9 @@ impl Duties<'_> {
             return Ok(());
         };
         let commit = is.durable.decided.get(&transaction).is_some();
-        let is_told = step.tells(
-            step.others().iter(),
-            &Message::Decided { transaction, key: key.clone(), commit },
-        );
-        demand(is_told && !is.durable.is_prepared(transaction, key), "tell all its decision")?;
+        let contrary = Message::Decided { transaction, key: key.clone(), commit: !commit };
+        let is_kept = step.sent.iter().all(|(_, it)| *it != contrary);
+        demand(is_kept && !is.durable.is_prepared(transaction, key), "follow its own decision")?;
         let locked = Some(Outcome::Refused(Refusal::Locked));
         let known =
             is.durable.answered.get(&pending.client).filter(|it| it.request >= pending.request.id);

@@ -54,9 +54,12 @@ impl Duties<'_> {
                 } else {
                     Message::Refused(*transaction)
                 };
+                let votes = step.sent_to(*from).filter(|it| {
+                    let (Message::Prepared(of) | Message::Refused(of)) = it else { return false };
+                    of == transaction
+                });
                 demand(
-                    step.sent_to(*from).eq([&answer])
-                        && prepared.is_none_or(|it| it.change == *change),
+                    votes.eq([&answer]) && prepared.is_none_or(|it| it.change == *change),
                     "vote on the change",
                 )
             }
