@@ -1,9 +1,9 @@
 //! When an update counts as acknowledged: each rule's exact threshold.
 
 use super::bench::{Bench, Effects, Roles};
-use super::messages::{appended, at, done, refused};
-use crate::{AckRule, Eviction, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Refusal, ReplicaId};
+use super::messages::{appended, at, done};
+use crate::{AckRule, Eviction, SingleLeader, Timer};
+use holdfast_contract::vocabulary::ReplicaId;
 
 const fn rule(replicas: u8, ack: AckRule) -> SingleLeader {
     SingleLeader { ack, ..SingleLeader::majority(replicas) }
@@ -29,12 +29,6 @@ fn followers_needed(policy: SingleLeader) -> Option<u8> {
 fn a_majority_counts_the_leader() {
     let needed = [1, 2, 3, 4, 5].map(|of| followers_needed(rule(of, AckRule::Majority)));
     assert_eq!(needed, [Some(0), Some(1), Some(1), Some(2), Some(2)]);
-}
-
-#[test]
-fn an_asynchronous_update_needs_no_followers_acknowledgement() {
-    let needed = [1, 2, 3, 4, 5].map(|of| followers_needed(rule(of, AckRule::Asynchronous)));
-    assert_eq!(needed, [Some(0); 5]);
 }
 
 /// MySQL, `rpl_semi_sync_source_wait_for_replica_count`; PostgreSQL, `ANY k (...)`.
@@ -92,38 +86,12 @@ fn the_commit_index_is_the_position_that_enough_followers_hold() {
 }
 
 #[test]
-fn an_acknowledgement_beyond_the_log_counts_up_to_its_end() {
-    let mut bench = Bench::leader(rule(3, AckRule::Majority), 1);
-    assert_eq!(bench.receive(1, appended(1, 9)).reply, [done(1, 1)]);
-    assert_eq!(bench.leading().matched(ReplicaId(1)), at(1));
-}
-
-#[test]
 fn a_late_acknowledgement_does_not_lower_the_commit_index() {
     let mut bench = Bench::leader(rule(3, AckRule::Majority), 2);
     bench.receive(1, appended(1, 2));
     bench.receive(1, appended(1, 1));
     assert_eq!(bench.leading().matched(ReplicaId(1)), at(2));
     assert_eq!(bench.positions(), (2, 2));
-}
-
-#[test]
-fn an_acknowledgement_from_an_older_epoch_is_ignored() {
-    let mut bench = Bench::elected(rule(3, AckRule::Majority), &[1]);
-    assert_eq!(bench.receive(2, appended(1, 1)), Effects::none());
-    assert_eq!(bench.leading().matched(ReplicaId(2)), at(0));
-}
-
-/// Raft, §5.1: a leader that hears of a newer epoch steps down.
-#[test]
-fn an_acknowledgement_from_a_newer_epoch_deposes_the_leader() {
-    let mut bench = Bench::leader(rule(3, AckRule::Majority), 1);
-    let effects = bench.receive(1, appended(2, 1));
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Suspect], ..Effects::none() };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.replica().durable.epoch.0, 2);
 }
 
 /// Raft, §5.4.2: only entries of the leader's own epoch are committed by counting.
@@ -149,31 +117,6 @@ fn the_own_epoch_rule_applies_to_every_acknowledgement_rule() {
     }
 }
 
-#[test]
-fn an_evicted_follower_is_not_waited_for() {
-    let mut bench = Bench::leader(evicting(3, AckRule::All), 1);
-    bench.receive(1, appended(1, 1));
-    assert_eq!(bench.positions(), (0, 0));
-    let effects = bench.fire(Timer::Evict(ReplicaId(2)));
-    let expected = Effects {
-        reply: vec![done(1, 1)],
-        arm: vec![Timer::Evict(ReplicaId(2))],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-}
-
-#[test]
-fn a_follower_that_has_caught_up_is_waited_for_again() {
-    let mut bench = Bench::leader(evicting(2, AckRule::All), 1);
-    bench.fire(Timer::Evict(ReplicaId(1)));
-    assert_eq!(bench.write(2).reply, [done(2, 2)]);
-    bench.receive(1, appended(1, 1));
-    assert_eq!(bench.write(3).reply, [done(3, 3)]);
-    bench.receive(1, appended(1, 3));
-    assert!(bench.write(4).reply.is_empty());
-}
-
 /// Kafka, KIP-966: the high watermark does not move while fewer than required are in sync.
 #[test]
 fn nothing_is_acknowledged_while_fewer_than_required_are_in_sync() {
@@ -183,12 +126,4 @@ fn nothing_is_acknowledged_while_fewer_than_required_are_in_sync() {
     };
     assert_eq!(answers(1), [done(1, 1)]);
     assert!(answers(2).is_empty());
-}
-
-#[test]
-fn waiting_updates_are_acknowledged_once_enough_replicas_are_in_sync_again() {
-    let mut bench = Bench::leader(evicting(2, AckRule::InSync { at_least: 2 }), 1);
-    bench.fire(Timer::Evict(ReplicaId(1)));
-    assert_eq!(bench.write(2).reply, [refused(2, Refusal::Unavailable)]);
-    assert_eq!(bench.receive(1, appended(1, 1)).reply, [done(1, 1)]);
 }

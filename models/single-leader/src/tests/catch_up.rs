@@ -1,13 +1,9 @@
 //! Snapshots and compaction.
 
 use super::bench::{Bench, Effects, Roles, compacted, remembered};
-use super::messages::{
-    append, appended, at, done, found, mark, not_appended, opened, read, to, vote, written,
-};
-use crate::{
-    AckRule, Durable, Message, ReadRule, Remembered, Role, SingleLeader, Timer, Visibility,
-};
-use holdfast_contract::vocabulary::{Epoch, ReplicaId};
+use super::messages::{append, appended, at, done, mark, not_appended, opened, to, vote, written};
+use crate::{AckRule, Durable, Message, ReadRule, Remembered, SingleLeader, Timer, Visibility};
+use holdfast_contract::vocabulary::Epoch;
 
 const MAJORITY: SingleLeader =
     SingleLeader { read: ReadRule::FollowerLocal, ..SingleLeader::majority(3) };
@@ -27,45 +23,6 @@ fn snapshot(epoch: u64, epochs: &[u64], base: u64, commit: u64) -> Message {
 fn confirms(epoch: u64, position: u64) -> Effects {
     let send = vec![to(0, appended(epoch, position))];
     Effects { send, arm: vec![Timer::Suspect], ..Effects::none() }
-}
-
-/// Raft, §7: a snapshot replaces the log up to what was applied.
-#[test]
-fn a_log_is_compacted_once_enough_entries_are_applied() {
-    let mut bench = Bench::leader(compacting(2), 3);
-    let effects = bench.receive(1, appended(1, 1));
-    assert_eq!(effects.persist, None);
-    assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
-    let effects = bench.receive(1, appended(1, 2));
-    assert_eq!(effects.persist, bench.synced());
-    assert_eq!(bench.replica().durable.log.base(), mark(1, 2));
-    assert_eq!(bench.replica().durable.snapshot, bench.replica().exposed);
-    assert_eq!(bench.epochs(), [1]);
-}
-
-#[test]
-fn a_follower_compacts_as_a_leader_does() {
-    let mut bench = Bench::start(compacting(2), 1);
-    let entries = [written(1, 1), written(1, 2), written(1, 3)];
-    let effects = bench.receive(0, append(1, mark(0, 0), &entries, 2));
-    assert_eq!(effects, Effects { persist: bench.synced(), ..confirms(1, 3) });
-    assert_eq!(bench.replica().durable.log.base(), mark(1, 2));
-}
-
-/// Followers that are a little behind need no snapshot then.
-#[test]
-fn a_log_keeps_the_configured_number_of_applied_entries() {
-    let policy = SingleLeader { compact_keeping: 2, ..compacting(2) };
-    let mut bench = Bench::leader(policy, 5);
-    bench.receive(1, appended(1, 3));
-    assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
-    bench.receive(1, appended(1, 5));
-    assert_eq!(bench.replica().durable.log.base(), mark(1, 3));
-    assert_eq!(bench.replica().durable.snapshot.applied, mark(1, 3));
-    let effects = bench.receive(2, appended(1, 3));
-    let heard = bench.fire(Timer::Heartbeat).send;
-    let rest = append(1, mark(1, 3), &[written(1, 4), written(1, 5)], 5);
-    assert_eq!(heard, [to(1, append(1, mark(1, 5), &[], 5)), to(2, rest)], "{effects:?}");
 }
 
 /// Truncated entries are no longer candidates for compaction.
@@ -88,59 +45,6 @@ fn only_acknowledged_entries_are_compacted() {
     assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
     bench.receive(1, appended(1, 1));
     assert_eq!(bench.replica().durable.log.base(), mark(1, 1));
-}
-
-#[test]
-fn without_a_limit_nothing_is_compacted() {
-    let mut bench = Bench::leader(MAJORITY, 3);
-    bench.receive(1, appended(1, 3));
-    assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
-}
-
-/// Raft, §7: a follower that needs what was discarded gets the snapshot.
-#[test]
-fn a_follower_that_needs_compacted_entries_gets_a_snapshot() {
-    let mut bench = Bench::leader(compacting(2), 3);
-    bench.receive(1, appended(1, 2));
-    let effects = bench.fire(Timer::Heartbeat);
-    let next = append(1, mark(1, 2), &[written(1, 3)], 2);
-    assert_eq!(effects.send, [to(1, next), to(2, snapshot(1, &[1, 1, 1], 2, 2))]);
-    assert_eq!(bench.leading().followers[&ReplicaId(2)].next, at(4));
-}
-
-#[test]
-fn entries_after_a_snapshot_are_replicated_as_usual() {
-    let mut bench = Bench::leader(compacting(2), 2);
-    bench.receive(1, appended(1, 2));
-    bench.fire(Timer::Heartbeat);
-    assert_eq!(bench.write(3).send[1], to(2, append(1, mark(1, 2), &[written(1, 3)], 2)));
-}
-
-#[test]
-fn a_follower_at_the_base_needs_no_snapshot() {
-    let mut bench = Bench::leader(compacting(2), 3);
-    bench.receive(1, appended(1, 2));
-    bench.receive(2, appended(1, 2));
-    let next = to(2, append(1, mark(1, 2), &[written(1, 3)], 2));
-    assert_eq!(bench.fire(Timer::Heartbeat).send[1], next);
-}
-
-/// Raft, Figure 13: the follower resets its state to the snapshot's.
-#[test]
-fn a_snapshot_replaces_the_log() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    let effects = bench.receive(0, snapshot(1, &[1, 1, 1], 2, 3));
-    assert_eq!(effects, Effects { persist: bench.synced(), ..confirms(1, 3) });
-    assert_eq!(bench.replica().durable.log.base(), mark(1, 2));
-    assert_eq!(bench.positions(), (3, 3));
-    assert_eq!(bench.ask(2, 1, read()).reply, [found(2, 1, Some(3), 3)]);
-}
-
-#[test]
-fn a_snapshot_is_acknowledged_at_least_up_to_its_base() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(0, snapshot(1, &[1, 1, 1], 2, 0));
-    assert_eq!(bench.positions(), (2, 2));
 }
 
 #[test]
@@ -231,33 +135,6 @@ fn a_snapshot_replaces_a_longer_diverged_log() {
     assert_eq!(bench.epochs(), [1, 2]);
 }
 
-#[test]
-fn a_snapshot_from_an_older_epoch_is_ignored() {
-    let mut bench = Bench::follower(MAJORITY, &[2]);
-    assert_eq!(bench.receive(0, snapshot(1, &[1, 1], 0, 0)), Effects::none());
-}
-
-#[test]
-fn a_snapshot_from_a_newer_epoch_deposes_a_leader() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    let effects = bench.receive(2, snapshot(2, &[1, 2], 0, 2));
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(2, appended(2, 2))],
-        arm: vec![Timer::Suspect],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.replica().leader, Some(ReplicaId(2)));
-}
-
-#[test]
-fn a_leader_takes_no_snapshot_of_its_own_epoch() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    assert_eq!(bench.receive(2, snapshot(1, &[1, 1], 0, 0)), Effects::none());
-}
-
 /// The client table is part of the store, so it travels with it.
 #[test]
 fn a_leader_after_a_snapshot_recognises_the_duplicates_in_it() {
@@ -269,13 +146,4 @@ fn a_leader_after_a_snapshot_recognises_the_duplicates_in_it() {
     assert_eq!(bench.epochs(), [2]);
     assert_eq!(bench.write(2).reply, [done(2, 2)]);
     assert_eq!(bench.epochs(), [2]);
-}
-
-#[test]
-fn entries_continue_a_snapshot() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(0, snapshot(1, &[1, 1], 2, 2));
-    let effects = bench.receive(0, append(1, mark(1, 2), &[opened(1)], 3));
-    assert_eq!(effects.send, [to(0, appended(1, 3))]);
-    assert_eq!(bench.positions(), (3, 3));
 }

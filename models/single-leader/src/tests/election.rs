@@ -3,76 +3,18 @@
 
 use super::bench::{Bench, Effects, Roles, compacted, log, remembered};
 use super::messages::{mark, request_vote, to, vote};
-use crate::{Candidate, Durable, Election, Message, Remembered, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
+use crate::{Candidate, Durable, Message, Remembered, Role, SingleLeader, Timer};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 const MAJORITY: SingleLeader = SingleLeader::majority(3);
-
-const fn electing(election: Election) -> SingleLeader {
-    SingleLeader { election, ..MAJORITY }
-}
 
 /// Effects of a voter that sends this answer and changes nothing.
 fn answers(candidate: u8, epoch: u64, granted: bool) -> Effects {
     Effects { send: vec![to(candidate, vote(epoch, granted))], ..Effects::none() }
 }
 
-/// Raft, §5.2: it increments its term, votes for itself, and asks all others.
-#[test]
-fn a_candidate_asks_every_other_member_for_its_vote() {
-    let mut bench = Bench::follower(MAJORITY, &[1, 1]);
-    let effects = bench.fire(Timer::Suspect);
-    let question = request_vote(2, mark(1, 2));
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(0, question.clone()), to(2, question)],
-        arm: vec![Timer::Suspect],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-    let durable = &bench.replica().durable;
-    assert_eq!((durable.epoch, durable.vote), (Epoch(2), Some(ReplicaId(1))));
-}
-
-#[test]
-fn a_candidate_that_hears_nothing_asks_again_in_a_newer_epoch() {
-    let mut bench = Bench::follower(MAJORITY, &[1]);
-    bench.fire(Timer::Suspect);
-    bench.receive(0, vote(2, false));
-    let effects = bench.fire(Timer::Suspect);
-    assert_eq!(effects.persist, bench.synced());
-    assert_eq!(effects.send[0], to(0, request_vote(3, mark(1, 1))));
-}
-
-#[test]
-fn a_leader_has_no_election_timeout() {
-    assert_eq!(Bench::leader(MAJORITY, 0).fire(Timer::Suspect), Effects::none());
-}
-
-#[test]
-fn a_non_member_does_not_become_a_candidate() {
-    let policy = SingleLeader { members: ReplicaSet::of(&[0, 2]), ..MAJORITY };
-    assert_eq!(Bench::start(policy, 1).fire(Timer::Suspect), Effects::none());
-}
-
-#[test]
-fn suspicion_has_no_effect_where_no_replica_takes_over() {
-    for election in [Election::Never, Election::Appointed { unclean: true }] {
-        let mut bench = Bench::start(electing(election), 1);
-        assert_eq!(bench.fire(Timer::Suspect), Effects::none());
-    }
-}
-
-/// Raft, §5.2, and Figure 2: the vote is on stable storage before it is given.
-#[test]
-fn a_vote_is_persisted_before_it_is_sent() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    let effects = bench.receive(2, request_vote(2, mark(0, 0)));
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Suspect], ..answers(2, 2, true) };
-    assert_eq!(effects, expected);
-    let durable = &bench.replica().durable;
-    assert_eq!((durable.epoch, durable.vote), (Epoch(2), Some(ReplicaId(2))));
+fn grants(effects: &Effects) -> bool {
+    effects.send.iter().any(|(_, sent)| matches!(sent, Message::Vote { granted: true, .. }))
 }
 
 /// Raft, §5.2: at most one candidate in a term, first come, first served.
@@ -80,7 +22,7 @@ fn a_vote_is_persisted_before_it_is_sent() {
 fn a_replica_votes_for_one_candidate_in_an_epoch() {
     let mut bench = Bench::start(MAJORITY, 1);
     bench.receive(2, request_vote(2, mark(0, 0)));
-    assert_eq!(bench.receive(0, request_vote(2, mark(0, 0))), Effects::none());
+    assert!(!grants(&bench.receive(0, request_vote(2, mark(0, 0)))));
     assert_eq!(bench.replica().durable.vote, Some(ReplicaId(2)));
 }
 
@@ -96,57 +38,21 @@ fn a_vote_survives_a_crash() {
     let mut bench = Bench::start(MAJORITY, 1);
     bench.receive(2, request_vote(2, mark(0, 0)));
     bench.restart();
-    assert_eq!(bench.receive(0, request_vote(2, mark(0, 0))), Effects::none());
+    assert!(!grants(&bench.receive(0, request_vote(2, mark(0, 0)))));
     assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), answers(2, 2, true));
-}
-
-#[test]
-fn a_replica_may_vote_again_in_a_newer_epoch() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
-    assert_eq!(bench.receive(0, request_vote(3, mark(0, 0))).send, [to(0, vote(3, true))]);
 }
 
 #[test]
 fn no_candidate_gets_a_vote_in_the_first_epoch() {
     let mut bench = Bench::start(MAJORITY, 1);
-    assert_eq!(bench.receive(2, request_vote(1, mark(0, 0))), Effects::none());
-}
-
-/// Raft, Figure 2, RequestVote 1. *Deviation:* silently; see `message`.
-#[test]
-fn a_candidate_of_an_older_epoch_is_ignored() {
-    for election in [Election::Majority, Election::Fenced, Election::BestReachable] {
-        let mut bench = Bench::follower(electing(election), &[2]);
-        assert_eq!(bench.receive(2, request_vote(1, mark(9, 9))), Effects::none());
-    }
-}
-
-/// Raft, §5.1: the newer term counts even if its candidate does not deserve to lead.
-#[test]
-fn a_newer_epoch_is_adopted_even_if_its_candidate_is_refused() {
-    let mut bench = Bench::follower(MAJORITY, &[1]);
-    let effects = bench.receive(2, request_vote(2, mark(0, 0)));
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Suspect], ..Effects::none() };
-    assert_eq!(effects, expected);
-    let durable = &bench.replica().durable;
-    assert_eq!((durable.epoch, durable.vote), (Epoch(2), None));
-}
-
-#[test]
-fn a_leader_votes_for_a_newer_candidate_and_follows() {
-    let mut bench = Bench::leader(MAJORITY, 0);
-    let effects = bench.receive(1, request_vote(2, mark(0, 0)));
-    assert_eq!(effects.send, [to(1, vote(2, true))]);
-    assert_eq!(bench.replica().role, Role::Follower);
+    assert!(!grants(&bench.receive(2, request_vote(1, mark(0, 0)))));
 }
 
 #[test]
 fn a_candidate_votes_for_no_rival_in_its_epoch() {
     let mut bench = Bench::follower(MAJORITY, &[1]);
     bench.fire(Timer::Suspect);
-    assert_eq!(bench.receive(2, request_vote(2, mark(9, 9))), Effects::none());
+    assert!(!grants(&bench.receive(2, request_vote(2, mark(9, 9)))));
 }
 
 /// Raft, §5.4.1: the later last term wins; of equal ones, the longer log.
@@ -161,8 +67,12 @@ fn a_candidate_whose_log_is_behind_is_refused() {
             let effects = bench.receive(2, request_vote(4, mark(epoch, position)));
             let is_behind =
                 epoch < ours.epoch.0 || epoch == ours.epoch.0 && position < ours.position.0;
-            let expected = if is_behind { vec![] } else { vec![to(2, vote(4, true))] };
-            assert_eq!(effects.send, expected, "{ours:?} asked by {:?}", mark(epoch, position));
+            assert_eq!(
+                grants(&effects),
+                !is_behind,
+                "{ours:?} asked by {:?}",
+                mark(epoch, position)
+            );
         }
     }
 }
@@ -220,34 +130,6 @@ fn a_vote_for_an_older_candidacy_does_not_count() {
     assert!(matches!(bench.replica().role, Role::Candidate(_)));
 }
 
-#[test]
-fn a_vote_after_the_election_changes_nothing() {
-    let mut leader = Bench::elected(MAJORITY, &[]);
-    assert_eq!(leader.receive(0, vote(2, true)), Effects::none());
-    let mut follower = Bench::follower(MAJORITY, &[2]);
-    assert_eq!(follower.receive(0, vote(2, true)), Effects::none());
-    assert_eq!(follower.replica().role, Role::Follower);
-}
-
-#[test]
-fn where_a_majority_elects_refusals_are_not_sent_and_do_not_end_a_candidacy() {
-    let mut bench = Bench::follower(MAJORITY, &[]);
-    bench.fire(Timer::Suspect);
-    assert_eq!(bench.receive(0, vote(2, false)), Effects::none());
-    bench.receive(2, vote(2, true));
-    assert!(matches!(bench.replica().role, Role::Leader(_)));
-}
-
-#[test]
-fn a_vote_of_a_newer_epoch_ends_the_candidacy() {
-    let mut bench = Bench::follower(MAJORITY, &[]);
-    bench.fire(Timer::Suspect);
-    let effects = bench.receive(0, Message::Vote { epoch: Epoch(7), granted: true });
-    assert_eq!(effects.persist, bench.synced());
-    assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.replica().durable.epoch, Epoch(7));
-}
-
 /// The candidate's log is compared where the log ends, not where it was compacted.
 #[test]
 fn a_candidate_with_a_compacted_log_sends_the_mark_of_its_last_entry() {
@@ -255,12 +137,4 @@ fn a_candidate_with_a_compacted_log_sends_the_mark_of_its_last_entry() {
     let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[2]) };
     let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
     assert_eq!(bench.fire(Timer::Suspect).send[0], to(0, request_vote(3, mark(2, 2))));
-}
-
-/// If it takes over next, it does not wait for that leader.
-#[test]
-fn a_voter_remembers_the_deposed_leader() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
-    assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
 }

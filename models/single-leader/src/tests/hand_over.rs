@@ -1,39 +1,15 @@
 //! Leadership transfer, rule by rule.
 
-use super::bench::{Bench, Effects, Roles};
-use super::messages::{mark, refused, request_vote, to, write};
-use crate::{Election, Leaving, Message, ReadRule, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Epoch, LogMark, Operation, Refusal, ReplicaId};
+use super::bench::{Bench, Effects};
+use super::messages::mark;
+use crate::{Election, Leaving, Message, ReadRule, SingleLeader, Timer};
+use holdfast_contract::vocabulary::{Epoch, LogMark, Operation, ReplicaId};
 
 const HANDS_OVER: SingleLeader =
     SingleLeader { leaving: Leaving::HandsOver, ..SingleLeader::majority(3) };
 
 const fn take_over(epoch: u64, last: LogMark) -> Message {
     Message::TakeOver { epoch: Epoch(epoch), last }
-}
-
-/// Ongaro, §3.10.
-#[test]
-fn a_leader_steps_down_and_asks_its_successor_to_stand() {
-    let mut bench = Bench::leader(HANDS_OVER, 2);
-    let expected = Effects {
-        send: vec![to(1, take_over(1, mark(1, 2)))],
-        arm: vec![Timer::Suspect],
-        ..Effects::none()
-    };
-    assert_eq!(bench.fire(Timer::HandOver(ReplicaId(1))), expected);
-    assert!(matches!(bench.replica().role, Role::Follower));
-    let refusal = Refusal::NotLeader { leader: Some(ReplicaId(1)) };
-    assert_eq!(bench.ask(1, 3, write(3)).reply, [refused(3, refusal)]);
-}
-
-#[test]
-fn a_successor_stands_at_once_without_a_pre_vote() {
-    for election in [Election::Majority, Election::PreVote] {
-        let mut bench = Bench::start(SingleLeader { election, ..HANDS_OVER }, 1);
-        let effects = bench.receive(0, take_over(1, mark(0, 0)));
-        assert_eq!(effects.send[0], to(0, request_vote(2, mark(0, 0))));
-    }
 }
 
 #[test]
@@ -64,9 +40,4 @@ fn a_leader_may_hand_over_to_each_member_also_to_a_new_one() {
     assert_eq!([1, 2, 3].map(|id| may_succeed(&bench, id)), [true, true, false]);
     bench.ask(1, 1, Operation::AddReplica(ReplicaId(3)));
     assert!(may_succeed(&bench, 3));
-}
-
-#[test]
-fn a_follower_has_nothing_to_hand_over() {
-    assert_eq!(Bench::start(HANDS_OVER, 1).fire(Timer::HandOver(ReplicaId(2))), Effects::none());
 }

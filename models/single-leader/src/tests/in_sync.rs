@@ -7,9 +7,7 @@ use super::messages::{
     append, appended, appended_after, at, done, mark, not_appended, opened, propose, refused, to,
     written,
 };
-use crate::{
-    AckRule, Election, Eviction, Message, Registry, RegistryView, Role, SingleLeader, Timer,
-};
+use crate::{AckRule, Election, Eviction, Message, Registry, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, Refusal, ReplicaId, ReplicaSet};
 
 /// Three replicas and a controller, replica 3.
@@ -19,9 +17,6 @@ const IN_SYNC: SingleLeader = SingleLeader {
     eviction: Eviction::Registered,
     ..SingleLeader::majority(3)
 };
-
-const LOCAL: SingleLeader =
-    SingleLeader { ack: AckRule::All, eviction: Eviction::Local, ..SingleLeader::majority(3) };
 
 const fn evict(follower: u8) -> Timer {
     Timer::Evict(ReplicaId(follower))
@@ -40,11 +35,6 @@ fn registry(epoch: u64, version: u64, leader: u8, in_sync: &[u8]) -> Registry {
 
 fn announce(epoch: u64, version: u64, leader: u8, in_sync: &[u8]) -> Message {
     Message::Announce(registry(epoch, version, leader, in_sync))
-}
-
-/// A leader's view of the registry, without a proposal under way.
-const fn known(version: u64, in_sync: &[u8]) -> RegistryView {
-    RegistryView { version, in_sync: ReplicaSet::of(in_sync), proposed: None }
 }
 
 /// Replica 0, the first leader, with one update that replicas 1 and 2 hold, and with replica 1
@@ -69,33 +59,6 @@ fn a_leader_waits_for_a_silent_follower_until_the_registry_drops_it() {
     assert_eq!(effects, Effects { send, arm: vec![evict(1)], ..Effects::none() });
     assert_eq!(bench.leading().in_sync, ReplicaSet::first(3));
     assert_eq!(bench.positions(), (0, 0));
-}
-
-#[test]
-fn the_leader_waits_for_the_replicas_that_the_registry_announces() {
-    let mut bench = Bench::leader(IN_SYNC, 1);
-    bench.receive(2, appended(1, 1));
-    bench.fire(evict(1));
-    let effects = bench.receive(3, announce(1, 1, 0, &[0, 2]));
-    assert_eq!(effects, Effects { reply: vec![done(1, 1)], ..Effects::none() });
-    assert_eq!(bench.leading().in_sync, ReplicaSet::of(&[0, 2]));
-    assert_eq!(bench.leading().registry, known(1, &[0, 2]));
-}
-
-#[test]
-fn one_proposal_is_under_way_at_a_time() {
-    let mut bench = Bench::leader(IN_SYNC, 0);
-    bench.fire(evict(1));
-    assert_eq!(bench.fire(evict(2)), Effects { arm: vec![evict(2)], ..Effects::none() });
-    let proposed = Some(ReplicaSet::of(&[0, 2]));
-    let expected = RegistryView { proposed, ..known(0, &[0, 1, 2]) };
-    assert_eq!(bench.leading().registry, expected);
-}
-
-#[test]
-fn an_evicted_follower_is_not_evicted_again() {
-    let mut bench = leader_of_two();
-    assert_eq!(bench.fire(evict(1)), Effects { arm: vec![evict(1)], ..Effects::none() });
 }
 
 /// Kafka, KIP-497: the maximal set, with what is proposed, has to hold what is acknowledged.
@@ -134,21 +97,6 @@ fn a_follower_that_has_not_reached_the_leaders_epoch_is_not_proposed() {
 }
 
 #[test]
-fn a_heartbeat_repeats_the_proposal() {
-    let mut bench = Bench::leader(IN_SYNC, 0);
-    bench.fire(evict(1));
-    let effects = bench.fire(Timer::Heartbeat);
-    assert_eq!(effects.send[2..], [to(3, propose(0, &[0, 2]))]);
-}
-
-#[test]
-fn without_a_proposal_a_heartbeat_repeats_the_current_in_sync_set() {
-    let mut bench = leader_of_two();
-    let effects = bench.fire(Timer::Heartbeat);
-    assert_eq!(effects.send[2..], [to(3, propose(1, &[0, 2]))]);
-}
-
-#[test]
 fn an_older_version_of_the_registry_is_ignored() {
     let mut bench = leader_of_two();
     let before = bench.replica.clone();
@@ -158,46 +106,11 @@ fn an_older_version_of_the_registry_is_ignored() {
 }
 
 #[test]
-fn an_appointed_leader_starts_with_the_registered_in_sync_set() {
-    let mut bench = Bench::start(IN_SYNC, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
-    let effects = bench.receive(3, announce(2, 4, 1, &[1, 2]));
-    let first = append(2, mark(1, 1), &[opened(2)], 0);
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(0, first.clone()), to(2, first)],
-        arm: vec![Timer::Heartbeat, evict(0), evict(2)],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.leading().in_sync, ReplicaSet::of(&[1, 2]));
-    assert_eq!(bench.leading().registry, known(4, &[1, 2]));
-    assert_eq!(bench.leading().epoch_start, at(2));
-}
-
-#[test]
 fn an_appointed_leader_takes_over_once() {
     let mut bench = Bench::start(IN_SYNC, 1);
     bench.receive(3, announce(2, 1, 1, &[1, 2]));
     assert_eq!(bench.receive(3, announce(2, 1, 1, &[1, 2])), Effects::none());
     assert_eq!(bench.epochs(), [2]);
-}
-
-#[test]
-fn a_follower_that_is_not_appointed_learns_the_leader() {
-    let mut bench = Bench::start(IN_SYNC, 2);
-    let effects = bench.receive(3, announce(2, 1, 1, &[1, 2]));
-    assert_eq!(effects, Effects { persist: bench.synced(), ..Effects::none() });
-    assert_eq!(bench.replica().leader, Some(ReplicaId(1)));
-    assert_eq!(bench.replica().durable.epoch, Epoch(2));
-}
-
-#[test]
-fn an_appointment_of_another_deposes_the_leader() {
-    let mut bench = Bench::leader(IN_SYNC, 1);
-    let effects = bench.receive(3, announce(2, 1, 1, &[1, 2]));
-    assert_eq!(effects, Effects { persist: bench.synced(), ..Effects::none() });
-    assert_eq!(bench.replica().role, Role::Follower);
 }
 
 #[test]
@@ -242,36 +155,6 @@ fn a_followers_new_restart_count_is_accepted() {
     assert_eq!(bench.leading().matched(ReplicaId(1)), at(1));
     bench.receive(1, appended(1, 2));
     assert_eq!(bench.leading().matched(ReplicaId(1)), at(1));
-}
-
-#[test]
-fn a_leader_that_evicts_locally_proposes_nothing() {
-    let mut bench = Bench::leader(LOCAL, 1);
-    let effects = bench.fire(evict(1));
-    assert_eq!(effects, Effects { arm: vec![evict(1)], ..Effects::none() });
-    assert_eq!(bench.leading().in_sync, ReplicaSet::of(&[0, 2]));
-}
-
-#[test]
-fn a_message_from_a_follower_restarts_its_silence_timeout() {
-    let mut bench = Bench::leader(LOCAL, 1);
-    assert_eq!(bench.receive(1, appended(1, 0)).arm, [evict(1)]);
-}
-
-#[test]
-fn an_evicted_follower_still_receives_new_entries() {
-    let mut bench = Bench::leader(LOCAL, 0);
-    bench.fire(evict(1));
-    let copy = append(1, mark(0, 0), &[written(1, 1)], 0);
-    assert_eq!(bench.write(1).send[0], to(1, copy));
-}
-
-#[test]
-fn a_replica_whose_restart_is_not_registered_registers_again() {
-    let mut bench = Bench::start(IN_SYNC, 1);
-    bench.restart();
-    let registration = Message::Register { incarnation: 1, unclean: false };
-    assert_eq!(bench.receive(3, announce(2, 1, 1, &[1, 2])).send, [to(3, registration)]);
 }
 
 /// Kafka, KIP-966: what is required is counted in the set that the controller has registered.

@@ -1,7 +1,7 @@
 //! Learners: replicas that copy the log before they become members.
 
 use super::bench::{Bench, Effects, Roles};
-use super::messages::{append, appended, at, done, mark, not_appended, refused, to, written};
+use super::messages::{append, appended, at, done, mark, refused, to};
 use crate::{Joining, SingleLeader};
 use holdfast_contract::vocabulary::{Operation, Refusal, ReplicaId, ReplicaSet};
 
@@ -27,20 +27,6 @@ fn teaching() -> Bench {
     bench
 }
 
-/// Ongaro, §4.2.1.
-#[test]
-fn a_replica_is_added_once_it_has_caught_up() {
-    let mut bench = teaching();
-    let sent = bench.receive(2, not_appended(1, Some(0))).send;
-    assert_eq!(sent, [to(2, append(1, mark(0, 0), &[written(1, 1)], 1))]);
-    assert_eq!(bench.ask(1, 3, ADD).reply, [refused(3, Refusal::ChangeUnderWay)]);
-    bench.receive(2, appended(1, 1));
-    bench.ask(1, 4, ADD);
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
-    assert_eq!(bench.leading().learners, ReplicaSet::EMPTY);
-    assert_eq!(bench.receive(2, appended(1, 2)).reply, [done(4, 2)]);
-}
-
 #[test]
 fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     let mut bench = teaching();
@@ -50,16 +36,4 @@ fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     assert_eq!(bench.receive(2, appended(1, 2)).reply, []);
     assert_eq!(bench.replica().commit_position, at(1));
     assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(3, 2)]);
-}
-
-#[test]
-fn a_learner_needs_nine_tenths_of_the_committed_entries() {
-    let mut bench = Bench::leader(LEARNING, 20);
-    bench.receive(1, appended(1, 20));
-    bench.ask(1, 21, ADD);
-    bench.receive(2, appended(1, 17));
-    assert_eq!(bench.ask(1, 22, ADD).reply, [refused(22, Refusal::ChangeUnderWay)]);
-    bench.receive(2, appended(1, 18));
-    bench.ask(1, 23, ADD);
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
 }

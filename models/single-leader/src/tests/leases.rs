@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{
-    append, appended, confirm, confirmed, found, mark, read, refused, request_vote, to, vote,
+    appended, confirm, confirmed, found, mark, read, refused, request_vote, to, vote,
 };
 use crate::{Accepting, ReadRule, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, Refusal, Timestamp};
@@ -34,23 +34,6 @@ fn promised() -> Bench {
     bench
 }
 
-#[test]
-fn a_read_without_a_lease_asks_for_one() {
-    let mut bench = leader(3);
-    let question = confirm(1, 1, 10);
-    let send = vec![to(1, question.clone()), to(2, question)];
-    assert_eq!(bench.ask(2, 1, read()), Effects { send, ..Effects::none() });
-    assert_eq!(bench.receive(1, confirmed(1, 1, 10)).reply, [found(2, 1, Some(1), 1)]);
-}
-
-#[test]
-fn a_read_under_a_lease_is_answered_at_once() {
-    let mut bench = leader(3);
-    bench.receive(1, confirmed(1, 1, 10));
-    let reply = vec![found(2, 1, Some(1), 1)];
-    assert_eq!(bench.ask(2, 1, read()), Effects { reply, ..Effects::none() });
-}
-
 /// Ongaro, *Consensus*, 2014, §6.4.1: the lease starts when the heartbeat was sent.
 #[test]
 fn a_lease_starts_when_the_leader_asked_for_it() {
@@ -64,31 +47,11 @@ fn a_lease_starts_when_the_leader_asked_for_it() {
 }
 
 #[test]
-fn an_expired_lease_is_requested_anew() {
-    let mut bench = leader(3);
-    bench.fire(Timer::Heartbeat);
-    bench.receive(1, confirmed(1, 1, 10));
-    bench.now = Timestamp(20);
-    let question = confirm(1, 2, 20);
-    assert_eq!(bench.ask(2, 1, read()).send, [to(1, question.clone()), to(2, question)]);
-    assert_eq!(bench.receive(1, confirmed(1, 1, 10)), Effects::none());
-    assert_eq!(bench.receive(1, confirmed(1, 2, 20)).reply, [found(2, 1, Some(1), 1)]);
-}
-
-#[test]
 fn a_confirmation_after_the_lease_would_have_expired_grants_none() {
     let mut bench = leader(3);
     bench.ask(2, 1, read());
     bench.now = Timestamp(10 + DURATION);
     assert_eq!(bench.receive(1, confirmed(1, 1, 10)), Effects::none());
-}
-
-#[test]
-fn a_heartbeat_renews_the_lease_before_a_read_waits_for_it() {
-    let mut bench = leader(3);
-    let question = confirm(1, 1, 10);
-    let effects = bench.fire(Timer::Heartbeat);
-    assert_eq!(effects.send[2..], [to(1, question.clone()), to(2, question)]);
 }
 
 #[test]
@@ -118,20 +81,6 @@ fn a_follower_that_has_not_confirmed_has_promised_nothing() {
     bench.receive(1, appended(1, 1));
     assert_eq!(bench.ask(2, 1, read()).reply.len(), 0);
     assert_eq!(bench.receive(1, confirmed(1, 1, 0)).reply.len(), 1);
-}
-
-#[test]
-fn a_single_member_needs_no_lease() {
-    let mut bench = leader(1);
-    assert_eq!(bench.ask(2, 1, read()).reply.len(), 1);
-}
-
-#[test]
-fn a_late_confirmation_shortens_no_lease() {
-    let mut bench = leader(3);
-    bench.receive(1, confirmed(1, 1, 10));
-    bench.receive(1, confirmed(1, 1, 7));
-    assert_eq!(bench.ask(2, 1, read()).reply.len(), 1);
 }
 
 #[test]
@@ -174,19 +123,6 @@ fn an_election_timeout_during_a_lease_promise_is_armed_again() {
 }
 
 #[test]
-fn a_promise_starts_when_it_is_given() {
-    assert_eq!(promised().replica().promised_at, Timestamp(10));
-}
-
-#[test]
-fn only_a_confirmation_is_a_lease_promise() {
-    let mut bench = promised();
-    bench.now = Timestamp(12);
-    bench.receive(0, append(1, mark(0, 0), &[], 0));
-    assert_eq!(bench.replica().promised_at, Timestamp(10));
-}
-
-#[test]
 fn a_clock_that_goes_back_shortens_no_promise() {
     let mut bench = promised();
     bench.now = Timestamp(8);
@@ -204,20 +140,6 @@ fn a_restarted_replica_behaves_as_if_it_had_promised_a_lease() {
     assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), Effects::none());
     bench.now = Timestamp(20 + PROMISE);
     assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))).send, [to(2, vote(2, true))]);
-}
-
-#[test]
-fn a_promise_binds_only_where_leases_depend_on_it() {
-    let mut bench = Bench::start(SingleLeader::majority(3), 1);
-    bench.receive(0, confirm(1, 1, 0));
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))).send, [to(2, vote(2, true))]);
-}
-
-/// A promise is to elect no other leader. One that was elected all the same is followed.
-#[test]
-fn a_follower_with_a_lease_promise_follows_a_newer_leader() {
-    let mut bench = promised();
-    assert_eq!(bench.receive(2, append(2, mark(0, 0), &[], 0)).send, [to(2, appended(2, 0))]);
 }
 
 /// A leader by a key with an end accepts nothing after it.

@@ -2,8 +2,8 @@
 
 use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{
-    answer, append, appended, asked, at, confirmed, done, found, mark, not_appended, read, refused,
-    request_vote, to, vote, write, written,
+    answer, append, appended, asked, at, confirmed, done, found, mark, read, refused, request_vote,
+    to, vote, write,
 };
 use crate::{AckRule, Durable, Eviction, Remembered, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
@@ -17,51 +17,6 @@ const fn add(replica: u8) -> Operation {
 
 const fn remove(replica: u8) -> Operation {
     Operation::RemoveReplica(ReplicaId(replica))
-}
-
-/// Ongaro, *Consensus*, 2014, §4.1: a configuration is used as soon as it is in the log.
-#[test]
-fn a_removal_takes_effect_when_it_is_appended() {
-    let mut bench = Bench::start(MAJORITY, 0);
-    let effects = bench.ask(1, 1, remove(2));
-    let entry = asked(1, 1, 1, remove(2));
-    let send = vec![to(1, append(1, mark(0, 0), &[entry], 0))];
-    assert_eq!(effects, Effects { persist: bench.synced(), send, ..Effects::none() });
-    assert_eq!(bench.replica().members, ReplicaSet::of(&[0, 1]));
-    assert_eq!(bench.receive(2, appended(1, 1)).reply, []);
-    assert_eq!(bench.receive(1, appended(1, 1)).reply, [done(1, 1)]);
-}
-
-#[test]
-fn an_addition_takes_effect_when_it_is_appended() {
-    let mut bench = Bench::leader(TWO_OF_THREE, 1);
-    let effects = bench.ask(2, 1, add(2));
-    let copy = append(1, mark(1, 1), &[asked(1, 2, 1, add(2))], 0);
-    assert_eq!(effects.send[0], to(1, copy));
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
-    assert_eq!(
-        bench.receive(2, appended(1, 2)).reply,
-        [done(1, 1), answer(2, 1, Outcome::Done, 2)]
-    );
-}
-
-#[test]
-fn a_new_member_receives_the_entries_from_before() {
-    let mut bench = Bench::leader(TWO_OF_THREE, 1);
-    bench.ask(2, 1, add(2));
-    let effects = bench.receive(2, not_appended(1, Some(0)));
-    let entries = [written(1, 1), asked(1, 2, 1, add(2))];
-    assert_eq!(effects.send, [to(2, append(1, mark(0, 0), &entries, 0))]);
-}
-
-#[test]
-fn a_follower_uses_the_members_of_its_own_log() {
-    let mut bench = Bench::start(TWO_OF_THREE, 1);
-    bench.receive(0, append(1, mark(0, 0), &[asked(1, 1, 1, add(2))], 0));
-    assert_eq!(bench.positions(), (0, 0));
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
-    let question = request_vote(2, mark(1, 1));
-    assert_eq!(bench.fire(Timer::Suspect).send, [to(0, question.clone()), to(2, question)]);
 }
 
 /// Ongaro, *Consensus*, 2014, §4.1: two changes at once could make two majorities that do not meet.
@@ -159,31 +114,6 @@ fn a_removed_replica_may_stand_until_its_removal_is_acknowledged() {
 }
 
 #[test]
-fn a_replica_that_is_removed_and_added_again_is_a_member() {
-    let mut bench = Bench::start(MAJORITY, 0);
-    bench.ask(1, 1, remove(2));
-    bench.receive(1, appended(1, 1));
-    bench.ask(1, 2, add(2));
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
-    assert_eq!(bench.receive(2, appended(1, 2)).reply, [done(2, 2)]);
-}
-
-#[test]
-fn a_change_without_effect_is_logged_all_the_same() {
-    let mut bench = Bench::start(MAJORITY, 0);
-    bench.ask(1, 1, add(2));
-    assert_eq!(bench.replica().members, ReplicaSet::first(3));
-    assert_eq!(bench.receive(1, appended(1, 1)).reply, [done(1, 1)]);
-}
-
-#[test]
-fn a_follower_refuses_membership_changes() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    let refusal = Refusal::NotLeader { leader: Some(ReplicaId(0)) };
-    assert_eq!(bench.ask(1, 1, remove(2)).reply, [refused(1, refusal)]);
-}
-
-#[test]
 fn a_replica_that_no_set_can_hold_is_not_added() {
     let mut bench = Bench::start(MAJORITY, 0);
     bench.ask(1, 1, add(ReplicaSet::CAPACITY));
@@ -211,14 +141,6 @@ fn an_asynchronous_leader_tells_the_others_that_it_is_removed() {
     let mut bench = Bench::start(policy, 0);
     let effects = bench.ask(1, 1, remove(0));
     assert_eq!(effects.send.len(), 2);
-}
-
-#[test]
-fn a_removed_member_is_not_waited_for() {
-    let policy = SingleLeader { ack: AckRule::All, ..MAJORITY };
-    let mut bench = Bench::start(policy, 0);
-    bench.ask(1, 1, remove(2));
-    assert_eq!(bench.receive(1, appended(1, 1)).reply, [done(1, 1)]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
-//! The protocol, rule by rule and as a whole.
+//! What any correct variant of the protocol has to satisfy, and what the test vectors do not reach. The vectors
+//! record the exact outputs of steps.
 //!
-//! One file for each section of the protocol; one rule a test. `bench` runs a participant alone, `messages`
+//! One file for each section of the protocol. `bench` runs a participant alone, `messages`
 //! has short constructors, `well_formed` is what holds after any step.
 
 mod bench;

@@ -3,7 +3,7 @@
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{appended, done};
 use crate::{AckRule, AckTimeout, Persistence, Remembered, SingleLeader, Timer};
-use holdfast_contract::protocol::{Protocol, SyncPolicy};
+use holdfast_contract::protocol::Protocol;
 
 const IN_PARALLEL: SingleLeader =
     SingleLeader { persistence: Persistence::InParallel, ..SingleLeader::majority(3) };
@@ -25,14 +25,6 @@ fn an_update_waits_for_a_majority_of_disks_and_the_leaders_is_one_of_them() {
     let mut bench = Bench::leader(IN_PARALLEL, 1);
     assert_eq!(bench.receive(1, appended(1, 1)), Effects::none());
     assert_eq!(bench.receive(2, appended(1, 1)), answered(), "two followers are a majority");
-}
-
-#[test]
-fn a_leader_sends_entries_before_they_are_synced() {
-    let mut bench = Bench::start(IN_PARALLEL, 0);
-    let effects = bench.write(1);
-    assert_eq!(effects.persist, bench.kept(SyncPolicy::Lazy));
-    assert_eq!(effects.send.len(), 2);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Pre-vote and check-quorum, rule by rule.
 
 use super::bench::{Bench, Effects, Roles};
-use super::messages::{append, appended, at, mark, request_vote, to};
-use crate::{Contact, Election, Message, ReadRule, Role, SingleLeader, Timer};
+use super::messages::{append, appended, at, mark, to};
+use crate::{Election, Message, ReadRule, Role, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 
 const PRE_VOTE: SingleLeader =
@@ -16,22 +16,6 @@ fn pre_voted(epoch: u64) -> Message {
     Message::PreVoted { epoch: Epoch(epoch) }
 }
 
-/// Ongaro, §9.6: the term grows only once a majority would vote.
-#[test]
-fn a_replica_that_misses_the_leader_asks_before_it_raises_its_epoch() {
-    let mut bench = Bench::follower(PRE_VOTE, &[1]);
-    let expected = Effects {
-        send: vec![to(0, pre_vote(1, 1)), to(2, pre_vote(1, 1))],
-        arm: vec![Timer::Suspect],
-        ..Effects::none()
-    };
-    assert_eq!(bench.fire(Timer::Suspect), expected);
-    assert_eq!(bench.replica().durable.epoch, Epoch(1));
-    let effects = bench.receive(2, pre_voted(1));
-    assert_eq!(effects.send[0], to(0, request_vote(2, mark(1, 1))));
-    assert!(matches!(bench.replica().role, Role::Candidate(_)));
-}
-
 #[test]
 fn a_replica_agrees_only_while_it_misses_the_leader() {
     let mut bench = Bench::start(PRE_VOTE, 1);
@@ -42,44 +26,12 @@ fn a_replica_agrees_only_while_it_misses_the_leader() {
     assert_eq!(bench.receive(2, pre_vote(1, 0)), Effects::none());
 }
 
-#[test]
-fn a_leader_agrees_to_no_election_in_its_epoch() {
-    assert_eq!(Bench::start(PRE_VOTE, 0).receive(2, pre_vote(1, 0)), Effects::none());
-}
-
-#[test]
-fn a_replica_agrees_to_no_candidate_whose_log_is_behind() {
-    let mut bench = Bench::follower(PRE_VOTE, &[1, 1]);
-    assert_eq!(bench.receive(2, pre_vote(1, 1)), Effects::none());
-    assert_eq!(bench.receive(2, pre_vote(1, 2)).send, [to(2, pre_voted(1))]);
-}
-
 /// etcd 8243: two replicas, one with the longer log and one with the newer epoch, would refuse each other for ever.
 #[test]
 fn a_question_spreads_its_epoch_although_it_is_refused() {
     let mut bench = Bench::follower(PRE_VOTE, &[1, 1]);
     let question = Message::PreVote { epoch: Epoch(2), last: mark(1, 1) };
     assert_eq!(bench.receive(2, question).send, []);
-    assert_eq!(bench.replica().durable.epoch, Epoch(2));
-}
-
-#[test]
-fn hearing_the_leader_again_ends_the_pre_vote() {
-    let mut bench = Bench::follower(PRE_VOTE, &[1]);
-    bench.fire(Timer::Suspect);
-    bench.receive(0, append(1, mark(1, 1), &[], 0));
-    assert_eq!(bench.replica().contact, Contact::Heard);
-    assert_eq!(bench.receive(2, pre_voted(1)), Effects::none());
-}
-
-#[test]
-fn a_candidate_without_enough_votes_begins_anew_in_its_epoch() {
-    let mut bench = Bench::follower(PRE_VOTE, &[1]);
-    bench.fire(Timer::Suspect);
-    bench.receive(2, pre_voted(1));
-    let effects = bench.fire(Timer::Suspect);
-    let question = Message::PreVote { epoch: Epoch(2), last: mark(1, 1) };
-    assert_eq!(effects.send[0], to(0, question));
     assert_eq!(bench.replica().durable.epoch, Epoch(2));
 }
 
@@ -101,13 +53,6 @@ fn a_leader_stays_while_a_majority_answers_between_two_checks() {
 fn a_replica_without_pre_votes_agrees_although_it_hears_the_leader() {
     let mut bench = Bench::start(SingleLeader::majority(3), 1);
     assert_eq!(bench.receive(2, pre_vote(1, 0)).send, [to(2, pre_voted(1))]);
-}
-
-#[test]
-fn an_agreement_of_an_earlier_epoch_starts_no_election() {
-    let mut bench = Bench::follower(PRE_VOTE, &[1, 2]);
-    bench.fire(Timer::Suspect);
-    assert_eq!(bench.receive(2, pre_voted(1)), Effects::none());
 }
 
 #[test]

@@ -2,12 +2,12 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{
-    answer, append, appended, confirm, confirmed, done, found, mark, opened, read, to, written,
+    answer, append, appended, confirm, confirmed, found, mark, read, to, written,
 };
-use crate::{ReadRule, Role, SingleLeader, Timer};
+use crate::{ReadRule, SingleLeader};
 use holdfast_contract::vocabulary::{
-    ClientId, Epoch, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Reply, Request,
-    RequestId, Token, Value,
+    ClientId, Key, LogPosition, Operation, Outcome, Refusal, Reply, Request, RequestId, Token,
+    Value,
 };
 
 const READ_INDEX: SingleLeader = SingleLeader::majority(3);
@@ -31,31 +31,6 @@ fn replies(reply: (ClientId, Reply)) -> Effects {
 }
 
 #[test]
-fn followers_refer_reads_to_the_leader() {
-    let lease = ReadRule::Lease { duration: 1, promise: 1 };
-    for rule in [ReadRule::LeaderLocal, lease, ReadRule::ReadIndex] {
-        let mut bench = Bench::start(reading(rule), 1);
-        let refusal = Outcome::Refused(Refusal::NotLeader { leader: Some(ReplicaId(0)) });
-        assert_eq!(bench.ask(2, 1, read()), replies(answer(2, 1, refusal, 0)));
-    }
-}
-
-#[test]
-fn a_leader_that_reads_locally_answers_at_once() {
-    let mut bench = leader(reading(ReadRule::LeaderLocal));
-    assert_eq!(bench.ask(2, 1, read()), replies(found(2, 1, Some(1), 1)));
-}
-
-#[test]
-fn any_replica_answers_where_followers_serve_reads() {
-    let mut bench = Bench::start(reading(ReadRule::FollowerLocal), 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 1));
-    assert_eq!(bench.ask(2, 1, read()), replies(found(2, 1, Some(1), 1)));
-    let mut bench = leader(reading(ReadRule::FollowerLocal));
-    assert_eq!(bench.ask(2, 1, read()), replies(found(2, 1, Some(1), 1)));
-}
-
-#[test]
 fn a_session_reads_at_least_what_it_has_seen() {
     let mut bench = Bench::start(reading(ReadRule::FollowerWithToken), 1);
     bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2), written(1, 3)], 2));
@@ -66,23 +41,6 @@ fn a_session_reads_at_least_what_it_has_seen() {
     assert_eq!(ask(0), replies(found(2, 1, Some(2), 2)));
     assert_eq!(ask(2), replies(found(2, 1, Some(2), 2)));
     assert_eq!(ask(3), replies(answer(2, 1, Outcome::Refused(Refusal::Behind), 0)));
-}
-
-#[test]
-fn a_local_read_ignores_the_token() {
-    let mut bench = Bench::start(reading(ReadRule::FollowerLocal), 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 1));
-    let request = Request { token: Token(LogPosition(2)), ..Request::new(RequestId(1), read()) };
-    assert_eq!(bench.request(2, request), replies(found(2, 1, Some(1), 1)));
-}
-
-/// Ongaro, *Consensus*, 2014, §6.4, step 3: it asks every server whether it still leads.
-#[test]
-fn a_read_asks_every_other_member_whether_the_leader_still_leads() {
-    let mut bench = leader(READ_INDEX);
-    let question = confirm(1, 1, 0);
-    let send = vec![to(1, question.clone()), to(2, question)];
-    assert_eq!(bench.ask(2, 1, read()), Effects { send, ..Effects::none() });
 }
 
 #[test]
@@ -99,15 +57,6 @@ fn a_read_is_answered_once_a_majority_has_confirmed() {
     assert_eq!(needed, [Some(0), Some(1), Some(1), Some(2), Some(2)]);
 }
 
-#[test]
-fn a_confirmed_read_is_answered_with_what_is_acknowledged_by_then() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    bench.write(2);
-    bench.receive(1, appended(1, 2));
-    assert_eq!(bench.receive(2, confirmed(1, 1, 0)), replies(found(2, 1, Some(2), 2)));
-}
-
 /// A confirmation proves who led when it was requested. It says nothing about later writes.
 #[test]
 fn a_read_needs_a_confirmation_that_was_asked_for_after_it_arrived() {
@@ -122,19 +71,6 @@ fn a_read_needs_a_confirmation_that_was_asked_for_after_it_arrived() {
     assert_eq!(bench.receive(1, confirmed(1, 1, 0)), expected);
     assert_eq!(bench.receive(2, confirmed(1, 1, 0)), Effects::none());
     assert_eq!(bench.receive(2, confirmed(1, 2, 0)), replies(found(3, 1, Some(1), 1)));
-}
-
-/// Ongaro, *Consensus*, 2014, §6.4: one round of heartbeats serves any number of reads.
-#[test]
-fn reads_that_arrive_during_a_round_share_the_next_one() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    bench.ask(3, 1, read());
-    bench.ask(4, 1, read());
-    bench.receive(1, confirmed(1, 1, 0));
-    let effects = bench.receive(2, confirmed(1, 2, 0));
-    let reply = vec![found(3, 1, Some(1), 1), found(4, 1, Some(1), 1)];
-    assert_eq!(effects, Effects { reply, ..Effects::none() });
 }
 
 #[test]
@@ -154,36 +90,6 @@ fn a_confirmation_of_an_older_epoch_is_ignored() {
     bench.ask(2, 1, read());
     assert_eq!(bench.receive(0, confirmed(1, 1, 0)), Effects::none());
     assert_eq!(bench.leading().reads.len(), 1);
-}
-
-#[test]
-fn a_confirmation_of_a_newer_epoch_deposes_the_leader_and_drops_its_reads() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    let effects = bench.receive(1, confirmed(2, 1, 0));
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Suspect], ..Effects::none() };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().role, Role::Follower);
-}
-
-#[test]
-fn a_heartbeat_asks_again_for_reads_that_wait() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    let question = confirm(1, 1, 0);
-    let effects = bench.fire(Timer::Heartbeat);
-    assert_eq!(effects.send[2..], [to(1, question.clone()), to(2, question)]);
-    bench.receive(1, confirmed(1, 1, 0));
-    assert_eq!(bench.fire(Timer::Heartbeat).send.len(), 2);
-}
-
-#[test]
-fn a_duplicate_of_a_waiting_read_starts_no_new_round() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    assert_eq!(bench.ask(2, 1, read()), Effects::none());
-    assert_eq!(bench.receive(1, confirmed(1, 1, 0)).reply.len(), 1);
 }
 
 #[test]
@@ -217,64 +123,15 @@ fn a_new_leader_that_reads_locally_also_waits_for_its_own_entry() {
 }
 
 #[test]
-fn updates_are_answered_before_the_reads_that_see_them() {
-    let mut bench = Bench::elected(READ_INDEX, &[]);
-    bench.write(1);
-    bench.ask(2, 1, read());
-    bench.receive(0, confirmed(2, 1, 0));
-    let effects = bench.receive(0, appended(2, 2));
-    assert_eq!(effects.reply, [done(1, 2), found(2, 1, Some(1), 2)]);
-}
-
-#[test]
-fn a_follower_confirms_its_leader_and_restarts_its_election_timeout() {
-    let mut bench = Bench::start(READ_INDEX, 1);
-    let effects = bench.receive(0, confirm(1, 3, 5));
-    let send = vec![to(0, confirmed(1, 3, 5))];
-    assert_eq!(effects, Effects { send, arm: vec![Timer::Suspect], ..Effects::none() });
-}
-
-#[test]
 fn a_follower_confirms_no_leader_of_an_older_epoch() {
     let mut bench = Bench::follower(READ_INDEX, &[2]);
     assert_eq!(bench.receive(0, confirm(1, 1, 0)), Effects::none());
 }
 
 #[test]
-fn a_newer_epoch_is_kept_before_its_leader_is_confirmed() {
-    let mut bench = Bench::leader(READ_INDEX, 1);
-    let effects = bench.receive(2, confirm(2, 1, 0));
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(2, confirmed(2, 1, 0))],
-        arm: vec![Timer::Suspect],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().durable.epoch, Epoch(2));
-    assert_eq!(bench.replica().leader, Some(ReplicaId(2)));
-}
-
-#[test]
-fn a_candidate_that_confirms_a_leader_follows_it() {
-    let mut bench = Bench::follower(READ_INDEX, &[1]);
-    bench.fire(Timer::Suspect);
-    assert_eq!(bench.receive(2, confirm(2, 1, 0)).send, [to(2, confirmed(2, 1, 0))]);
-    assert_eq!(bench.replica().role, Role::Follower);
-}
-
-#[test]
 fn a_leader_confirms_no_other_leader_of_its_epoch() {
     let mut bench = Bench::leader(READ_INDEX, 1);
     assert_eq!(bench.receive(2, confirm(1, 1, 0)), Effects::none());
-}
-
-#[test]
-fn a_leader_that_was_deposed_hears_no_confirmation() {
-    let mut bench = leader(READ_INDEX);
-    bench.ask(2, 1, read());
-    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
-    assert_eq!(bench.receive(1, confirmed(2, 1, 0)), Effects::none());
 }
 
 #[test]

@@ -1,12 +1,9 @@
 //! The controller: proposals, registrations, appointments, and how they change the registry.
 
-use super::bench::{Bench, Effects, Roles};
-use super::messages::{
-    answer, append, appended, confirm, confirmed, mark, not_appended, opened, propose, read,
-    request_vote, to, vote,
-};
+use super::bench::{Bench, Effects};
+use super::messages::{propose, to};
 use crate::{AckRule, Election, Eviction, Message, Registry, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{Epoch, Outcome, Refusal, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 
 const IN_SYNC: SingleLeader = SingleLeader {
     ack: AckRule::InSync { at_least: 2 },
@@ -54,27 +51,6 @@ fn announces(bench: &Bench) -> Effects {
     }
 }
 
-fn all_watched() -> Vec<Timer> {
-    (0..3).map(appoint).collect()
-}
-
-#[test]
-fn a_proposal_of_the_leader_takes_effect_and_is_announced() {
-    let mut bench = controller();
-    let effects = bench.receive(0, propose(0, &[0, 1]));
-    assert_eq!(effects, Effects { arm: all_watched(), ..announces(&bench) });
-    assert_eq!(registry(&bench).version, 1);
-    assert_eq!(registry(&bench).in_sync, ReplicaSet::of(&[0, 1]));
-}
-
-#[test]
-fn a_proposal_without_changes_restarts_the_leaders_silence_timeout() {
-    let mut bench = controller();
-    let effects = bench.receive(0, propose(0, &[0, 1, 2]));
-    assert_eq!(effects, Effects { arm: all_watched(), ..Effects::none() });
-    assert_eq!(registry(&bench).version, 0);
-}
-
 /// Kafka, KIP-497: the version must be the latest.
 #[test]
 fn a_proposal_against_an_older_version_is_ignored() {
@@ -108,24 +84,6 @@ fn a_replica_that_leaves_while_nothing_can_be_acknowledged_stays_eligible() {
 fn no_replica_stays_eligible_once_enough_are_in_sync() {
     let bench = controller_without(&[&[0, 1], &[0], &[0, 2]]);
     assert_eq!(sets(&bench), (ReplicaSet::of(&[0, 2]), ReplicaSet::EMPTY));
-}
-
-#[test]
-fn no_replica_is_eligible_where_no_number_is_required() {
-    let policy = SingleLeader { ack: AckRule::All, ..IN_SYNC };
-    let mut bench = Bench::start(policy, 3);
-    bench.receive(0, propose(0, &[0]));
-    assert_eq!(sets(&bench), (ReplicaSet::of(&[0]), ReplicaSet::EMPTY));
-}
-
-#[test]
-fn a_replica_in_sync_is_appointed_in_a_new_epoch_and_the_silent_leader_dropped() {
-    let mut bench = controller();
-    let effects = bench.fire(appoint(1));
-    assert_eq!(effects, Effects { arm: vec![appoint(1)], ..announces(&bench) });
-    let Registry { epoch, version, leader, .. } = registry(&bench);
-    assert_eq!((*epoch, *version, *leader), (Epoch(2), 1, Some(ReplicaId(1))));
-    assert_eq!(sets(&bench), (ReplicaSet::of(&[1, 2]), ReplicaSet::EMPTY));
 }
 
 #[test]
@@ -174,23 +132,6 @@ fn an_unclean_appointment_makes_the_new_leaders_log_the_truth() {
 }
 
 #[test]
-fn a_clean_appointment_is_possible_where_unclean_ones_are_allowed() {
-    let mut bench = Bench::start(UNCLEAN, 3);
-    bench.fire(appoint(1));
-    assert_eq!(sets(&bench), (ReplicaSet::of(&[1, 2]), ReplicaSet::EMPTY));
-}
-
-#[test]
-fn a_restart_is_registered_and_announced() {
-    let mut bench = controller();
-    let effects = bench.receive(1, Message::Register { incarnation: 1, unclean: false });
-    assert_eq!(effects, announces(&bench));
-    assert_eq!(registry(&bench).incarnations.get(&ReplicaId(1)), Some(&1));
-    assert_eq!((registry(&bench).epoch, registry(&bench).version), (Epoch(1), 1));
-    assert_eq!(sets(&bench), (ReplicaSet::first(3), ReplicaSet::EMPTY));
-}
-
-#[test]
 fn a_restart_is_registered_once() {
     let mut bench = controller();
     bench.receive(1, Message::Register { incarnation: 2, unclean: true });
@@ -212,15 +153,6 @@ fn a_replica_that_may_have_lost_entries_is_neither_in_sync_nor_eligible() {
 }
 
 #[test]
-fn a_leader_that_restarts_leads_on_in_a_new_epoch() {
-    let mut bench = controller();
-    let effects = bench.receive(0, Message::Register { incarnation: 1, unclean: false });
-    assert_eq!(effects, announces(&bench));
-    assert_eq!(registry(&bench).epoch, Epoch(2));
-    assert_eq!(registry(&bench).leader, Some(ReplicaId(0)));
-}
-
-#[test]
 fn a_leader_that_may_have_lost_entries_is_replaced() {
     let mut bench = controller();
     bench.receive(0, Message::Register { incarnation: 1, unclean: true });
@@ -230,47 +162,6 @@ fn a_leader_that_may_have_lost_entries_is_replaced() {
     bench.fire(appoint(1));
     assert_eq!(sets(&bench), (ReplicaSet::of(&[1, 2]), ReplicaSet::EMPTY));
     assert_eq!(registry(&bench).leader, Some(ReplicaId(1)));
-}
-
-#[test]
-fn the_controller_holds_no_log_and_has_no_vote() {
-    let mut bench = controller();
-    let messages = [
-        append(1, mark(0, 0), &[opened(1)], 0),
-        appended(1, 1),
-        not_appended(1, None),
-        request_vote(2, mark(9, 9)),
-        vote(2, true),
-        confirm(1, 1, 0),
-        confirmed(1, 1, 0),
-        Message::Announce(registry(&controller()).clone()),
-    ];
-    for message in messages {
-        assert_eq!(bench.receive(0, message), Effects::none());
-    }
-    let timers = [Timer::Suspect, Timer::Decide, Timer::AckTimeout];
-    for timer in timers.into_iter().chain([Timer::Evict(ReplicaId(0))]) {
-        assert_eq!(bench.fire(timer), Effects::none());
-    }
-    assert_eq!(bench.replica, controller().replica);
-}
-
-#[test]
-fn the_controller_refers_clients_to_the_leader() {
-    let mut bench = controller();
-    let refusal = Outcome::Refused(Refusal::NotLeader { leader: Some(ReplicaId(0)) });
-    let reply = vec![answer(1, 1, refusal, 0)];
-    assert_eq!(bench.ask(1, 1, read()), Effects { reply: reply.clone(), ..Effects::none() });
-    assert_eq!(bench.write(1), Effects { reply, ..Effects::none() });
-}
-
-#[test]
-fn replicas_take_neither_proposals_nor_registrations() {
-    let mut bench = Bench::start(IN_SYNC, 1);
-    let registration = Message::Register { incarnation: 1, unclean: true };
-    assert_eq!(bench.receive(0, propose(0, &[0])), Effects::none());
-    assert_eq!(bench.receive(0, registration), Effects::none());
-    assert_eq!(bench.fire(appoint(1)), Effects::none());
 }
 
 /// A replica that was appointed just before a crash hears of it, and so does one that missed an announcement.

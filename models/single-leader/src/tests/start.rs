@@ -1,10 +1,10 @@
 //! Start of a replica: for the first time, and after a crash.
 
-use super::bench::{Bench, Effects, Roles, compacted, log, remembered};
+use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{append, at, mark, opened, request_vote, to, written};
 use crate::{
-    AckMeans, Durable, Election, Eviction, FIRST_EPOCH, FIRST_LEADER, Message, Persistence,
-    Registry, Remembered, Role, SingleLeader, Timer, Truncation,
+    AckMeans, Durable, Election, FIRST_EPOCH, FIRST_LEADER, Message, Persistence, Remembered, Role,
+    SingleLeader, Timer, Truncation,
 };
 use holdfast_contract::protocol::{Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
@@ -19,56 +19,6 @@ const fn electing(election: Election) -> SingleLeader {
 
 const fn persisting(persistence: Persistence) -> SingleLeader {
     SingleLeader { persistence, ..MAJORITY }
-}
-
-#[test]
-fn the_first_leader_leads_the_first_epoch_at_once() {
-    let (bench, effects) = Bench::boot(MAJORITY, FIRST_LEADER.0, None, 0);
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Heartbeat], ..Effects::none() };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().durable.epoch, FIRST_EPOCH);
-    assert_eq!(bench.replica().durable.vote, Some(FIRST_LEADER));
-    assert_eq!(bench.leading().epoch_start, at(0));
-    assert_eq!(bench.leading().in_sync, MAJORITY.members);
-}
-
-#[test]
-fn every_other_replica_starts_as_follower_of_the_first_leader() {
-    let (bench, effects) = Bench::boot(MAJORITY, 1, None, 0);
-    let expected =
-        Effects { persist: bench.synced(), arm: vec![Timer::Suspect], ..Effects::none() };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.replica().leader, Some(FIRST_LEADER));
-}
-
-#[test]
-fn only_replicas_that_may_take_over_have_an_election_timeout() {
-    let suspects = |election| {
-        let (_, effects) = Bench::boot(electing(election), 1, None, 0);
-        effects.arm == [Timer::Suspect]
-    };
-    assert!(suspects(Election::Anyone));
-    assert!(suspects(Election::BestReachable));
-    assert!(suspects(Election::Fenced));
-    assert!(suspects(Election::Majority));
-    assert!(!suspects(Election::Never));
-    assert!(!suspects(Election::Appointed { unclean: false }));
-}
-
-#[test]
-fn a_leader_that_evicts_has_a_silence_timeout_for_each_follower() {
-    let armed = |eviction| {
-        let policy = SingleLeader { eviction, ..MAJORITY };
-        Bench::boot(policy, 0, None, 0).1.arm
-    };
-    let evicting =
-        [Timer::Heartbeat, Timer::Evict(ReplicaId(1)), Timer::Evict(ReplicaId(2))].as_slice();
-    assert_eq!(armed(Eviction::Local), evicting);
-    assert_eq!(armed(Eviction::Registered), evicting);
-    assert_eq!(armed(Eviction::Never), [Timer::Heartbeat]);
-    assert_eq!(armed(Eviction::Deposed), [Timer::Heartbeat]);
 }
 
 #[test]
@@ -95,23 +45,6 @@ fn a_new_disk_is_synced_even_where_disks_are_synced_later() {
 }
 
 #[test]
-fn the_controller_starts_with_every_replica_in_sync_and_a_timeout_for_each() {
-    let (bench, effects) = Bench::boot(APPOINTED, 3, None, 0);
-    let expected = Effects {
-        persist: bench.synced(),
-        arm: [Timer::Heartbeat]
-            .into_iter()
-            .chain((0..3).map(|id| Timer::Appoint(ReplicaId(id))))
-            .collect(),
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-    let Registry { epoch, version, leader, in_sync, .. } = bench.controller().registry;
-    assert_eq!((epoch, version, leader), (FIRST_EPOCH, 0, Some(FIRST_LEADER)));
-    assert_eq!(in_sync, APPOINTED.members);
-}
-
-#[test]
 fn the_controller_remembers_the_registry() {
     let mut bench = Bench::start(APPOINTED, 3);
     bench.receive(1, Message::Register { incarnation: 1, unclean: true });
@@ -134,43 +67,12 @@ fn where_votes_elect_a_restarted_leader_follows() {
 }
 
 #[test]
-fn a_restarted_leader_leads_its_epoch_again_where_elections_need_no_votes() {
-    for election in [Election::Never, Election::Anyone, Election::BestReachable] {
-        let mut bench = Bench::leader(electing(election), 1);
-        let effects = bench.restart();
-        assert_eq!(effects, Effects { arm: vec![Timer::Heartbeat], ..Effects::none() });
-        assert_eq!(bench.leading().epoch_start, at(1));
-        assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
-    }
-}
-
-#[test]
 fn a_restarted_leader_may_have_acknowledged_all_that_it_holds() {
     let policy = electing(Election::Anyone);
     let vote = Some(ReplicaId(1));
     let durable = Durable { vote, ..remembered(&policy, &[1, 1, 2, 2]) };
     let (bench, _) = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0);
     assert_eq!(bench.leading().epoch_start, at(4));
-}
-
-#[test]
-fn a_restarted_follower_follows_where_elections_need_no_votes() {
-    let mut bench = Bench::start(electing(Election::Anyone), 1);
-    bench.receive(2, append(2, mark(0, 0), &[opened(2)], 0));
-    let effects = bench.restart();
-    assert_eq!(effects, Effects { arm: vec![Timer::Suspect], ..Effects::none() });
-    assert_eq!(bench.replica().role, Role::Follower);
-}
-
-#[test]
-fn where_leaders_are_appointed_a_restarted_replica_registers_with_the_controller() {
-    let mut bench = Bench::leader(APPOINTED, 1);
-    let effects = bench.restart();
-    let registration = Message::Register { incarnation: 1, unclean: false };
-    let expected =
-        Effects { persist: bench.synced(), send: vec![to(3, registration)], ..Effects::none() };
-    assert_eq!(effects, expected);
-    assert_eq!(bench.replica().role, Role::Follower);
 }
 
 /// Kafka, KIP-966: a broker that was not shut down cleanly says so when it registers.
@@ -246,30 +148,12 @@ fn the_policy_decides_what_is_kept_for_a_restart() {
     assert_eq!(kept(Persistence::Nothing), None);
 }
 
-#[test]
-fn a_restarted_replica_shows_its_snapshot_and_nothing_after_it() {
-    let (snapshot, log) = compacted(&MAJORITY, &[1, 1, 1], 2);
-    let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[1]) };
-    let (bench, _) = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0);
-    assert_eq!(bench.positions(), (2, 2));
-}
-
 /// A promise may have been given just before the crash.
 #[test]
 fn a_restarted_replica_starts_its_lease_promise_anew() {
     let disk = Some(Remembered::Replica(remembered(&MAJORITY, &[1])));
     let (bench, _) = Bench::boot(MAJORITY, 1, disk, 7);
     assert_eq!(bench.replica().promised_at, Timestamp(7));
-}
-
-/// Kafka before KIP-101: a restarted follower truncates to its high watermark.
-#[test]
-fn with_high_watermark_truncation_a_restarted_replica_drops_entries_after_its_commit_index() {
-    let policy = SingleLeader { truncation: Truncation::HighWatermark, ..MAJORITY };
-    let mut bench = Bench::follower(policy, &[1, 1]);
-    let effects = bench.restart();
-    assert_eq!(bench.epochs(), [] as [u64; 0]);
-    assert_eq!(effects.persist, bench.synced());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Acknowledgement timeouts: what a leader does when acknowledgements do not come.
 
 use super::bench::{Bench, Effects, Roles};
-use super::messages::{answer, append, appended, done, mark, to, write, written};
+use super::messages::{answer, appended, done};
 use crate::{AckRule, AckTimeout, SingleLeader, Timer};
 use holdfast_contract::vocabulary::Outcome;
 
@@ -25,13 +25,6 @@ fn the_acknowledgement_timeout_starts_with_the_first_waiting_update() {
 }
 
 #[test]
-fn a_leader_that_blocks_has_no_acknowledgement_timeout() {
-    let mut bench = Bench::start(waiting(AckTimeout::Block), 0);
-    assert_eq!(bench.write(1).arm, []);
-    assert_eq!(bench.fire(Timer::AckTimeout), Effects::none());
-}
-
-#[test]
 fn a_timeout_after_the_acknowledgements_is_ignored() {
     for ack_timeout in GIVING_UP {
         let mut bench = Bench::leader(waiting(ack_timeout), 1);
@@ -39,51 +32,6 @@ fn a_timeout_after_the_acknowledgements_is_ignored() {
         assert_eq!(bench.fire(Timer::AckTimeout), Effects::none());
         assert!(!bench.leading().degraded);
     }
-}
-
-#[test]
-fn a_timeout_at_a_follower_is_ignored() {
-    for ack_timeout in GIVING_UP {
-        let mut bench = Bench::start(waiting(ack_timeout), 1);
-        assert_eq!(bench.fire(Timer::AckTimeout), Effects::none());
-    }
-}
-
-/// MySQL, `rpl_semi_sync_source_timeout`: replication reverts to asynchronous.
-#[test]
-fn a_leader_that_degrades_answers_waiting_clients() {
-    let mut bench = Bench::leader(waiting(AckTimeout::Degrade), 1);
-    bench.ask(2, 1, write(2));
-    let effects = bench.fire(Timer::AckTimeout);
-    let reply = vec![done(1, 1), answer(2, 1, Outcome::Done, 2)];
-    assert_eq!(effects, Effects { reply, ..Effects::none() });
-    assert_eq!(bench.positions(), (2, 2));
-}
-
-#[test]
-fn a_degraded_leader_waits_for_no_follower() {
-    let mut bench = Bench::leader(waiting(AckTimeout::Degrade), 1);
-    bench.fire(Timer::AckTimeout);
-    let effects = bench.write(2);
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(1, append(1, mark(1, 1), &[written(1, 2)], 2))],
-        reply: vec![done(2, 2)],
-        arm: vec![Timer::AckTimeout],
-    };
-    assert_eq!(effects, expected);
-}
-
-/// MySQL: it returns to semisynchronous once a replica has caught up.
-#[test]
-fn a_degraded_leader_waits_again_once_its_follower_has_caught_up() {
-    let mut bench = Bench::leader(waiting(AckTimeout::Degrade), 2);
-    bench.fire(Timer::AckTimeout);
-    bench.receive(1, appended(1, 1));
-    assert!(bench.leading().degraded);
-    bench.receive(1, appended(1, 2));
-    assert!(!bench.leading().degraded);
-    assert!(bench.write(3).reply.is_empty());
 }
 
 #[test]
@@ -106,26 +54,6 @@ fn an_indeterminate_update_is_not_shown_to_readers_yet() {
     assert_eq!(effects, Effects { reply, ..Effects::none() });
     assert_eq!(bench.positions(), (0, 0));
     assert!(bench.leading().pending.is_empty());
-}
-
-#[test]
-fn an_exposed_update_is_shown_and_not_acknowledged() {
-    let mut bench = Bench::leader(waiting(AckTimeout::Expose), 2);
-    let effects = bench.fire(Timer::AckTimeout);
-    let gone = Outcome::Indeterminate;
-    let reply = vec![answer(1, 1, gone.clone(), 0), answer(1, 2, gone, 0)];
-    assert_eq!(effects, Effects { reply, ..Effects::none() });
-    assert_eq!(bench.positions(), (0, 2));
-}
-
-#[test]
-fn an_indeterminate_update_is_acknowledged_later_without_an_answer() {
-    for ack_timeout in [AckTimeout::Indeterminate, AckTimeout::Expose] {
-        let mut bench = Bench::leader(waiting(ack_timeout), 1);
-        bench.fire(Timer::AckTimeout);
-        assert_eq!(bench.receive(1, appended(1, 1)), Effects::none());
-        assert_eq!(bench.positions(), (1, 1));
-    }
 }
 
 #[test]

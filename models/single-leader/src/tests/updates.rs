@@ -2,13 +2,10 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{
-    answer, append, appended, asked, at, done, mark, read, refused, request_vote, to, value, write,
-    written,
+    answer, append, appended, at, done, mark, refused, request_vote, to, value, write, written,
 };
-use crate::{AckRule, Eviction, PendingUpdate, Role, SingleLeader, Timer};
-use holdfast_contract::vocabulary::{
-    ClientId, Edit, Key, Operation, Outcome, Refusal, ReplicaId, RequestId,
-};
+use crate::{AckRule, PendingUpdate, Role, SingleLeader};
+use holdfast_contract::vocabulary::{ClientId, Edit, Key, Operation, Outcome, Refusal, RequestId};
 
 const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const ASYNCHRONOUS: SingleLeader = SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY };
@@ -34,60 +31,6 @@ fn an_update_is_persisted_and_replicated_while_its_client_waits() {
 }
 
 #[test]
-fn an_update_is_answered_once_the_rule_is_satisfied() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    let effects = bench.receive(2, appended(1, 1));
-    assert_eq!(effects, Effects { reply: vec![done(1, 1)], ..Effects::none() });
-    assert!(bench.leading().pending.is_empty());
-}
-
-#[test]
-fn an_update_is_answered_once() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    bench.receive(2, appended(1, 1));
-    assert_eq!(bench.receive(1, appended(1, 1)), Effects::none());
-}
-
-#[test]
-fn followers_learn_at_once_of_updates_that_need_no_acknowledgement() {
-    let mut bench = Bench::start(ASYNCHRONOUS, 0);
-    let effects = bench.write(1);
-    let copy = append(1, mark(0, 0), &[written(1, 1)], 1);
-    let expected = Effects {
-        persist: bench.synced(),
-        send: vec![to(1, copy.clone()), to(2, copy)],
-        reply: vec![done(1, 1)],
-        ..Effects::none()
-    };
-    assert_eq!(effects, expected);
-}
-
-#[test]
-fn only_new_entries_are_sent() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    let effects = bench.write(2);
-    let copy = append(1, mark(1, 1), &[written(1, 2)], 0);
-    assert_eq!(effects.send, [to(1, copy.clone()), to(2, copy)]);
-}
-
-#[test]
-fn waiting_clients_are_answered_in_the_order_of_the_log() {
-    let mut bench = Bench::start(MAJORITY, 0);
-    bench.ask(2, 1, write(1));
-    bench.ask(1, 1, write(2));
-    bench.ask(3, 1, write(3));
-    let effects = bench.receive(1, appended(1, 2));
-    let replies = [answer(2, 1, Outcome::Done, 1), answer(1, 1, Outcome::Done, 2)];
-    assert_eq!(effects.reply, replies);
-}
-
-#[test]
-fn a_client_gets_no_reply_to_an_update_before_its_latest() {
-    let mut bench = Bench::leader(MAJORITY, 2);
-    assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(2, 2)]);
-}
-
-#[test]
 fn the_reply_is_the_result_of_the_update_in_log_order() {
     let mut bench = Bench::start(MAJORITY, 0);
     bench.ask(1, 1, add(2));
@@ -95,16 +38,6 @@ fn the_reply_is_the_result_of_the_update_in_log_order() {
     let effects = bench.receive(1, appended(1, 2));
     let replies = [answer(1, 1, Outcome::Counted(2), 1), answer(2, 1, Outcome::Counted(5), 2)];
     assert_eq!(effects.reply, replies);
-}
-
-#[test]
-fn an_update_that_the_log_refuses_is_answered_like_any_other() {
-    let mut bench = Bench::start(MAJORITY, 0);
-    bench.ask(1, 1, Operation::Write { key: Key::from("n"), value: "many".into() });
-    bench.ask(2, 1, add(1));
-    let effects = bench.receive(1, appended(1, 2));
-    let refusal = Outcome::Refused(Refusal::NotANumber);
-    assert_eq!(effects.reply, [done(1, 1), answer(2, 1, refusal, 2)]);
 }
 
 #[test]
@@ -193,28 +126,6 @@ fn a_duplicate_waits_in_the_order_of_the_log() {
     assert_eq!(effects.reply, [done(1, 1), answer(2, 1, Outcome::Done, 3)]);
 }
 
-/// Raft, §8: clients are told whom to ask.
-#[test]
-fn a_follower_refuses_an_update_with_the_leader_it_knows() {
-    let mut bench = Bench::start(MAJORITY, 1);
-    let refusal = Refusal::NotLeader { leader: Some(ReplicaId(0)) };
-    assert_eq!(bench.write(1), Effects { reply: vec![refused(1, refusal)], ..Effects::none() });
-}
-
-#[test]
-fn a_replica_that_knows_no_leader_refuses_without_a_hint() {
-    let mut bench = Bench::follower(MAJORITY, &[1]);
-    let refusal = Refusal::NotLeader { leader: None };
-    assert_eq!(bench.write(1).reply, [refused(1, refusal)]);
-}
-
-#[test]
-fn a_candidate_refuses_updates() {
-    let mut bench = Bench::follower(MAJORITY, &[1]);
-    bench.fire(Timer::Suspect);
-    assert_eq!(bench.write(1).reply, [refused(1, Refusal::NotLeader { leader: None })]);
-}
-
 #[test]
 fn a_deposed_leader_does_not_refer_clients_to_itself() {
     let mut bench = Bench::leader(MAJORITY, 0);
@@ -223,55 +134,9 @@ fn a_deposed_leader_does_not_refer_clients_to_itself() {
     assert_eq!(bench.write(1).reply, [refused(1, Refusal::NotLeader { leader: None })]);
 }
 
-/// Kafka, `min.insync.replicas`: below it, `acks=all` is refused.
-#[test]
-fn an_update_is_refused_while_fewer_than_required_are_in_sync() {
-    let ack = AckRule::InSync { at_least: 2 };
-    let policy = SingleLeader { ack, eviction: Eviction::Local, ..MAJORITY };
-    let mut bench = Bench::start(policy, 0);
-    bench.fire(Timer::Evict(ReplicaId(1)));
-    assert!(bench.write(1).reply.is_empty());
-    bench.fire(Timer::Evict(ReplicaId(2)));
-    let reply = vec![refused(2, Refusal::Unavailable)];
-    assert_eq!(bench.write(2), Effects { reply, ..Effects::none() });
-    assert_eq!(bench.epochs(), [1]);
-}
-
-#[test]
-fn an_update_is_refused_while_a_follower_lags_by_the_limit() {
-    let policy = SingleLeader { lag_limit: Some(2), ..MAJORITY };
-    let mut bench = Bench::leader(policy, 2);
-    bench.receive(1, appended(1, 2));
-    let reply = vec![refused(3, Refusal::Unavailable)];
-    assert_eq!(bench.write(3), Effects { reply, ..Effects::none() });
-    bench.receive(2, appended(1, 1));
-    assert!(bench.write(3).reply.is_empty());
-    assert_eq!(bench.epochs(), [1, 1, 1]);
-}
-
-#[test]
-fn a_refused_update_may_be_accepted_when_it_is_sent_again() {
-    let policy = SingleLeader { lag_limit: Some(1), ..MAJORITY };
-    let mut bench = Bench::leader(policy, 1);
-    assert_eq!(bench.ask(2, 1, write(2)).reply.len(), 1);
-    bench.receive(1, appended(1, 1));
-    bench.receive(2, appended(1, 1));
-    let effects = bench.ask(2, 1, write(2));
-    let copy = append(1, mark(1, 1), &[asked(1, 2, 1, write(2))], 1);
-    assert_eq!(effects.send, [to(1, copy.clone()), to(2, copy)]);
-}
-
 #[test]
 fn a_duplicate_is_answered_even_while_updates_are_refused() {
     let policy = SingleLeader { lag_limit: Some(1), ..ASYNCHRONOUS };
     let mut bench = Bench::leader(policy, 1);
     assert_eq!(bench.write(1).reply, [done(1, 1)]);
-}
-
-#[test]
-fn reads_leave_the_log_and_the_client_table_alone() {
-    let mut bench = Bench::leader(MAJORITY, 1);
-    assert_eq!(bench.ask(1, 2, read()).persist, None);
-    let answered = bench.leading().tip.answered(ClientId(1)).map(|last| last.request);
-    assert_eq!(answered, Some(RequestId(1)));
 }

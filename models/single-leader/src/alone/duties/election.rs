@@ -77,12 +77,9 @@ impl Duties<'_> {
         demand(!is_due || self.stands(), "stand for election")?;
         let question =
             Message::PreVote { epoch: was.durable.epoch, last: was.durable.log.last_mark() };
-        let asks =
-            self.tells(self.asked(), |it| *it == question) && is.contact == Contact::Missed(me);
-        demand(
-            is_due || !self.may_vote() || asks && is.role == Role::Follower,
-            "ask every voter for a pre-vote",
-        )?;
+        let asks = self.tells(self.asked(), |it| *it == question)
+            && matches!(is.contact, Contact::Missed(_));
+        demand(is_due || !self.may_vote() || asks, "ask every voter for a pre-vote")?;
         Ok(is_due)
     }
 

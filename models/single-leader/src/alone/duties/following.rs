@@ -56,7 +56,15 @@ impl Duties<'_> {
     ) -> Verdict {
         let (log, end) = (&self.is.durable.log, previous.position.plus(entries.len()));
         let (own, doubt) = (self.is.durable.incarnation, self.is.doubt);
-        let acknowledged = match self.step.sent_to(leader).next() {
+        let answer = self.step.sent_to(leader).find(|it| {
+            matches!(
+                it,
+                Message::Appended { .. }
+                    | Message::AppendedInDoubt { .. }
+                    | Message::NotAppended { .. }
+            )
+        });
+        let acknowledged = match answer {
             Some(&Message::Appended { position, incarnation, .. })
                 if (incarnation, None) == (own, doubt) =>
             {
@@ -77,7 +85,13 @@ impl Duties<'_> {
         if !self.takes_entries() {
             return Ok(());
         }
-        demand(acknowledged == end, "acknowledge the end of the message")?;
+        // Only this leader has written entries of its epoch.
+        let holds_more =
+            acknowledged > end && log.epoch_at(acknowledged) == Some(self.is.durable.epoch);
+        demand(
+            acknowledged == end || holds_more,
+            "acknowledge the message, and only what agrees with the leader's log",
+        )?;
         let mut stored =
             (previous.position.0 + 1..).map(|at| log.get(LogPosition(at))).zip(entries);
         demand(

@@ -21,14 +21,8 @@ impl Duties<'_> {
             return was.map_or(Ok(()), |was| self.leaves(was));
         };
         self.step.sent.iter().try_for_each(|(to, message)| self.copies_its_log(*to, message))?;
-        let has_appended =
-            self.is.durable.log.last_position() > self.was.durable.log.last_position();
-        demand(
-            !has_appended || self.tells(self.others().union(is.learners), carries_log),
-            "replicate a new entry",
-        )?;
         let Some(was) = was else { return Ok(()) };
-        self.confirms(was, is)?;
+        self.confirms(is)?;
         match self.step.input {
             Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
             Some(Input::Timeout(Timer::CheckQuorum)) => {
@@ -65,35 +59,38 @@ impl Duties<'_> {
     }
 
     fn copies_its_log(&self, to: ReplicaId, message: &Message) -> Verdict {
-        let (durable, batch) = (&self.is.durable, usize::from(self.policy.batch));
-        // Entries of this step may follow the message, or be compacted since.
-        let is_copy = |log: &Log| match message {
-            Message::Append { previous, entries, .. } => {
-                let all = log.after(previous.position, batch);
-                let is_full = entries.len() == all.len() || self.policy.without_data().contains(to);
-                log.epoch_at(previous.position) == Some(previous.epoch)
-                    && all.starts_with(entries)
-                    && is_full
-            }
+        let durable = &self.is.durable;
+        let (previous, entries): (_, Vec<_>) = match message {
+            Message::Append { previous, entries, .. } => (*previous, entries.iter().collect()),
             Message::Snapshot { snapshot, entries, .. } => {
-                snapshot.applied == log.base() && entries == log.entries()
+                (snapshot.applied, entries.iter().collect())
             }
-            _ => true,
+            _ => return Ok(()),
+        };
+        // Entries of this step may follow the message, or be compacted since.
+        let is_copy = |log: &Log| {
+            let own = (previous.position.0 + 1..).map(|at| log.get(LogPosition(at)));
+            log.epoch_at(previous.position) == Some(previous.epoch)
+                && own.zip(&entries).all(|(own, sent)| own == Some(*sent))
         };
         let is_changed = self.was.durable.log != durable.log && self.step.sent_to(to).count() > 1;
         let is_copied = is_copy(&durable.log) || is_copy(&self.was.durable.log) || is_changed;
-        demand(is_copied, "send the next entries of its log")
+        demand(is_copied, "send only entries of its log")
     }
 
     fn beats(&self, was: &Leader) -> Verdict {
+        let (last, committed) = (self.was.durable.log.last_position(), self.is.commit_position);
         for to in self.others().union(was.learners).iter() {
             let known = was.followers.get(&to).map(|it| it.matched.max(it.held));
             let has_data = !self.policy.without_data().contains(to);
             let repeats = self.step.sent_to(to).any(|message| match message {
-                Message::Append { previous, commit, .. } => {
+                Message::Append { previous, entries, commit, .. } => {
+                    let end = previous.position.plus(entries.len());
                     let tells = self.policy.visibility == Visibility::Committed
-                        || *commit == self.is.commit_position;
-                    tells && (!has_data || known.is_none_or(|known| previous.position == known))
+                        || (committed.min(end)..=committed).contains(commit);
+                    let goes_on =
+                        |known| previous.position <= known && (end > known || known >= last);
+                    tells && (!has_data || known.is_none_or(goes_on))
                 }
                 other => carries_log(other),
             });
@@ -102,14 +99,13 @@ impl Duties<'_> {
         Ok(())
     }
 
-    /// Reads wait for a round that has begun, and each round is asked for at once and with every heartbeat.
-    fn confirms(&self, was: &Leader, is: &Leader) -> Verdict {
+    /// Reads wait for a round that has begun, and every heartbeat asks for it.
+    fn confirms(&self, is: &Leader) -> Verdict {
         if self.policy.read != ReadRule::ReadIndex || is.reads.is_empty() {
             return Ok(());
         }
         demand(is.reads.iter().any(|read| read.round <= is.round), "begin a round for a read")?;
-        let is_due = is.round > was.round
-            || matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
+        let is_due = matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
         let asks =
             |it: &Message| matches!(it, Message::Confirm { round, .. } if *round == is.round);
         demand(!is_due || self.tells(self.others(), asks), "ask every member to confirm it")
@@ -119,8 +115,6 @@ impl Duties<'_> {
         let (Some(&known), Some(&now)) = (was.followers.get(&from), is.followers.get(&from)) else {
             return Ok(());
         };
-        let last = self.was.durable.log.last_position();
-        let is_sent_to = self.step.sent_to(from).any(carries_log);
         match *message {
             Message::Appended { position, incarnation, .. } if incarnation >= known.incarnation => {
                 let earlier = if incarnation == known.incarnation {
@@ -129,8 +123,6 @@ impl Duties<'_> {
                     LogPosition::ZERO
                 };
                 demand(now.matched == earlier.max(position), "note an acknowledgement")?;
-                let has_more = position > earlier && known.next.max(position.next()) <= last;
-                demand(!has_more || is_sent_to, "send the next entries")?;
             }
             Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
                 if incarnation >= known.incarnation =>
@@ -170,8 +162,7 @@ impl Duties<'_> {
                 incarnation: known.incarnation,
                 nonce: 0,
             };
-            let is_done =
-                sent.eq(Some(&reminder).filter(|_| self.policy.rejoin != Rejoin::Trusted));
+            let is_done = self.policy.rejoin == Rejoin::Trusted || sent.any(|it| *it == reminder);
             return demand(is_done, "remind a follower that claims less than it has acknowledged");
         }
         let reminds =
@@ -182,7 +173,7 @@ impl Duties<'_> {
             resume.map(|it| it.min(log.last_position())).filter(|it| *it >= log.base().position);
         let continues = sent.any(|message| match message {
             Message::Append { previous, .. } => Some(previous.position) == resume,
-            other => carries_log(other) && resume.is_none(),
+            other => carries_log(other),
         });
         let is_due = incarnation >= known.incarnation && !self.policy.without_data().contains(from);
         demand(!is_due || continues, "continue where the follower says")
@@ -213,12 +204,8 @@ impl Duties<'_> {
                 if added.0 < self.policy.replicas && !self.was.members.contains(added) =>
             {
                 let learns = is.learners.union(self.is.members).contains(added);
-                let is_told =
-                    was.learners.contains(added) || self.step.sent_to(added).any(carries_log);
                 demand(
-                    !self.has_plain_majorities()
-                        || !self.policy.checks_changes()
-                        || learns && is_told,
+                    !self.has_plain_majorities() || !self.policy.checks_changes() || learns,
                     "let a replica learn",
                 )?;
                 self.changes_members(was, self.was.members.with(added))
