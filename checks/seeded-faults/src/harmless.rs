@@ -41,14 +41,13 @@ impl Harmless {
         toml::from_str(&text).map_err(|error| format!("{}: {error}", file.display()))
     }
 
-    /// A sentence for each entry of a protocol in `scope` that explains none of the faults that may still be `undetected`.
-    pub(crate) fn needless<'a>(
+    /// A sentence for each entry of a protocol in `scope` that is not among the `undetected` faults. These are given by their
+    /// protocols and descriptions.
+    pub(crate) fn needless(
         &self,
         scope: &Scope,
-        undetected: impl Iterator<Item = &'a Fault>,
+        undetected: &BTreeSet<(&str, String)>,
     ) -> Vec<String> {
-        let undetected =
-            BTreeSet::from_iter(undetected.map(|it| (protocol(&it.file), it.description())));
         let in_scope = self.harmless.iter().filter(|it| scope.has(&it.protocol));
         let entries =
             in_scope.flat_map(|it| it.faults.iter().map(|name| (&*it.protocol, name.clone())));
@@ -75,17 +74,10 @@ mod tests {
         let text =
             "[[harmless]]\nprotocol = 'locking'\nwhy = ''\nfaults = ['start: a', 'start: b']";
         let harmless: Harmless = toml::from_str(text).expect("it is a list");
-        let fault = |folder: &str, what: &str| Fault {
-            id: what.to_owned(),
-            what: what.to_owned(),
-            file: format!("models/{folder}/src/machine/step.rs").into(),
-            function: "start".to_owned(),
-            lines: 1..=2,
-            is_derived: true,
-        };
-        let undetected = [fault("multi-leader/locking", "a"), fault("leaderless", "b")];
+        let undetected =
+            [("locking", "start: a".to_owned()), ("leaderless", "start: b".to_owned())].into();
         let needless = |name: &str| {
-            harmless.needless(&Scope::of(&[name.to_owned()]).expect(name), undetected.iter())
+            harmless.needless(&Scope::of(&[name.to_owned()]).expect(name), &undetected)
         };
         assert!(matches!(&needless("locking")[..], [only] if only.contains("start: b")));
         assert!(needless("leaderless").is_empty());

@@ -34,7 +34,7 @@ use holdfast_mutants::{Fault, Seeding, Sources, Written};
 
 use harmless::Harmless;
 use process::WORK;
-use protocols::Scope;
+use protocols::{Scope, protocol};
 use reached::Reached;
 use report::{Results, Told};
 use selection::Selection;
@@ -235,8 +235,9 @@ fn tell_needless(
     is_detected: impl Fn(&Fault) -> bool,
 ) -> u8 {
     let all = sources.faults.values().chain(sources.alone.iter().map(|(fault, _)| fault));
-    let needless =
-        harmless.needless(scope, all.filter(|it| harmless.why(it).is_some() && !is_detected(it)));
+    let undetected = all.filter(|it| harmless.why(it).is_some() && !is_detected(it));
+    let needless = harmless
+        .needless(scope, &undetected.map(|it| (protocol(&it.file), it.description())).collect());
     needless.iter().for_each(|sentence| eprintln!("{sentence}"));
     u8::from(!needless.is_empty())
 }

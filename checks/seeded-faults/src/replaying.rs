@@ -103,7 +103,8 @@ impl Replayer {
     }
 }
 
-fn read(file: &Path) -> Result<Vec<Case>, String> {
+/// The cases in `file`.
+pub(crate) fn read(file: &Path) -> Result<Vec<Case>, String> {
     let text = fs::read_to_string(file).map_err(about(file))?;
     case::parse(&text).map_err(|(line, problem)| format!("{}:{line}: {problem}", file.display()))
 }

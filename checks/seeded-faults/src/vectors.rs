@@ -9,16 +9,20 @@ use std::time::Duration;
 use holdfast_check::faults::about;
 use holdfast_check::vectors::{Rule, SPECIFIED, Specified};
 use holdfast_mutants::Fault;
+use holdfast_vectors::replay::replay;
 use holdfast_vectors::{Case, Specification, case, choose};
 
 use crate::process::{Heard, Worker, in_parallel};
 use crate::protocols::{SHARED, Scope, protocol};
-use crate::replaying::{Done, Task};
+use crate::replaying::{Done, Task, read};
 use crate::worker::{Answer, Question};
 
 /// The time limits of a task with a mutant, which may never end, and of one without.
 const WITH_A_MUTANT: Duration = Duration::from_secs(2);
 const WITHOUT: Duration = Duration::from_mins(10);
+
+/// The folder with inputs that were written by hand, for classic bugs that random runs seldom reach or that no mutant has.
+const CLASSIC: &str = "checks/seeded-faults/classic";
 
 /// The vectors of one protocol, and the program that has its mutants.
 pub(crate) struct Vectors<'a> {
@@ -135,6 +139,12 @@ impl<'a> Vectors<'a> {
         let before = cases.len();
         let (chosen, newly_detected) = self.choose(&specification, &missed)?;
         choose::append(&mut cases, chosen);
+        let classic = self
+            .classic(&specification)?
+            .into_iter()
+            .filter(|new| cases.iter().all(|it| !it.has_inputs_of(new)))
+            .collect();
+        choose::append(&mut cases, classic);
         if let Some(Done::Cases(more)) =
             self.ask(&mut Worker::new(self.program), Task::Extend(self.scratch(&cases)?))?
         {
@@ -148,6 +158,28 @@ impl<'a> Vectors<'a> {
             file.display(),
             missed.len()
         ))
+    }
+
+    /// The cases for classic bugs, with the outputs of today's code.
+    fn classic(&self, specification: &Specification) -> Result<Vec<Case>, String> {
+        let file = self.root.join(CLASSIC).join(format!("{}.jsonl", self.specified.name()));
+        let with_outputs = |inputs: Case| {
+            let case = replay(specification, &inputs).case;
+            let problem = || {
+                format!(
+                    "{}: step {} of case {} is not possible",
+                    file.display(),
+                    case.steps.len(),
+                    case.header.case
+                )
+            };
+            if case.steps.len() == inputs.steps.len() { Ok(case) } else { Err(problem()) }
+        };
+        if file.exists() {
+            read(&file)?.into_iter().map(with_outputs).collect()
+        } else {
+            Ok(Vec::new())
+        }
     }
 
     /// Few cases for the `missed` mutants, and the number of those that they detect.

@@ -23,6 +23,7 @@ mod run;
 mod summary;
 mod table;
 pub(crate) mod theorems;
+mod tone;
 mod trace;
 pub(crate) mod vectors;
 
@@ -46,7 +47,7 @@ pub(crate) use markdown::{findings as markdown_findings, table as markdown_table
 pub(crate) use run::Results;
 pub(crate) use summary::Remarks;
 pub use summary::summary;
-pub use table::{Tone, styled};
+pub use tone::{Tone, styled};
 pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
 

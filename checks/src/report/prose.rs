@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use holdfast_text::wrap_whole;
 
-use super::table::{Tone, styled};
+use super::tone::{Tone, styled};
 
 /// Writes `words` from the left margin.
 pub(super) fn paragraph(

@@ -91,6 +91,8 @@ impl<'a> Results<'a> {
     pub(crate) fn why_behaviour_is_unacceptable(&self) -> Option<&'static str> {
         if self.gravities(&self.differences()).iter().any(|it| it.is_harm()) {
             Some("a guarantee or a proof is broken, or a handler panics")
+        } else if self.differences().iter().any(|it| it.gravity.is_violation()) {
+            Some("a hand-written check still disagrees with the code")
         } else if self.scenarios.is_empty() || !self.is_complete() {
             Some(
                 "the run has not decided all quick scenarios and theorems, so a guarantee may be broken",

@@ -142,8 +142,8 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
         Gravity::Behaviour => {
             if results.differences().iter().any(|it| it.gravity == gravity) {
                 sentences.push(
-                    "These checks restate rules of the protocol. First compare the effects of each step with what you intended. \
-                     If you meant to change a rule, edit its check and run again."
+                    "These checks state what the rules of the protocol are meant to achieve, so a failure may well be a bug. First compare the effects \
+                     of each step with what you intended. If your change reaches the same goal in another way, edit the check and run again."
                         .to_owned(),
                 );
             }

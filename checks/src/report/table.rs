@@ -8,6 +8,7 @@ use holdfast_cluster::Verdict;
 use super::diagnosis::Diagnosed;
 use super::differences::Difference;
 use super::locate::Locate;
+use super::tone::{Tone, styled};
 use super::{
     Outcome, Results, alone, by_section, columns, count, generated, rule, status, terminal_width,
     theorems, trace, width, wrap_whole,
@@ -15,44 +16,6 @@ use super::{
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
-
-/// The meaning of a text, which decides its colour. Colours are removed if the output is no terminal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
-    /// As expected.
-    Good,
-    /// Not as expected.
-    Bad,
-    /// Undecided.
-    Open,
-    /// A heading.
-    Loud,
-    /// Less important.
-    Quiet,
-}
-
-impl Tone {
-    pub(crate) const fn of(status: Status) -> Self {
-        match status {
-            Status::Fine => Self::Good,
-            Status::Truncated => Self::Open,
-            Status::Differs | Status::Panicked => Self::Bad,
-        }
-    }
-}
-
-/// `words` in the colour of `tone`.
-#[must_use]
-pub fn styled(tone: Tone, words: &str) -> String {
-    let style = match tone {
-        Tone::Good => holdfast_text::GOOD,
-        Tone::Bad => holdfast_text::BAD,
-        Tone::Open => holdfast_text::OPEN,
-        Tone::Loud => holdfast_text::LOUD,
-        Tone::Quiet => holdfast_text::QUIET,
-    };
-    holdfast_text::styled(style, words)
-}
 
 pub(super) fn write(
     results: &Results<'_>,

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use holdfast_vectors::case::WrongLine;
 use holdfast_vectors::encoding::{self, Encoding};
 use holdfast_vectors::{Case, Specification, case};
 
@@ -51,10 +52,7 @@ impl Specified {
     }
 }
 
-fn read<T>(
-    file: &Path,
-    parse: fn(&str) -> Result<Vec<T>, (usize, String)>,
-) -> Result<Vec<T>, Failure> {
+fn read<T>(file: &Path, parse: fn(&str) -> Result<Vec<T>, WrongLine>) -> Result<Vec<T>, Failure> {
     if !file.exists() {
         return Ok(Vec::new());
     }

@@ -96,8 +96,10 @@ pub const SPECIFIED: &[Specified] = &[
         folder: "leaderless",
         specification: || {
             use holdfast_leaderless::{Leaderless, Patience};
-            let description =
-                described(&[FIRST_PAGE_WITH_QUORUMS, LOST_DISKS_IN_BATCHES], Leaderless::supports);
+            let description = described(
+                &[FIRST_PAGE_WITH_QUORUMS, FEWER_HOMES, LOST_DISKS_IN_BATCHES],
+                Leaderless::supports,
+            );
             // The default timers of nodes, in ticks of a millisecond.
             let completed = |it| Leaderless {
                 patience: Some(Patience { fallback: 200, deadline: 1_000 }),
@@ -112,10 +114,10 @@ const BATCHES: &[(&str, &str)] = &[("batch", "2"), ("batch", "1")];
 
 const FIRST_PAGE: Section = Section { title: "First page", introduces: &[], settings: &[] };
 const FIRST_PAGE_WITH_BATCHES: Section = Section { settings: BATCHES, ..FIRST_PAGE };
-const FIRST_PAGE_WITH_QUORUMS: Section = Section {
-    settings: &[("n", "2"), ("w", "1"), ("w", "2"), ("r", "1"), ("r", "2")],
-    ..FIRST_PAGE
-};
+const FIRST_PAGE_WITH_QUORUMS: Section =
+    Section { settings: &[("w", "1"), ("w", "2"), ("r", "1"), ("r", "2")], ..FIRST_PAGE };
+const FEWER_HOMES: Section =
+    Section { title: "Fewer homes than replicas", introduces: &[], settings: &[("n", "2")] };
 const READS: Section =
     Section { title: "Reads", introduces: &["Read", "Confirm", "Confirmed"], settings: &[] };
 const SNAPSHOTS: Section = Section {

@@ -95,11 +95,14 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
+/// The number of a line that cannot be read, and the reason.
+pub type WrongLine = (usize, String);
+
 /// The cases in the text of a file.
 ///
 /// # Errors
-/// With the number of the first line that is wrong, and the reason.
-pub fn parse(text: &str) -> Result<Vec<Case>, (usize, String)> {
+/// With the first line that is wrong.
+pub fn parse(text: &str) -> Result<Vec<Case>, WrongLine> {
     let mut cases: Vec<Case> = Vec::new();
     for (number, line) in (1..).zip(text.lines()) {
         let at_line = |error: serde_json::Error| (number, error.to_string());
@@ -271,6 +274,16 @@ impl Case {
         rules.sort_by_cached_key(|rule| rule_order(rule));
         rules.dedup();
         self.header.rules = rules;
+    }
+
+    /// Whether `other` gives the same inputs to the same replica.
+    #[must_use]
+    pub fn has_inputs_of(&self, other: &Self) -> bool {
+        let [own, others] =
+            [self, other].map(|it| it.steps.iter().map(|step| (&step.input, step.now)));
+        (self.header.me, &self.header.configuration)
+            == (other.header.me, &other.header.configuration)
+            && own.eq(others)
     }
 
     /// The number of bytes of its steps in a file.

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use holdfast_contract::vocabulary::{Reply, Request};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::case::{Case, Input, line};
-use crate::json::{self, from_json, is_zero, to_json, variant};
+use crate::case::{Case, Input, WrongLine, line};
+use crate::json::{is_zero, variant};
+use crate::machine::encode;
 use crate::specification::Specification;
 
 /// The types that are encoded.
@@ -42,35 +42,22 @@ pub enum Change {
     NewMessage(&'static str),
 }
 
-pub(crate) type Encode = fn(Type, &Value) -> Result<Encoding, json::Error>;
-
-pub(crate) fn encode<T: Serialize + DeserializeOwned>(
-    r#type: Type,
-    json: &Value,
-) -> Result<Encoding, json::Error> {
-    let value = from_json::<T>(json)?;
-    let bytes = postcard::to_stdvec(&value).expect("the values of protocols are plain data");
-    Ok(Encoding {
-        r#type,
-        value: to_json(&value),
-        bytes: bytes.iter().map(|byte| format!("{byte:02x}")).collect(),
-    })
-}
-
 fn encoded(specification: &Specification, r#type: Type, json: &Value) -> Option<Encoding> {
     let encode = match r#type {
         Type::Message => specification.encode,
         Type::Request => encode::<Request>,
         Type::Reply => encode::<Reply>,
     };
-    encode(r#type, json).ok()
+    let (value, bytes) = encode(json).ok()?;
+    let bytes = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+    Some(Encoding { r#type, value, bytes })
 }
 
 /// The encodings in the text of a file.
 ///
 /// # Errors
-/// With the number of the first line that is wrong, and the reason.
-pub fn parse(text: &str) -> Result<Vec<Encoding>, (usize, String)> {
+/// With the first line that is wrong.
+pub fn parse(text: &str) -> Result<Vec<Encoding>, WrongLine> {
     (1..)
         .zip(text.lines())
         .map(|(number, line)| {

@@ -204,3 +204,15 @@ fn erased<P: Recordable>(effects: protocol::Effects<P>) -> Effects {
         arm: arm.into_iter().map(Opaque::new).collect(),
     }
 }
+
+/// [`encode`], with its type hidden.
+pub(crate) type Encode = fn(&Value) -> Result<(Value, Vec<u8>), json::Error>;
+
+/// The `T` that `json` describes, with all the fields that it has today, and its bytes.
+pub(crate) fn encode<T: Serialize + DeserializeOwned>(
+    json: &Value,
+) -> Result<(Value, Vec<u8>), json::Error> {
+    let value = from_json::<T>(json)?;
+    let bytes = postcard::to_stdvec(&value).expect("the values of protocols are plain data");
+    Ok((to_json(&value), bytes))
+}

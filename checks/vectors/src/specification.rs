@@ -9,9 +9,8 @@ use holdfast_contract::vocabulary::Request;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::encoding::{Encode, encode};
 use crate::json::variants;
-use crate::machine::{Machine, Recordable, Typed};
+use crate::machine::{Encode, Machine, Recordable, Typed, encode};
 
 /// The setting that [`Configuration::replicas`] stands for.
 const REPLICAS: &str = "replicas";

@@ -27,11 +27,10 @@ def failure(case: Json, *steps: Json) -> str | None:
             done = json.loads(replica.stdout.readline() or '{"send": ["no answer"]}')
             disk, written = disk | step.get("disk", {}), done.get("disk", written)
             copies.append(written if "disk" in done and not done.get("lazy") else synced)
-            wanted = unordered(step) | {"disk": disk, "unsynced": step.get("unsynced", False)}
-            stored = {it: (steps[0]["disk"] | written).get(it) for it in disk}
-            found = unordered(done) | {"disk": stored, "unsynced": written != copies[-1]}
-            for name in (name for name in wanted if wanted[name] != found[name]):
-                return f"case {case['case']}, step {number}, rules {step.get('rules')}: {name} is {found[name]}, not {wanted[name]}"
+            wanted = unordered(step) | disk | {"unsynced": step.get("unsynced", False)}
+            found = steps[0]["disk"] | written | unordered(done) | {"unsynced": written != copies[-1]}
+            for name in (name for name in wanted if wanted[name] != found.get(name)):
+                return f"case {case['case']}, step {number}, rules {step.get('rules')}: {name} is {found.get(name)}, not {wanted[name]}"
     return None
 
 

@@ -55,8 +55,8 @@ impl Turn<'_> {
     ///    `Done`, or `Indeterminate` for `Take`.
     /// 4. Otherwise a `Take` that finds no value is answered at once with an empty `Found`. `Write` *stores* its value,
     ///    and `Delete` a tombstone, with the outcome `Done`. `Take` *stores* a tombstone, with the outcome `Found`. The
-    ///    new version is (the found `time` + 1, `incarnation`, the request, this replica); an empty register has the
-    ///    time 0.
+    ///    new version has `time` = the found time + 1, `tick` = `incarnation`, the request as `author`, and this replica as
+    ///    `origin`. An empty register has the time 0.
     ///
     /// On the first page.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {

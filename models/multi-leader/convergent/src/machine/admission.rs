@@ -14,7 +14,7 @@ impl Convergent {
     /// On the first page.
     ///
     /// # Other settings
-    /// - `register` other than `keep-all`: 1.4 also refuses a `Write`, `Delete` or `Take` with a context that is not empty.
+    /// - Any rule but `register keep-all`: 1.4 also refuses a `Write`, `Delete` or `Take` with a context that is not empty.
     /// - `delivery` other than `causal`: 1.4 also refuses `Insert` and `Erase`, unless replicas exchange states.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {

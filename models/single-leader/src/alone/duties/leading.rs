@@ -3,7 +3,8 @@
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, Log, LogPosition, Operation, ReplicaId, ReplicaSet, Request, RequestId,
+    ClientId, Log, LogPosition, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request,
+    RequestId,
 };
 
 use super::{Duties, Verdict};
@@ -228,6 +229,16 @@ impl Duties<'_> {
             return Ok(());
         };
         let (store, mut operation) = (&was.tip, request.operation.clone());
+        // The reference below shares `settled` with the handler, so conditions are also checked without it.
+        if let Operation::Transact { unchanged, .. } = &operation {
+            let has_failed = unchanged
+                .iter()
+                .any(|(key, since)| store.read(key).is_some() && store.written(key) > *since);
+            demand(
+                !has_failed || answered.outcome == Outcome::Refused(Refusal::Conflict),
+                "refuse a transaction whose condition has failed",
+            )?;
+        }
         store.discount_other_deletions(&self.was.durable.log, &mut operation);
         let settled = store.settled(&operation, self.step.before.reading());
         let (right, outcome) =

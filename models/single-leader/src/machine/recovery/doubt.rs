@@ -141,7 +141,8 @@ impl Leading<'_> {
     ///
     /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before its `incarnation` is compared
     /// 1. If the message has a `resume`, and (`m.incarnation`, `m.resume`) is below the follower's known
-    ///    (`incarnation`, `matched`), send it `AppendedInDoubt` with these known values and the nonce 0.
+    ///    (`incarnation`, `matched`), send it `AppendedInDoubt` with these known values and the nonce 0. A cluster of
+    ///    fewer than three replicas sends nothing, because its replicas trust their disks.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
         if self.policy.rejoin != Rejoin::Trusted

@@ -395,8 +395,8 @@ impl Leading<'_> {
     /// Handles a follower's rejection: its log does not match where this leader tried to continue.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Without `m.resume`, send the follower a snapshot. If `m.resume` is below `matched`, only *remind* the
-    ///    follower, as [the section on lost disks](#lost-disks) says.
+    /// 1. Without `m.resume`, send the follower a snapshot. If `m.resume` is below `matched`, the answer is stale or the
+    ///    follower has lost data. Send no entries, and only *remind* it, as [the section on lost disks](#lost-disks) says.
     /// 2. Otherwise set `next` = min(`m.resume`, the last position) + 1, and *replicate* to the follower.
     ///
     /// On the first page.
