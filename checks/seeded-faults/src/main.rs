@@ -205,7 +205,10 @@ fn try_faults(
         tried: faults.switched.iter().map(|(_, fault)| *fault).zip(fates).collect(),
         unusable: Vec::new(),
         harmless: &harmless,
-        by_vectors: by_vectors.keys().map(|number| &*sources.faults[number].id).collect(),
+        by_vectors: by_vectors
+            .keys()
+            .map(|number| report::identity(&sources.faults[number]))
+            .collect(),
     };
     for (fault, listed) in &faults.alone {
         eprintln!("{}: a build of its own", fault.id);

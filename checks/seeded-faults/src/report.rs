@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
+use std::path::Path;
 
 use holdfast_check::seeded::{Detections, Tally};
 
@@ -40,8 +41,15 @@ pub(crate) struct Results<'a> {
     pub(crate) unusable: Vec<(&'a Fault, String)>,
     pub(crate) harmless: &'a Harmless,
     pub(crate) unit_tests: &'a Findings,
-    /// The names of the faults that a test vector detects.
-    pub(crate) by_vectors: BTreeSet<&'a str>,
+    /// The faults that a test vector detects.
+    pub(crate) by_vectors: BTreeSet<Identity<'a>>,
+}
+
+/// The file and the name of a fault. The name is not enough, because protocols have files of the same name.
+pub(crate) type Identity<'a> = (&'a Path, &'a str);
+
+pub(crate) fn identity(fault: &Fault) -> Identity<'_> {
+    (&fault.file, &fault.id)
 }
 
 impl Results<'_> {
@@ -68,14 +76,14 @@ impl Results<'_> {
         for (fault, fate) in &self.tried {
             let detections = all.entry(protocol(&fault.file).to_owned()).or_default();
             detections.harmful += usize::from(fate.by().is_some_and(|by| by <= By::Panic));
-            detections.by_vectors += usize::from(self.by_vectors.contains(&*fault.id));
+            detections.by_vectors += usize::from(self.by_vectors.contains(&identity(fault)));
         }
         all
     }
 
     /// Whether `fault` was tried, and a scenario, a test vector or a unit test detects it.
     pub(crate) fn is_detected(&self, fault: &Fault) -> bool {
-        let mut tried = self.tried.iter().filter(|(other, _)| other.id == fault.id);
+        let mut tried = self.tried.iter().filter(|(other, _)| identity(other) == identity(fault));
         tried.any(|(_, fate)| fate.is_noticed() || self.unit_tests.test(fault).is_some())
     }
 

@@ -5,6 +5,7 @@
 mod bench;
 mod generate;
 
+mod admission;
 mod agreement;
 mod anti_entropy;
 mod asking;

@@ -12,6 +12,7 @@ mod well_formed;
 mod start;
 
 mod acknowledgement;
+mod admission;
 mod catch_up;
 mod coalesce;
 mod dataless;
