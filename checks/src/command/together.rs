@@ -107,6 +107,11 @@ impl<'a> Joined<'a> {
         self.part.process == 0
     }
 
+    /// Whether the search ended early because another process was lost.
+    pub(super) const fn has_lost_a_process(&self) -> bool {
+        self.share.loss.is_some()
+    }
+
     /// Prints what this process did, unless it prints the whole report.
     ///
     /// # Errors
