@@ -29,7 +29,7 @@ struct Limits {
 
 /// No heavier world of pairs notices a derived mistake that nothing cheaper notices.
 const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 12 };
-const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 20, ..PAIRS };
+const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 18, ..PAIRS };
 const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
 
 /// The numbers of features, and of events among them, up to which a world takes further ones.
