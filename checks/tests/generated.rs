@@ -53,6 +53,21 @@ fn a_world_has_the_settings_of_nodes_and_promises_progress() {
     assert!(asynchronous.property("no-acknowledged-update-is-lost").is_err());
 }
 
+/// The quick tier has none of these triples.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn scenarios_that_have_failed_in_the_thorough_tier_pass() {
+    for name in [
+        "single-leader:failover+leave+election=majority+witnesses=2",
+        "single-leader:grown+crash+leave+lean+rejoin=always-in-doubt",
+        "multi-leader-home-region:put-back+disk-loss+timeout+disaster=take-over",
+        "leaderless:two-writers+take+ties=value+anti-entropy=ranges",
+    ] {
+        let ran = check(&["run", name]);
+        assert_eq!(ran.code, 0, "{}", ran.out);
+    }
+}
+
 #[test]
 fn prepared_worlds_are_explored_as_stateright_explores_them() {
     assert_agrees_with_stateright("single-leader:replaced+restart-all+failover+lean");

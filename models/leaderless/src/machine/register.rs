@@ -82,7 +82,10 @@ impl Leaderless {
                 by_time.then(at.origin.cmp(&was.origin)).then(by_author)
             }
             (Agreement::Nothing, TieBreak::Author) => by_time.then(by_author),
-            (Agreement::Nothing, TieBreak::Value) => by_time.then(new.value.cmp(&old.value)),
+            // Equal values need an order too, or anti-entropy would find their versions different for ever.
+            (Agreement::Nothing, TieBreak::Value) => {
+                by_time.then(new.value.cmp(&old.value)).then(by_author)
+            }
             (Agreement::Nothing, TieBreak::Arrival) if new == old => Ordering::Equal,
             (Agreement::Nothing, TieBreak::Arrival) => by_time.then(Ordering::Greater),
         };
@@ -110,8 +113,8 @@ impl Turn<'_> {
     /// On the first page.
     ///
     /// # Other settings
-    /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins, or the one
-    ///   that arrives later.
+    /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins and then the
+    ///   higher version, or the cell that arrives later wins.
     /// - `versions siblings`: a cell stays unless the other register has its dot in `seen` and does not hold it. `seen`
     ///   is the union.
     /// - `deletion erased`: 1.2 keeps no tombstone.

@@ -93,3 +93,10 @@ fn siblings_are_shown_in_the_order_of_their_values_and_once() {
     let siblings = Register { cells: cells.collect(), ..Register::default() };
     assert_eq!(siblings.values(), ["a", "b"].map(Value::from));
 }
+
+/// Two clients may delete a key, or write the same value, at the same time.
+#[test]
+fn equal_values_with_equal_times_merge_to_one_version() {
+    let same = |client| register(version(1, client, 0), "same");
+    assert_laws(&Leaderless { ties: TieBreak::Value, ..ORDERED }, &[same(1), same(2)]);
+}

@@ -27,6 +27,13 @@ pub(crate) fn is_obsolete(
         return false;
     }
     match receiver {
+        // It answers the leader of an earlier epoch.
+        Participant::Witness(_)
+            if policy.election == Election::Majority
+                && matches!(message, Message::Append { .. }) =>
+        {
+            false
+        }
         Participant::Replica(replica) | Participant::Witness(replica) if epochs_only_grow => {
             message.epoch().is_some_and(|epoch| is_past(policy, message, epoch, from, replica))
         }

@@ -1,6 +1,7 @@
 //! Members without data: witnesses acknowledge and vote, arbiters only vote.
 
 use super::availability::{NO_WRITES, WRITES, down};
+use super::membership::remove;
 use super::*;
 use crate::Persistence;
 
@@ -53,6 +54,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         "Does a write complete while one of two replicas is down, and a witness is up?"
         WITNESSED, down(&[1], 0), ONE_WRITE;
         claims WRITES;
+
+    "removed-member-raises-the-epoch-of-a-witness"
+        "Do writes go on if a removed member starts an election, and only the witness takes its epoch?"
+        WITNESSED, suspicions(1).suspected_by(&[1]).in_order(), &[client(&[remove(1, 0)])];
+        reached MEMBERS_CHANGE;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
     "leader-dies-and-the-witness-knows-more"
         "Can a leader be elected if the last one dies after a witness alone has acknowledged a write?"

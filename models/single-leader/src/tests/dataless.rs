@@ -24,6 +24,18 @@ fn a_witness_refuses_candidates_that_lack_what_it_acknowledged() {
 }
 
 #[test]
+fn a_witness_tells_a_deposed_leader_its_epoch_unless_check_quorum_ends_that_leader() {
+    let answer = |policy, replica| {
+        let mut bench = Bench::start(policy, replica);
+        bench.receive(3 - replica, request_vote(2, mark(0, 0)));
+        bench.receive(0, append(1, mark(0, 0), &[], 0)).send
+    };
+    assert_eq!(answer(WITNESSED, 2), [to(0, vote(2, false))]);
+    assert_eq!(answer(SingleLeader { election: Election::PreVote, ..WITNESSED }, 2), []);
+    assert_eq!(answer(WITNESSED, 1), [], "a replica with data starts an election by itself");
+}
+
+#[test]
 fn members_without_data_do_not_lead() {
     for policy in [WITNESSED, ARBITRATED] {
         let leaving = Leaving::HandsOver;

@@ -10,7 +10,7 @@ use crate::{
     SingleLeader, Timer, Truncation,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Epoch, ReplicaId, Sequence, StateMachine};
+use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet, Sequence, StateMachine};
 
 const MAJORITY: SingleLeader = SingleLeader::majority(3);
 
@@ -52,6 +52,20 @@ fn candidate() -> Bench {
     let mut bench = Bench::follower(MAJORITY, &[2]);
     bench.fire(Timer::Suspect);
     bench
+}
+
+#[test]
+fn only_an_append_of_an_older_epoch_may_get_an_answer_from_a_witness() {
+    for election in [Election::Majority, Election::PreVote] {
+        let policy = SingleLeader { witnesses: ReplicaSet::of(&[2]), election, ..MAJORITY };
+        let mut witness = Bench::start(policy, 2);
+        witness.receive(1, request_vote(2, mark(0, 0)));
+        for message in messages(1) {
+            let is_answered =
+                election == Election::Majority && matches!(message, Message::Append { .. });
+            assert_eq!(ignores(&mut witness, 0, message), !is_answered);
+        }
+    }
 }
 
 #[test]

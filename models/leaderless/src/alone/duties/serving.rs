@@ -139,9 +139,7 @@ impl Duties<'_> {
                     std::cmp::max_by_key(older, newer, |it| it.version.origin)
                 }
                 TieBreak::Author => newer,
-                TieBreak::Value => {
-                    std::cmp::max_by_key(&heard.cells[0], &was.cells[0], |it| &it.value)
-                }
+                TieBreak::Value => std::cmp::max_by_key(older, newer, |it| &it.value),
                 TieBreak::Arrival => &heard.cells[0],
             }];
         }

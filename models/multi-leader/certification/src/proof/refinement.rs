@@ -9,8 +9,8 @@ use std::sync::LazyLock;
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Command, Executed, LogPosition, Operation, Outcome, Refusal, Reply,
-    StateMachine,
+    Author, ClientId, Command, Executed, Key, LogEntry, LogPosition, Operation, Outcome, Refusal,
+    Reply, StateMachine,
 };
 use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 use holdfast_single_leader as single_leader;
@@ -42,13 +42,15 @@ impl Certification {
         let mut account = REFINEMENT.as_ref()?.account(step.is_told);
         let (me, begin) = (account.thing::<Replica>(step.me), store.applied.position);
         let mut turn = Turn { account, me, begin, end, named: BTreeMap::new() };
-        for (position, entry) in since(&store).filter_map(|at| Some((at, entry(at)?))) {
+        for (position, applied) in since(&store).filter_map(|at| Some((at, entry(at)?))) {
             let before = store.clone();
-            store.apply(entry);
+            store.apply(applied);
             if let Command::Update { client, operation: Operation::Certify(executed), .. } =
-                &entry.command
+                &applied.command
             {
-                turn.certify(position, *client, executed, [&before, &store])?;
+                let between = (executed.snapshot.0 + 1..position.0).map(LogPosition);
+                let between: Vec<_> = between.filter_map(entry).collect();
+                turn.certify(position, *client, (executed, &between), [&before, &store])?;
             }
         }
         if store != is.exposed {
@@ -79,6 +81,16 @@ fn copy(place: &Place<Certification>) -> Option<&single_leader::Replica> {
     place.process.as_ref()?.replica.copy()
 }
 
+fn may_write(entry: &LogEntry, key: &Key) -> bool {
+    match &entry.command {
+        Command::Update { operation: Operation::Certify(executed), .. } => {
+            executed.writes.iter().any(|(written, _)| written == key)
+        }
+        Command::Update { operation, .. } => operation.concerns_data(),
+        Command::NewEpoch => false,
+    }
+}
+
 /// The account of a step that applies the log after `begin`, up to `end`.
 struct Turn<'a> {
     account: Account<'a>,
@@ -89,12 +101,13 @@ struct Turn<'a> {
 }
 
 impl Turn<'_> {
-    /// The transaction at `position` meets the last writers of its keys in the store `before`.
+    /// The transaction at `position` meets the last writers of its keys in the store `before`. `between` are the entries since
+    /// its snapshot, as far as the log has them.
     fn certify(
         &mut self,
         position: LogPosition,
         client: ClientId,
-        executed: &Executed,
+        (executed, between): (&Executed, &[&LogEntry]),
         [before, after]: [&StateMachine; 2],
     ) -> Result<(), String> {
         let written = || executed.writes.iter().map(|(key, _)| key);
@@ -112,7 +125,14 @@ impl Turn<'_> {
             return Ok(());
         }
         let thing = self.transaction(position, commits);
-        let compared = written().chain(&executed.compared).map(|key| (key, executed.snapshot));
+        // For an absent key, the store knows only the last deletion of any key. The log shows whether that was this key.
+        let has_writer = |key: &&Key| {
+            before.read(key).is_some() || between.iter().any(|entry| may_write(entry, key))
+        };
+        let compared = written()
+            .filter(has_writer)
+            .chain(&executed.compared)
+            .map(|key| (key, executed.snapshot));
         let mut writers = BTreeMap::new();
         for (key, seen) in compared.chain(executed.unchanged.iter().map(|(key, at)| (key, *at))) {
             *writers.entry(before.written(key)).or_insert(true) &= before.written(key) <= seen;

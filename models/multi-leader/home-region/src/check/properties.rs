@@ -125,9 +125,9 @@ properties! { for HomeRegion;
         |before, after| {
             after.running().all(|(id, replica)| {
                 let Some(earlier) = durable_of(before, id) else { return true };
-                // A region in doubt only learns again what it had decided.
-                let decides =
-                    earlier.doubt.is_none() && earlier.applied(id) < replica.durable.applied(id);
+                // A region that merges a state only learns again what it had decided, and makes no entry.
+                let made = replica.durable.applied(id);
+                let decides = earlier.applied(id) < made && replica.durable.entries.get(&made).is_some();
                 keys(after).all(|key| {
                     let old = earlier.record(after.protocol(), key).home;
                     let is_new = old != id && record(after, replica, key).home == id;

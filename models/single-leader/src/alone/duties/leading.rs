@@ -204,9 +204,14 @@ impl Duties<'_> {
             Operation::AddReplica(added)
                 if added.0 < self.policy.replicas && !self.was.members.contains(added) =>
             {
+                // A leader that is removing itself has the log already.
+                let is_me = added == self.step.me;
                 let learns = is.learners.union(self.is.members).contains(added);
                 demand(
-                    !self.has_plain_majorities() || !self.policy.checks_changes() || learns,
+                    !self.has_plain_majorities()
+                        || !self.policy.checks_changes()
+                        || learns
+                        || is_me,
                     "let a replica learn",
                 )?;
                 self.changes_members(was, self.was.members.with(added))

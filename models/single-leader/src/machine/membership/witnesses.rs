@@ -5,7 +5,7 @@
 //! not acknowledge.
 
 use crate::machine::turn::Turn;
-use crate::{AckRule, Contact, FIRST_LEADER, Safeguard, SingleLeader};
+use crate::{AckRule, Contact, Election, FIRST_LEADER, Message, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,
 };
@@ -48,6 +48,18 @@ impl Turn<'_> {
             self.replace_log(blank, Log::new(last, Sequence::default()));
         }
         self.confirm_appended(leader, epoch, last.position);
+    }
+
+    /// Handles an `Append` from the leader of an earlier epoch. Other replicas spread their epoch by starting an election, which a
+    /// witness never does. Without check-quorum, a leader that needs this witness would then wait for it for ever.
+    ///
+    /// # Other settings
+    /// - `witnesses`, `arbiters`: with `election majority`, such a member answers an `Append` of an earlier epoch with
+    ///   `Vote`, not `granted`. So the leader learns of the later epoch.
+    pub(crate) fn depose(&mut self, leader: ReplicaId) {
+        if self.keeps_no_data() && self.policy.election == Election::Majority {
+            self.send(leader, Message::Vote { epoch: self.replica.durable.epoch, granted: false });
+        }
     }
 
     /// A witness does not stand for election. From now on it agrees if others miss the leader, too.

@@ -27,6 +27,7 @@ impl Turn<'_> {
         commit: LogPosition,
     ) {
         if epoch < self.replica.durable.epoch {
+            self.depose(from);
             if self.policy.has(Safeguard::StaleEpochsRejected)
                 || !matches!(self.replica.role, Role::Follower)
             {
