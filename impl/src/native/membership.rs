@@ -18,6 +18,9 @@ const FIRST_PROBE: Duration = Duration::from_millis(100);
 /// The pause after a temporary refusal.
 const PAUSE: Duration = Duration::from_millis(100);
 
+/// The number of refusals in a row after which too few replicas are taken to be available. One may be due to timing.
+const UNAVAILABLE: u32 = 10;
+
 /// The operator's way to a cluster: a [`Client`], or a simulation.
 pub trait Operator {
     /// The number of replicas in the cluster file.
@@ -50,7 +53,8 @@ pub enum Procedure {
         /// Whether it does so although no majority of the others answers.
         is_forced: bool,
     },
-    /// A new replica joins, and then a member leaves. So the cluster never has fewer live members than before.
+    /// A new replica joins, and then a member leaves. So the cluster never has fewer live members than before. If the member is
+    /// down and the addition cannot commit without it, as with `ack = "all"`, the member leaves first.
     Replace {
         /// The member.
         lost: ReplicaId,
@@ -76,34 +80,60 @@ impl Procedure {
             return Err(format!("replica {} does not answer, so nothing was changed", new.0));
         }
         let usual = Terms::knowing(Context::default());
-        let mut step = |operation: Operation, terms: &Terms| {
-            change(operator, (&operation, terms), deadline).inspect(|()| done(&operation))
-        };
-        match self {
-            Self::Join(new) => step(Operation::AddReplica(new), &usual),
-            Self::Leave { member, is_forced } => step(
-                Operation::RemoveReplica(member),
-                &if is_forced { usual.forced() } else { usual },
-            ),
-            Self::Replace { lost, new } => {
-                step(Operation::AddReplica(new), &usual)?;
-                step(Operation::RemoveReplica(lost), &usual)
+        let mut step = |operation: Operation, terms: &Terms, gives_way: GivesWay<'_>| {
+            let ending = change(operator, (&operation, terms), deadline, gives_way)?;
+            if ending == Ending::Done {
+                done(&operation);
             }
-        }
+            Ok(ending)
+        };
+        let never = &|_: &mut dyn Operator| false;
+        let ending: Result<_, String> = match self {
+            Self::Join(new) => step(Operation::AddReplica(new), &usual, never),
+            Self::Leave { member, is_forced } => {
+                let terms = if is_forced { usual.forced() } else { usual };
+                step(Operation::RemoveReplica(member), &terms, never)
+            }
+            Self::Replace { lost, new } => {
+                let is_lost_needed = |operator: &mut dyn Operator| {
+                    !answers(operator, lost) && answers(operator, new)
+                };
+                let addition = step(Operation::AddReplica(new), &usual, &is_lost_needed)?;
+                let removal = step(Operation::RemoveReplica(lost), &usual, never)?;
+                match addition {
+                    Ending::Done => Ok(removal),
+                    Ending::GaveWay => step(Operation::AddReplica(new), &usual, never),
+                }
+            }
+        };
+        ending.map(drop)
     }
+}
+
+/// Decides whether to put off a change that the leader keeps refusing because too few replicas answer.
+type GivesWay<'a> = &'a dyn Fn(&mut dyn Operator) -> bool;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    Done,
+    GaveWay,
 }
 
 /// Whether a replica answers before the deadline. With `joining = "at-once"`, the leader would add one that does not, and beside
 /// a lost member that stops the cluster.
 fn runs(operator: &mut dyn Operator, replica: ReplicaId, deadline: Instant) -> bool {
-    let (nothing, terms) =
-        (Operation::Read { key: Key::from("") }, Terms::knowing(Context::default()));
     while operator.now() < deadline {
-        if operator.ask(replica, (&nothing, &terms), PATIENCE).is_some() {
+        if answers(operator, replica) {
             return true;
         }
     }
     false
+}
+
+fn answers(operator: &mut dyn Operator, replica: ReplicaId) -> bool {
+    let (nothing, terms) =
+        (Operation::Read { key: Key::from("") }, Terms::knowing(Context::default()));
+    operator.ask(replica, (&nothing, &terms), PATIENCE).is_some()
 }
 
 /// Sends a change to the leader until it is done. Repeating one changes nothing.
@@ -111,11 +141,12 @@ fn change(
     operator: &mut dyn Operator,
     (change, terms): (&Operation, &Terms),
     deadline: Instant,
-) -> Result<(), String> {
+    gives_way: GivesWay<'_>,
+) -> Result<Ending, String> {
     let mut whom = ReplicaId(0);
     let mut turn = Turn::after(whom, operator.replicas());
     let mut heard = "no replica answered".to_owned();
-    let (mut silent, mut is_named) = (0, false);
+    let (mut silent, mut is_named, mut unavailable) = (0, false, 0);
     while operator.now() < deadline {
         let rounds = silent / u32::from(operator.replicas());
         let probe = FIRST_PROBE.saturating_mul(2_u32.saturating_pow(rounds)).min(PATIENCE);
@@ -126,8 +157,13 @@ fn change(
         };
         heard = explained(change, &reply.outcome);
         is_named = true;
+        let is_unavailable = reply.outcome == Outcome::Refused(Refusal::Unavailable);
+        unavailable = if is_unavailable { unavailable + 1 } else { 0 };
+        if unavailable >= UNAVAILABLE && gives_way(operator) {
+            return Ok(Ending::GaveWay);
+        }
         whom = match reply.outcome {
-            Outcome::Done => return Ok(()),
+            Outcome::Done => return Ok(Ending::Done),
             Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }) if leader != whom => {
                 leader
             }
@@ -151,8 +187,12 @@ fn explained(change: &Operation, outcome: &Outcome) -> String {
         (Operation::AddReplica(new), Outcome::Refused(Refusal::ChangeUnderWay)) => format!(
             "{new} has to run, and to copy the data first. If it has, an earlier change of members is not committed yet"
         ),
+        (Operation::AddReplica(new), Outcome::Refused(Refusal::Unavailable)) => format!(
+            "{outcome}. With {new}, enough members have to answer to commit a write: remove a lost member first"
+        ),
         (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) => format!(
-            "{outcome}. Without {member}, a majority has to answer: remove a lost member first, or see `kv leave --force`"
+            "{outcome}. Without {member}, enough members have to answer to commit a write: remove a lost member first, or \
+             see `kv leave --force`"
         ),
         _ => outcome.to_string(),
     }

@@ -33,6 +33,12 @@ const ADD_WHILE_WRITING: &[Client] = &[client(&[
     add_replica(2, 0),
 ])];
 
+/// The read between the two attempts lets the leader hear its followers.
+const ADD_TWICE: &[Client] = &[client(&[add_replica(3, 0), read("x", 0), add_replica(3, 0)])];
+
+/// Member 2 is lost.
+const WITHOUT_TWO: Environment = CALM.in_order().cutting(&[(0, 2), (2, 0)]);
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a learner";
     "member-joins-with-an-empty-log"
         "Does a new member hold what is committed if it counts from the moment its addition is appended?"
@@ -54,6 +60,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         growing(Joining::AsLearner), CALM.in_order(), ADD_WHILE_WRITING;
         reached A_LAGGING_LEARNER_JOINS;
         holds REPLICAS_ARE_WELL_FORMED, NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "learner-joins-beside-a-lost-member"
+        "Can a learner join while a member is lost, if a majority acknowledges?"
+        LEARNING, WITHOUT_TWO, ADD_TWICE;
+        reached MEMBERS_CHANGE;
+        holds REPLICAS_ARE_WELL_FORMED;
+
+    "addition-would-need-a-lost-member"
+        "Does a leader begin to add a replica while a member is lost, if all have to acknowledge that?"
+        SingleLeader { ack: AckRule::All, ..LEARNING }, WITHOUT_TWO, ADD_TWICE;
+        reached AN_UPDATE_IS_REFUSED;
+        unreachable AN_UPDATE_IS_APPENDED;
+        holds REPLICAS_ARE_WELL_FORMED;
 
     "learner-is-counted"
         "Does an acknowledged write survive if a learner's acknowledgement counts?"

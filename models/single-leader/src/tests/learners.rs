@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, done, mark, refused, to};
-use crate::{Joining, SingleLeader};
+use crate::{AckRule, Eviction, Joining, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Operation, Refusal, ReplicaId, ReplicaSet};
 
 const LEARNING: SingleLeader = SingleLeader {
@@ -36,4 +36,29 @@ fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     assert_eq!(bench.receive(2, appended(1, 2)).reply, []);
     assert_eq!(bench.replica().commit_position, at(1));
     assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(3, 2)]);
+}
+
+/// Whether the leader of five members begins to remove replica `removed` while only the `answering` followers answer.
+fn removes(bench: &mut Bench, answering: &[u8], removed: u8) -> bool {
+    answering.iter().for_each(|follower| drop(bench.receive(*follower, appended(1, 0))));
+    bench.ask(1, 1, Operation::RemoveReplica(ReplicaId(removed)));
+    !bench.replica().members.contains(ReplicaId(removed))
+}
+
+#[test]
+fn a_change_of_members_is_refused_unless_the_answering_ones_can_acknowledge_it() {
+    let five = |ack| SingleLeader { ack, joining: Joining::AsLearner, ..SingleLeader::majority(5) };
+    let leader = |ack| Bench::leader(five(ack), 0);
+    for ack in [AckRule::All, AckRule::InSync { at_least: 2 }, AckRule::Followers(3)] {
+        assert!(removes(&mut leader(ack), &[1, 2, 3], 4), "{ack:?}: the silent member");
+        assert!(!removes(&mut leader(ack), &[1, 2, 3], 3), "{ack:?}: another member");
+    }
+    assert!(removes(&mut leader(AckRule::Majority), &[1, 2, 3], 3));
+    for (at_least, is_enough) in [(3, true), (4, false)] {
+        let policy =
+            SingleLeader { eviction: Eviction::Local, ..five(AckRule::InSync { at_least }) };
+        let mut bench = Bench::leader(policy, 0);
+        bench.fire(Timer::Evict(ReplicaId(4)));
+        assert_eq!(removes(&mut bench, &[1, 2, 3], 3), is_enough, "{at_least} in sync");
+    }
 }

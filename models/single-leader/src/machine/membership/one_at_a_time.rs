@@ -1,13 +1,13 @@
 //! Membership changes, by entries of the log: one member at a time, or [jointly](super::joint).
 
 use crate::machine::turn::Leading;
-use crate::{Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
+use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
 };
 
 impl SingleLeader {
-    /// Whether a leader refuses a change of members unless a majority of the new ones answers.
+    /// Whether a leader refuses a change of members unless enough of the new ones answer.
     pub(crate) const fn checks_changes(&self) -> bool {
         matches!(self.joining, Joining::AsLearner)
     }
@@ -43,6 +43,8 @@ impl Leading<'_> {
     ///
     /// # Other settings
     /// - `joining at-once`: 5.3 has no steps 2 and 4.
+    /// - `ack k=N`, `ack all`, `ack in-sync=N`: in step 4 of 5.3, the members that answer must also be enough for 3.7. They
+    ///   include N followers, or all of `in_sync` as it will be after the change, which has at least N replicas.
     /// - `members`: the first members. Other replicas take no part until they are added.
     /// - `replicas N`: the replicas that can be members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
@@ -61,7 +63,7 @@ impl Leading<'_> {
         (!terms.is_forced() && !self.could_go_on(operation)).then_some(Refusal::Unavailable)
     }
 
-    /// Whether a majority of the members after `change` answers. Otherwise the change would never commit, and no other one
+    /// Whether enough of the members after `change` answer. Otherwise the change would never commit, and no other one
     /// could undo it (etcd's `strict-reconfig-check`). A follower in doubt answers, and acknowledges nothing.
     fn could_go_on(&self, change: &Operation) -> bool {
         let mut members = self.replica.members;
@@ -74,7 +76,24 @@ impl Leading<'_> {
         let acknowledges =
             |id: &ReplicaId| is_empty || self.leader.matched(*id) > LogPosition::ZERO;
         let answering: ReplicaSet = self.leader.heard.iter().filter(acknowledges).collect();
-        !self.policy.checks_changes() || is_majority(answering.with(self.me), members)
+        let answering = answering.with(self.me);
+        !self.policy.checks_changes()
+            || is_majority(answering, members) && self.could_commit(answering, members)
+    }
+
+    /// Whether the `answering` replicas satisfy the acknowledgement rule once the cluster has these `members`.
+    fn could_commit(&self, answering: ReplicaSet, members: ReplicaSet) -> bool {
+        let joined = members.difference(self.replica.members);
+        let in_sync = self.leader.in_sync.intersection(members).union(joined);
+        let are_in_sync = in_sync.difference(answering).is_empty();
+        match self.policy.ack {
+            AckRule::Asynchronous | AckRule::Majority => true,
+            AckRule::Followers(count) => {
+                answering.intersection(members).without(self.me).len() >= usize::from(count)
+            }
+            AckRule::All => are_in_sync,
+            AckRule::InSync { at_least } => are_in_sync && in_sync.len() >= usize::from(at_least),
+        }
     }
 
     /// Whether this leader has committed no entry of its own epoch, and has to before it changes who decides.
