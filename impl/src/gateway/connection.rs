@@ -38,8 +38,8 @@ pub(super) struct Connection<S> {
     reserved: usize,
     /// The size of the output buffer. If it is full, no more commands are executed.
     room: usize,
-    /// Whether no other connection needs more than its guaranteed buffer.
-    is_alone: bool,
+    /// Whether one response may exceed the shared buffer, because no other connection's does.
+    may_overdraw: bool,
     state: State,
     /// The time of the last byte that was read or sent.
     moved: Instant,
@@ -99,7 +99,7 @@ impl<S: Read + Write> Connection<S> {
             output: Output::default(),
             reserved: 0,
             room: OWN_OUTPUT,
-            is_alone: false,
+            may_overdraw: false,
             state: State::Open,
             moved: now,
         }
@@ -185,13 +185,15 @@ impl<S: Read + Write> Connection<S> {
 
     /// Enlarges the output buffer by what is left of `shared` bytes, of which `others` are in use.
     pub(super) const fn leave_room(&mut self, shared: usize, others: usize) {
-        (self.room, self.is_alone) = (OWN_OUTPUT + shared.saturating_sub(others), others == 0);
+        self.room = OWN_OUTPUT + shared.saturating_sub(others);
+        // Short responses are made before their turn, so a full buffer holds slightly more than its size.
+        self.may_overdraw = others <= shared + OWN_OUTPUT;
     }
 
     /// Whether a response of `length` bytes fits into the output buffer.
     pub(super) const fn takes(&self, length: usize) -> bool {
-        // Where the buffers are smaller than the response, it goes alone.
-        self.output.len() + length <= self.room || self.output.len() == 0 && self.is_alone
+        // A client that reads its responses gets them one by one, also while another client has filled the shared buffer.
+        self.output.len() + length <= self.room || self.output.len() == 0 && self.may_overdraw
     }
 
     /// Reserves room for a response that was postponed. Returns the place of its command if there is enough.

@@ -13,7 +13,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{Context, LogPosition, Operation};
 
 use crate::redis::commands::{
-    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched, longest_in,
+    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched,
 };
 use crate::redis::resp::{Arguments, Response};
 
@@ -71,8 +71,8 @@ struct Running {
     task: Task,
     answers: Vec<Option<Answered>>,
     missing: usize,
-    /// The length of the longest value in its answers so far.
-    longest: usize,
+    /// The length of the values in its response, in bytes, once all answers are there.
+    weight: usize,
 }
 
 /// The work for a command that starts.
@@ -192,11 +192,15 @@ impl Pipeline {
         let stage = &mut self.entries.get_mut(at)?.stage;
         let Stage::Running(running) = stage else { return None };
         let answer = running.answers.get_mut(index)?;
-        running.longest = running.longest.max(answered.as_ref().map_or(0, longest_in));
         if answer.replace(answered).is_none() {
             running.missing -= 1;
         }
-        if running.missing > 0 || running.task.weight(running.longest) > SHORT {
+        if running.missing > 0 {
+            return None;
+        }
+        let outcomes: Vec<_> = running.answers.iter().flatten().flatten().collect();
+        running.weight = running.task.weight(&outcomes);
+        if running.weight > SHORT {
             return None;
         }
         self.resume(place)
@@ -205,7 +209,7 @@ impl Pipeline {
     /// The first command, if it has all its answers and waits for room, with the bytes that its response may take.
     pub(super) fn postponed(&self) -> Option<(Place, usize)> {
         let Stage::Running(running) = &self.entries.front()?.stage else { return None };
-        (running.missing == 0).then(|| (Place(self.first), running.task.weight(running.longest)))
+        (running.missing == 0).then_some((Place(self.first), running.weight))
     }
 
     /// Lets a command go on that has all its answers. Returns its next work, if there is more.
@@ -320,7 +324,7 @@ impl Pipeline {
 
 impl Running {
     fn new(task: Task, operations: usize) -> Self {
-        Self { task, answers: vec![None; operations], missing: operations, longest: 0 }
+        Self { task, answers: vec![None; operations], missing: operations, weight: 0 }
     }
 }
 

@@ -36,6 +36,27 @@ fn responses_are_in_the_order_of_commands() {
 }
 
 #[test]
+fn a_response_waits_for_room_only_for_the_values_that_it_contains() {
+    let long = Some(Value::from(&[7; 20_000][..]));
+    let room_for = |transacts: bool, commands: &[&str], outcome: Outcome| {
+        let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(transacts));
+        let words = |command: &&str| command.split(' ').map(|it| it.as_bytes().to_vec()).collect();
+        let last = commands.iter().map(|command| planner.plan(words(command))).last();
+        pipeline.push(last.expect("there are commands"));
+        let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
+        pipeline.answer(place, 0, Ok(outcome));
+        (1..asked.len()).for_each(|at| _ = pipeline.answer(place, at, Ok(Outcome::Found(None))));
+        pipeline.postponed().map(|(_, length)| length)
+    };
+    assert_eq!(room_for(false, &["EXISTS a b c"], Outcome::Found(long.clone())), None);
+    assert_eq!(room_for(false, &["MGET a b c"], Outcome::Found(long.clone())), Some(20_000));
+    let found = || Outcome::Transacted(vec![long.clone(), None]);
+    assert_eq!(room_for(true, &["EXISTS a b"], found()), None);
+    assert_eq!(room_for(true, &["MGET a b b a"], found()), Some(40_000));
+    assert_eq!(room_for(true, &["MULTI", "STRLEN a", "MGET a b", "EXEC"], found()), Some(20_000));
+}
+
+#[test]
 fn dependent_commands_are_not_reordered() {
     let mut pipeline = Pipeline::default();
     for words in ["SET x 1", "SET y 1", "SET x 2", "SET z 1", "GET z", "PING"] {

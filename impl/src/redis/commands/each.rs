@@ -20,7 +20,7 @@ pub(super) struct Each {
     /// The final answers so far.
     answers: Vec<Option<Answered>>,
     /// The length of the values in them, in bytes.
-    length: usize,
+    pub(super) length: usize,
     tries: u16,
 }
 
@@ -33,11 +33,11 @@ impl Each {
     /// queue.
     pub(super) fn missing(&self) -> Step {
         let open = self.operations.iter().zip(&self.answers).filter(|(_, answer)| answer.is_none());
-        let most = if self.returns_values() { MOST_VALUES_AT_ONCE } else { MOST_AT_ONCE };
+        let most = if self.is_mget() { MOST_VALUES_AT_ONCE } else { MOST_AT_ONCE };
         Step::Ask(open.take(most).map(|(operation, _)| operation.clone()).collect())
     }
 
-    const fn returns_values(&self) -> bool {
+    const fn is_mget(&self) -> bool {
         matches!(self.gather, Gather::Values)
     }
 
@@ -62,7 +62,7 @@ impl Each {
             }
         }
         // The response is an error then, whatever the others hold.
-        let is_too_long = self.returns_values() && self.length > MAX_RESPONSE;
+        let is_too_long = self.is_mget() && self.length > MAX_RESPONSE;
         let is_complete = is_too_long || self.answers.iter().all(Option::is_some);
         is_complete.then(|| std::mem::take(&mut self.answers).into_iter().flatten().collect())
     }

@@ -19,7 +19,7 @@ pub(super) struct Together {
     /// The same command key by key.
     pub(super) each: Box<Each>,
     /// The keys whose values it returns or counts, each once, in ascending order.
-    reads: Vec<Key>,
+    pub(super) reads: Vec<Key>,
     writes: Vec<(Key, Option<Value>)>,
     /// Whether the writes are submitted. `DEL` reads first: an update whose result is too long would have no answer.
     is_writing: bool,

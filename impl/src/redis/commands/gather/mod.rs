@@ -1,5 +1,7 @@
 //! Redis responses for outcomes of operations.
 
+use std::collections::BTreeMap;
+
 use holdfast_models::vocabulary::{Context, Key, Outcome, Refusal, Value};
 
 use super::deadline::TimeForm;
@@ -55,6 +57,16 @@ pub(crate) fn longest_in(outcome: &Outcome) -> usize {
     }
 }
 
+/// The length of each value that a transaction has found at the keys that it `reads`, in bytes.
+pub(super) fn lengths<'a>(
+    reads: impl Iterator<Item = &'a Key>,
+    outcomes: &[&Outcome],
+) -> BTreeMap<&'a Key, usize> {
+    let [Outcome::Transacted(found)] = outcomes else { return BTreeMap::new() };
+    let length = |value: &Option<Value>| value.as_ref().map_or(0, |it| it.as_bytes().len());
+    reads.zip(found.iter().map(length)).collect()
+}
+
 /// How the outcomes of a command's operations become its response.
 #[derive(Clone, Debug)]
 pub(super) enum Gather {
@@ -91,6 +103,27 @@ pub(super) enum Gather {
 }
 
 impl Gather {
+    /// Whether the response contains the values that were read, and not only a number or a status.
+    pub(super) const fn returns_values(&self) -> bool {
+        match self {
+            Self::Value
+            | Self::Values
+            | Self::Siblings
+            | Self::Members
+            | Self::Custom
+            | Self::Former => true,
+            Self::Present
+            | Self::Length
+            | Self::Type
+            | Self::Done
+            | Self::Number
+            | Self::Cardinality
+            | Self::Member(_)
+            | Self::Deadline(_)
+            | Self::Swapped(..) => false,
+        }
+    }
+
     /// The response to a command, with its key if it has one. `shown` is the causal context of the values.
     pub(super) fn answer(
         &self,

@@ -20,7 +20,9 @@ use holdfast_models::vocabulary::{
 use super::deadline::Expiry;
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
-use super::gather::{Gather, MAX_RESPONSE, all, members, unexpected, value};
+use super::gather::{
+    Gather, MAX_RESPONSE, all, lengths, longest_in, members, unexpected, value, weight,
+};
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
 use crate::native::{Failure, MAX_KEY, fits, fits_within};
@@ -162,10 +164,31 @@ impl Task {
             }
     }
 
-    /// The greatest length of its response in bytes, if no value that it has read is longer than `longest`.
-    pub(crate) fn weight(&self, longest: usize) -> usize {
-        let values = if let Form::Exec(exec) = &self.form { exec.keys() } else { self.keys.len() };
-        longest.saturating_mul(values).min(MAX_RESPONSE)
+    /// The length of the values that its response copies, in bytes, given the `outcomes` of its last operations.
+    pub(crate) fn weight(&self, outcomes: &[&Outcome]) -> usize {
+        let found = || outcomes.iter().map(|outcome| longest_in(outcome)).sum::<usize>();
+        let weight = match &self.form {
+            _ if !self.returns_values() => 0,
+            Form::Each(each) => each.length + found(),
+            Form::Together(together) => {
+                let lengths = lengths(together.reads.iter(), outcomes);
+                self.keys.iter().filter_map(|key| lengths.get(key)).sum()
+            }
+            Form::Exec(exec) => exec.weight(outcomes),
+            Form::Change { pending, .. } => found() + pending.as_ref().map_or(0, weight),
+            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => 0,
+        };
+        weight.min(MAX_RESPONSE)
+    }
+
+    /// Whether its response may contain values of the store.
+    fn returns_values(&self) -> bool {
+        match &self.form {
+            Form::Each(each) => each.gather.returns_values(),
+            Form::Together(together) => together.each.gather.returns_values(),
+            Form::Change { .. } | Form::Exec(_) => true,
+            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => false,
+        }
     }
 
     /// The first step.

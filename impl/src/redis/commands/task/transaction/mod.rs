@@ -12,7 +12,7 @@ use super::Task;
 use crate::native::{Failure, MAX_VALUE, fits_answer};
 use crate::redis::commands::deadline::Expiry;
 use crate::redis::commands::failure::failed;
-use crate::redis::commands::gather::{MAX_RESPONSE, too_long, unexpected, weight};
+use crate::redis::commands::gather::{MAX_RESPONSE, lengths, too_long, unexpected, weight};
 use crate::redis::commands::step::{Answered, MOST_OVERTAKEN, Step};
 use crate::redis::commands::view::View;
 use crate::redis::resp::Response;
@@ -56,9 +56,17 @@ pub(super) struct Exec {
 }
 
 impl Exec {
-    /// The number of keys that its commands name, repetitions included.
-    pub(super) fn keys(&self) -> usize {
-        self.commands.iter().map(Queued::keys).sum()
+    /// The length of the values in the responses of its commands, in bytes, given the outcome of its last operation.
+    pub(super) fn weight(&self, outcomes: &[&Outcome]) -> usize {
+        if let Some(responses) = &self.responses {
+            return responses.iter().map(weight).sum();
+        }
+        let lengths = lengths(self.named(), outcomes);
+        let returned = self.commands.iter().flat_map(|command| match command {
+            Queued::Task(task) if task.returns_values() => task.names(),
+            Queued::Task(_) | Queued::Answer(_) => &[],
+        });
+        returned.filter_map(|key| lengths.get(key)).sum()
     }
 
     pub(super) fn new(commands: Vec<Queued>, expiry: Expiry) -> Self {
