@@ -34,6 +34,11 @@ impl Lineage {
         Self([kept, &[start]].concat())
     }
 
+    /// The number of the latest start.
+    pub(crate) fn last_count(&self) -> Option<u64> {
+        self.0.last().map(|last| last.count)
+    }
+
     /// Whether the disk lacks a start that was `heard`, or records of it.
     pub(crate) fn lacks(&self, heard: Start) -> bool {
         let is_known = self.0.iter().any(|own| (own.count, own.salt) == (heard.count, heard.salt));

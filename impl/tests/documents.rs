@@ -44,7 +44,7 @@ fn the_architecture_accounts_for_every_method_of_hosted() {
     for method in methods {
         let (name, rest) = method.split_once('(').expect("it has parameters");
         assert!(table.contains(&format!("`{name}`")), "the table lacks `{name}`");
-        let (signature, _) = rest.split_once(['{', ';']).expect("it ends");
+        let (signature, _) = rest.split_once(')').expect("the parameters end");
         let has_input = ["Message", "Request", "Operation", "Reply"]
             .iter()
             .any(|input| signature.contains(input));

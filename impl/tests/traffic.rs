@@ -182,8 +182,8 @@ fn write(number: u64, length: usize) -> Operation {
 fn throughput_grows_with_the_number_of_clients() {
     for clients in [64, 1_024] {
         let mut cluster = Cluster::new(64 << 20);
-        let counted = cluster.load(clients, 24, |number| write(number, 100));
-        assert!(counted.updates >= clients * 7, "{clients} clients: {counted:?}");
+        let counted = cluster.load(clients, 48, |number| write(number, 100));
+        assert!(counted.updates >= clients * 14, "{clients} clients: {counted:?}");
         assert!(counted.datagrams * 2 <= counted.updates, "{clients} clients: {counted:?}");
         assert_eq!(cluster.sent("not_appended"), 0);
     }

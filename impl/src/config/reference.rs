@@ -41,7 +41,7 @@ const TIMERS: &[Field<Timers>] = fields! { Timers, duration;
 
 const LIMITS: &[Field<Limits>] = fields! { Limits, number;
     datagram "datagram" "Bytes of a datagram. A longer message is split. Raise it on networks with a larger MTU, one node after another",
-    message "message" "Bytes of a message between replicas. A longer one is dropped, logged, and counted by the metric `oversized`. At most 4 GiB. A whole store, some 130 MB for a million values of 100 bytes, is one message only for a replica in doubt without a common log, and for a follower of wire version 1",
+    message "message" "Bytes of a message between replicas. A longer one is dropped, logged, and counted by the metric `oversized`. At most 4 GiB. A whole store, some 130 MB for a million values of 100 bytes, is one message only for a replica of an earlier release",
     queue "queue" "Requests that wait for the replica. Further ones wait at their node, and get the error `busy` at their deadline",
     waiting "waiting" "Requests that wait for their answer. Further ones get the error `busy`",
     batch "batch" "Inputs that one write to the disk covers. Further ones wait for the next",

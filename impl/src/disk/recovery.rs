@@ -117,6 +117,9 @@ pub(super) fn recover<D: Disk, J: Journal>(
         }
         recovered.replay(disk, identity, number, number == last)?;
     }
+    // The last run may have ended between renaming its snapshot and syncing the folder. A power failure could then keep the
+    // removals below, and undo the rename.
+    disk.sync_names().map_err(DiskError::failed("syncing", "the folder"))?;
     remove_before(disk, first)?;
     remove_unfinished(disk)?;
     Ok(recovered)

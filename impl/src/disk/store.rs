@@ -1,5 +1,6 @@
 //! The durable state of one replica on its disk.
 
+mod saved;
 mod size;
 mod starts;
 mod syncs;

@@ -1,7 +1,7 @@
 //! Admission of clients' requests: which of them the replica gets, and which the driver refuses.
 
 use holdfast_models::protocol::Input;
-use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, Reply, Request};
+use holdfast_models::vocabulary::{ClientId, Operation, Outcome, Refusal, Reply, Request};
 
 use super::Driver;
 use super::observing::is_outside;
@@ -24,14 +24,20 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.step(Input::Request { from: client, request }, now);
     }
 
-    /// Whether the replica gets a request: its protocol supports it, there is room, and no other replica has to answer
-    /// in its place.
+    /// Whether the replica gets a request: its protocol supports it, there is room, it is not too early, and no other
+    /// replica has to answer in its place.
     fn admits(&mut self, client: ClientId, request: &Request) -> Result<(), Refusal> {
         // The first copy may itself have filled the store.
         if self.is_full() && request.operation.may_grow() && !self.waiting.has(client, request.id) {
             return Err(Refusal::Full);
         }
         self.protocol.admits(request)?;
+        if self.is_resuming() {
+            return Err(Refusal::Behind);
+        }
+        if matches!(request.operation, Operation::AddReplica(new) if self.is_lagging_learner(new)) {
+            return Err(Refusal::ChangeUnderWay);
+        }
         // The replica's own redirection would wait for the disk.
         let leader = self.hangs.then(|| self.observe().facts.leader()).flatten();
         match leader.filter(|leader| *leader != self.settings.me) {

@@ -1,13 +1,15 @@
-//! Pacing of bulky messages that travel whole: what a replica in doubt is told, and snapshots for earlier releases.
-//! Encoding one takes long, so a thread of its own does it. Protocols repeat them with each heartbeat until they are
-//! acknowledged; most repetitions are dropped here.
+//! Pacing of bulky messages that travel whole: long updates of convergent replicas, small stores, and stores for earlier
+//! releases. Encoding one takes long, so a job does it. Protocols repeat them with each heartbeat until they are acknowledged;
+//! most repetitions are dropped here.
 
 use std::collections::BTreeMap;
-use std::thread::JoinHandle;
+use std::task::Poll;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
+use super::job::Job;
+use super::turns::Turns;
 use crate::moment::Moment;
 
 /// Length up to which a message is encoded within a heartbeat: once the receiver is heard, the next need not wait.
@@ -34,19 +36,13 @@ pub(super) struct Bulk {
     turns: BTreeMap<ReplicaId, Turns>,
 }
 
-/// The kinds of bulky messages that compete for one link.
-#[derive(Default)]
-struct Turns {
-    /// The one that has had the link last.
-    last: Option<usize>,
-    /// Others that were dropped since, first one first, each with the time until which it keeps its place.
-    waiting: Vec<(usize, Moment)>,
-}
+/// The encoded parts of a message, in order.
+pub(super) type Parts = Vec<Vec<u8>>;
 
-/// A bulky message that a thread is encoding, with its kind.
+/// A bulky message that a job is encoding, with its kind.
 struct Encoding {
     kind: usize,
-    bytes: JoinHandle<Vec<u8>>,
+    parts: Job<Parts>,
 }
 
 /// The last bulky message to a replica.
@@ -77,17 +73,9 @@ impl Bulk {
         }
     }
 
-    /// Encodes a message for `to` on a thread of its own.
-    pub(super) fn encode_aside(
-        &mut self,
-        to: ReplicaId,
-        kind: usize,
-        encode: impl FnOnce() -> Vec<u8> + Send + 'static,
-    ) {
-        // Ignored if no thread can be started: the protocol sends the message again.
-        if let Ok(bytes) = std::thread::Builder::new().name("encoding".to_owned()).spawn(encode) {
-            self.encoding.insert(to, Encoding { kind, bytes });
-        }
+    /// Notes that a job is encoding a message for `to`.
+    pub(super) fn is_encoding(&mut self, to: ReplicaId, kind: usize, parts: Job<Parts>) {
+        self.encoding.insert(to, Encoding { kind, parts });
     }
 
     pub(super) fn drop_message_to(&mut self, to: ReplicaId) {
@@ -95,11 +83,14 @@ impl Bulk {
     }
 
     /// Messages whose encoding has finished since the last call.
-    pub(super) fn take_encoded(&mut self) -> Vec<(ReplicaId, usize, Vec<u8>)> {
-        let finished = self.encoding.extract_if(.., |_, encoding| encoding.bytes.is_finished());
-        // Ignored if the thread panicked: the protocol sends the message again.
-        let joined = |(to, Encoding { kind, bytes })| Some((to, kind, bytes.join().ok()?));
-        finished.filter_map(joined).collect()
+    pub(super) fn take_encoded(&mut self) -> Vec<(ReplicaId, usize, Parts)> {
+        let mut encoded = Vec::new();
+        self.encoding.retain(|to, Encoding { kind, parts }| {
+            let Poll::Ready(parts) = parts.poll() else { return true };
+            encoded.extend(parts.map(|parts| (*to, *kind, parts)));
+            false
+        });
+        encoded
     }
 
     /// Whether `to` is due a heartbeat in place of a bulky message. If so, the caller sends one now.
@@ -111,42 +102,24 @@ impl Bulk {
         is_silent
     }
 
-    /// Whether another bulky message for `to` is worth encoding.
-    pub(super) fn is_due(&self, to: ReplicaId, now: Moment) -> bool {
+    /// Whether another bulky message for `to` is worth encoding. For the time `answered_within` after the last one has arrived,
+    /// the protocol may still ask for the same again. It pays to wait that long if the last one took longer.
+    pub(super) fn is_due(&self, to: ReplicaId, answered_within: Duration, now: Moment) -> bool {
         if self.encoding.contains_key(&to) {
             return false;
         }
         let Some(last) = self.last.get(&to) else { return true };
         let rest = if last.could_leave && self.was_heard_since(to, last.encoded_at) {
-            last.rest()
+            last.rest().max(answered_within.min(last.seen_at - last.encoded_at))
         } else {
             times(REST_AFTER_NOTHING, last.length)
         };
         now >= last.seen_at + rest
     }
 
-    /// Whether a message of `kind` may take the link to `to`, if that `is_free`. Otherwise its kind keeps a place `until` then:
-    /// or a stream of updates would keep the messages of a recovery out for ever.
-    pub(super) fn take_turn(
-        &mut self,
-        (to, kind): (ReplicaId, usize),
-        is_free: bool,
-        now: Moment,
-        until: Moment,
-    ) -> bool {
-        let Turns { last, waiting } = self.turns.entry(to).or_default();
-        waiting.retain(|(_, until)| now < *until);
-        if is_free && waiting.first().is_none_or(|(first, _)| *first == kind) {
-            waiting.retain(|(other, _)| *other != kind);
-            *last = Some(kind);
-            return true;
-        }
-        match waiting.iter_mut().find(|(other, _)| *other == kind) {
-            Some(place) => place.1 = until,
-            None if *last == Some(kind) => {}
-            None => waiting.push((kind, until)),
-        }
-        false
+    /// The queue of kinds for the link to `to`.
+    pub(super) fn turns(&mut self, to: ReplicaId) -> &mut Turns {
+        self.turns.entry(to).or_default()
     }
 
     /// Whether a reachable replica is being sent a bulky message, or is applying one.
@@ -197,6 +170,8 @@ mod tests {
 
     const TO: ReplicaId = ReplicaId(1);
 
+    const ANSWERED_WITHIN: Duration = Duration::from_millis(200);
+
     fn at(seconds: u64) -> Moment {
         Moment(seconds * 1_000_000_000)
     }
@@ -204,13 +179,13 @@ mod tests {
     #[test]
     fn a_silent_replica_is_sent_snapshots_rarely_until_it_is_heard() {
         let mut bulk = Bulk::default();
-        assert!(bulk.is_due(TO, at(0)));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(0)));
         bulk.encoded(TO, 100 << 20, true, at(0));
         bulk.is_under_way(TO, at(5));
-        assert!(!bulk.is_due(TO, at(80)));
-        assert!(bulk.is_due(TO, at(90)));
+        assert!(!bulk.is_due(TO, ANSWERED_WITHIN, at(80)));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(90)));
         bulk.heard(TO, at(20));
-        assert!(bulk.is_due(TO, at(20)));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(20)));
     }
 
     #[test]
@@ -219,8 +194,8 @@ mod tests {
         bulk.encoded(TO, 100 << 20, true, at(0));
         bulk.heard(TO, at(4));
         bulk.is_under_way(TO, at(4));
-        assert!(!bulk.is_due(TO, at(12)));
-        assert!(bulk.is_due(TO, at(13)));
+        assert!(!bulk.is_due(TO, ANSWERED_WITHIN, at(12)));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(13)));
     }
 
     #[test]
@@ -237,22 +212,20 @@ mod tests {
     }
 
     #[test]
-    fn kinds_take_turns_and_one_that_asks_no_more_loses_its_place() {
-        let mut bulk = Bulk::default();
-        let mut asks =
-            |kind, is_free, now| bulk.take_turn((TO, kind), is_free, at(now), at(now + 2));
-        assert!(asks(0, true, 0) && !asks(0, false, 0) && !asks(1, false, 0) && !asks(2, false, 0));
-        assert_eq!([0, 2, 1].map(|kind| asks(kind, true, 1)), [false, false, true]);
-        assert_eq!([0, 1, 2].map(|kind| asks(kind, true, 2)), [false, false, true]);
-        assert!(!asks(1, true, 3), "the first kind waits");
-        assert!(asks(1, true, 4));
-    }
-
-    #[test]
     fn short_messages_that_were_received_need_no_pause() {
         let mut bulk = Bulk::default();
         bulk.encoded(TO, 1 << 20, true, at(1));
         bulk.heard(TO, at(1));
-        assert!(bulk.is_due(TO, at(1)));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(1)));
+    }
+
+    #[test]
+    fn a_message_that_took_long_is_not_repeated_before_its_answer_can_arrive() {
+        let mut bulk = Bulk::default();
+        bulk.encoded(TO, 1 << 20, true, at(1));
+        bulk.heard(TO, at(5));
+        bulk.is_under_way(TO, at(5));
+        assert!(!bulk.is_due(TO, ANSWERED_WITHIN, at(5) + ANSWERED_WITHIN / 2));
+        assert!(bulk.is_due(TO, ANSWERED_WITHIN, at(5) + ANSWERED_WITHIN));
     }
 }

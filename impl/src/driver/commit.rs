@@ -27,7 +27,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.store.was_outlived(heard.count)?;
             return Err(DiskError::forgotten());
         }
-        self.send_encoded(now);
+        self.go_on_comparing(now);
+        self.resume(now)?;
         self.store.hear()?;
         loop {
             self.tell_synced(now);

@@ -7,11 +7,11 @@
 use std::cell::RefCell;
 
 use holdfast_models::protocol::{Effects, Input};
-use holdfast_models::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Timestamp};
 
 use super::Driver;
 use crate::disk::Disk;
-use crate::hosted::{Contents, Hosted, Observation, Pace};
+use crate::hosted::{Contents, Hosted, Observation, Pace, SavedWrite};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -86,6 +86,18 @@ impl<P: Hosted> Machine<P> {
 
     pub(super) fn lagging(&self) -> Vec<ReplicaId> {
         P::lagging(&self.replica)
+    }
+
+    pub(super) fn learners(&self) -> ReplicaSet {
+        P::learners(&self.replica)
+    }
+
+    pub(super) fn last_request(&self, client: ClientId) -> Option<RequestId> {
+        P::last_request(&self.replica, client)
+    }
+
+    pub(super) fn lacks(&self, write: &SavedWrite) -> bool {
+        self.protocol.lacks(&self.replica, write)
     }
 
     pub(super) fn farewell(&self) -> Option<P::Timer> {

@@ -13,8 +13,11 @@ mod bulk;
 mod caught_up;
 mod clock;
 mod commit;
+mod differences;
 mod heartbeats;
 mod held;
+mod job;
+mod learners;
 mod lingering;
 mod machine;
 mod messages;
@@ -22,10 +25,13 @@ mod observing;
 mod outbox;
 mod pacing;
 mod pieces;
+mod ranges;
 mod repeats;
+mod resuming;
 mod run;
 mod sending;
 mod snapshots;
+mod turns;
 mod waiting;
 
 #[cfg(test)]
@@ -34,6 +40,7 @@ mod mutants;
 mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
@@ -54,13 +61,17 @@ use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, Wire};
 use bulk::Bulk;
 use caught_up::CaughtUp;
 use clock::timestamp;
+use differences::Differences;
 use heartbeats::Heartbeats;
 use held::Held;
+use job::Workers;
+use learners::RecentCommits;
 use lingering::Lingering;
 use machine::Machine;
 use outbox::Outbox;
 use pacing::Pacing;
 use repeats::Repeats;
+use resuming::Resuming;
 use snapshots::Snapshots;
 use waiting::Waiting;
 
@@ -104,7 +115,11 @@ pub struct Driver<P: Hosted, D> {
     lingering: Lingering<P>,
     bulk: Bulk,
     snapshots: Snapshots<P>,
+    differences: Differences<P::Message>,
+    workers: Workers,
     repeats: Repeats,
+    recent_commits: RecentCommits,
+    resuming: Resuming,
     pacing: Pacing,
     caught_up: CaughtUp,
     heartbeats: Heartbeats<P::Message>,
@@ -124,6 +139,8 @@ pub struct Driver<P: Hosted, D> {
     meet: Box<dyn Fn(ReplicaId) + Send>,
     messages: Messages,
     work: Work,
+    /// The bytes of all messages that the loop has decoded.
+    decoded: u64,
 }
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
@@ -143,6 +160,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let mut driver = Self {
             settings,
             shows_durable: machine.durable().is_some(),
+            resuming: Resuming::Begun { was_recovering: machine.is_in_doubt() },
+            workers: Workers { writing: store.writing(), wake: Arc::new(|| ()) },
             protocol,
             machine,
             synced: store.progress().synced,
@@ -158,7 +177,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             lingering: Lingering::default(),
             bulk: Bulk::default(),
             snapshots: Snapshots::default(),
+            differences: Differences::default(),
             repeats: Repeats::default(),
+            recent_commits: RecentCommits::default(),
             pacing: Pacing::new(settings.limits.log / COMPACTED_AT_ONCE),
             caught_up: CaughtUp::default(),
             heartbeats: Heartbeats::default(),
@@ -171,6 +192,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             meet: Box::new(|_| ()),
             messages: Messages::of(&P::kinds()),
             work: Work::default(),
+            decoded: 0,
         };
         let observation = driver.observe();
         driver.caught_up = CaughtUp::since(&observation);
@@ -207,12 +229,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.outbox.drop_messages_to(to);
         self.lingering.drop_messages_to(to);
         self.bulk.drop_message_to(to);
+        self.differences.forget(to);
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {
+        self.decoded += bytes.len() as u64;
         match postcard::from_bytes(&bytes) {
             Ok(message) => self.receive(from, message, bytes.len(), now),
-            Err(_) if self.on_note(from, &bytes, now) => {}
+            Err(_) if self.on_note(from, &bytes, now) || self.on_comparison(from, &bytes, now) => {}
             Err(_) => self.wire.reject(Dropped::Malformed),
         }
     }
@@ -222,10 +246,15 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if !self.protocol.is_plausible(&message) {
             return self.wire.reject(Dropped::Implausible);
         }
+        self.snapshots.is_installed |= self.is_long_snapshot(&mut message, length);
+        self.accept(from, message, now);
+    }
+
+    /// Gives the replica a message that is plausible.
+    fn accept(&mut self, from: ReplicaId, message: P::Message, now: Moment) {
         if P::is_refusal(&message) {
             self.repeats.refused(from, self.wire.round_trip(from), now);
         }
-        self.snapshots.is_installed |= self.is_long_snapshot(&mut message, length);
         self.messages.count_received(P::kind(&message));
         self.step(Input::Message { from, message }, now);
     }
@@ -242,6 +271,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             }
         }
         self.waiting.forget(now);
+        self.sample_commit_index(now);
     }
 
     fn step(&mut self, input: Input<P>, now: Moment) {

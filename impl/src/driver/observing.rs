@@ -154,6 +154,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.work
     }
 
+    /// The bytes of messages that the loop has decoded, and of records that it has written. A simulation charges time for them.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn bytes_handled(&self) -> (u64, u64) {
+        (self.decoded, self.store.written())
+    }
+
     /// Counters of datagrams.
     #[must_use]
     pub const fn counters(&self) -> &Counters {

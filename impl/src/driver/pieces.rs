@@ -62,13 +62,17 @@ fn fill<T: Serialize>(
 ) -> Option<(usize, T)> {
     let mut last = None;
     for (index, item) in items.enumerate() {
-        *bytes = postcard::to_extend(&item, std::mem::take(bytes)).expect("it is plain data");
+        append(bytes, &item);
         last = Some((index, item));
         if bytes.len() >= length {
             break;
         }
     }
     last
+}
+
+pub(super) fn append(bytes: &mut Vec<u8>, item: &impl Serialize) {
+    *bytes = postcard::to_extend(item, std::mem::take(bytes)).expect("it is plain data");
 }
 
 /// A snapshot that is being put together.
@@ -129,7 +133,7 @@ impl Joining {
     }
 }
 
-fn items<T: DeserializeOwned>(mut bytes: &[u8]) -> Result<Vec<T>, Malformed> {
+pub(super) fn items<T: DeserializeOwned>(mut bytes: &[u8]) -> Result<Vec<T>, Malformed> {
     let mut items = Vec::new();
     while !bytes.is_empty() {
         let (item, rest) = postcard::take_from_bytes(bytes).map_err(|_| Malformed)?;

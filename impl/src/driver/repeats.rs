@@ -94,6 +94,23 @@ impl Repeats {
         }
     }
 
+    /// Whether the wire still holds entries for `to`, and these entries would leave a gap after them.
+    pub(super) fn leaves_gap(&self, to: ReplicaId, carried: &Carried) -> bool {
+        let last = self.parts(to, carried.epoch).next_back();
+        last.is_some_and(|part| part.ticket.is_some() && part.last.next() < carried.first)
+    }
+
+    /// Whether the wire still holds a part for `to` that ends before these entries. The receiver would reject a heartbeat
+    /// from their position.
+    pub(super) fn holds_earlier(&self, to: ReplicaId, carried: &Carried) -> bool {
+        let held = self.parts(to, carried.epoch).find(|part| part.ticket.is_some());
+        held.is_some_and(|part| part.last < carried.first)
+    }
+
+    fn parts(&self, to: ReplicaId, epoch: Epoch) -> impl DoubleEndedIterator<Item = &Part> {
+        self.0.get(&to).filter(|told| told.epoch == epoch).into_iter().flat_map(|told| &told.parts)
+    }
+
     /// Notes that these entries were sent to `to`, and need not be repeated within `patience`. `in_transit`: the long
     /// messages, of which they are the last.
     pub(super) fn sent(
@@ -202,6 +219,19 @@ mod tests {
         assert_eq!(repeats.on_their_way(TO, &entries(1, 64), long(1, 1), at(60_000)), 10);
         assert_eq!(repeats.on_their_way(TO, &entries(1, 64), None, at(60_020)), 10, "just arrived");
         assert_eq!(repeats.on_their_way(TO, &entries(1, 64), None, at(60_050)), 0);
+    }
+
+    #[test]
+    fn only_the_next_entries_follow_those_that_the_wire_holds() {
+        let mut repeats = Repeats::default();
+        repeats.sent(TO, &entries(1, 10), None, at(0), PATIENCE);
+        assert!(!repeats.leaves_gap(TO, &entries(30, 1)), "nothing queues behind a datagram");
+        repeats.sent(TO, &entries(11, 10), long(1, 1), at(0), PATIENCE);
+        assert_eq!([21, 22].map(|first| repeats.leaves_gap(TO, &entries(first, 1))), [false, true]);
+        assert_eq!(
+            [20, 21].map(|first| repeats.holds_earlier(TO, &entries(first, 1))),
+            [false, true]
+        );
     }
 
     #[test]

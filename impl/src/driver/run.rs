@@ -73,6 +73,8 @@ pub struct Sockets {
     /// Whether datagrams may be waiting: the operating system reports that once.
     is_readable: bool,
     unsent: u64,
+    /// For each address, the number of datagrams that failed for another reason than a full socket buffer.
+    failed: BTreeMap<SocketAddr, u64>,
 }
 
 impl Sockets {
@@ -87,7 +89,8 @@ impl Sockets {
         poll.registry().register(&mut peers, PEERS, Interest::READABLE)?;
         let waker = Arc::new(Waker::new(poll.registry(), SUBMISSIONS)?);
         let (is_woken, addresses) = (Arc::default(), Arc::new(Mutex::new(addresses)));
-        Ok(Self { poll, peers, addresses, waker, is_woken, is_readable: true, unsent: 0 })
+        let (unsent, failed) = (0, BTreeMap::new());
+        Ok(Self { poll, peers, addresses, waker, is_woken, is_readable: true, unsent, failed })
     }
 
     /// A function that wakes the driver from another thread, after that thread has submitted something.
@@ -175,6 +178,7 @@ pub fn run<P: Hosted, D: Disk>(
     let announcing = submitter.clone();
     driver.announce = Box::new(move || announcing.announce());
     driver.store.wake_by(sockets.waker());
+    driver.workers.wake = Arc::new(sockets.waker());
     commit(&mut driver, &mut sockets, clock.now())?;
     loop {
         let wait = driver.deadline().map_or(LONGEST_WAIT, |at| at - clock.now());
@@ -260,19 +264,23 @@ fn transmitting(
     sockets: &mut Sockets,
     commit: impl FnOnce(&mut dyn FnMut(ReplicaId, &[u8])) -> Result<(), DiskError>,
 ) -> Result<(), NodeError> {
-    let Sockets { peers, addresses, unsent, .. } = sockets;
+    let Sockets { peers, addresses, unsent, failed, .. } = sockets;
     let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
-    let mut failures: BTreeMap<SocketAddr, io::Error> = BTreeMap::new();
     commit(&mut |to, datagram| {
         let Some(address) = addresses.get(usize::from(to.0)) else { return };
-        if let Err(error) = peers.send_to(datagram, *address) {
-            // A lost message, as any network may lose it.
-            *unsent += 1;
-            failures.insert(*address, error);
+        let Err(error) = peers.send_to(datagram, *address) else { return };
+        // A lost message, as any network may lose it.
+        *unsent += 1;
+        if error.kind() != io::ErrorKind::WouldBlock {
+            let count = failed.entry(*address).or_default();
+            *count += 1;
+            if *count == 10_u64.pow(count.ilog10()) {
+                tracing::warn!(
+                    replica = to.0, %address, %error, count,
+                    "datagrams cannot be sent: check the replica's `peers` address, the route to it, and the firewall"
+                );
+            }
         }
     })?;
-    for (address, error) in failures {
-        tracing::debug!(%address, %error, "not sent");
-    }
     Ok(())
 }

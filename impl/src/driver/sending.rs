@@ -1,18 +1,20 @@
 //! Release of messages and replies: to the network, and to waiting clients.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
+use postcard::experimental::serialized_size;
 
 use super::Driver;
+use super::bulk::Parts;
 use super::heartbeats;
 use super::outbox::LONG;
 use super::waiting::Whereabouts;
-use crate::disk::{Disk, Writing};
-use crate::hosted::Hosted;
+use crate::disk::Disk;
+use crate::hosted::{Carried, Hosted};
 use crate::moment::Moment;
 use crate::wire::{Dropped, Way, Wire};
 
-/// The greatest length of a message with several log entries: a longer one would keep its receiver busy too long.
-const LONGEST_AT_ONCE: usize = 4 << 20;
+/// The greatest length of a message with several log entries or updates: a longer one would keep its receiver busy too long.
+const LONGEST_AT_ONCE: usize = 512 << 10;
 
 /// The greatest number of replies that wait for forwarding.
 const MOST_STRAYS: usize = 4_096;
@@ -46,10 +48,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.heartbeats.note(to, (now, interval), || P::sign_of_life(&message));
             if P::is_bulky(&message) {
                 self.send_bulk(to, message, now);
+            } else if let Some(carried) = P::carried(&message).filter(|it| it.count > 0) {
+                self.send_entries(to, message, carried, now);
             } else {
-                self.send_news(to, message, now);
+                self.send(to, &message, now);
             }
         }
+        self.send_encoded(now);
         self.keep_alive(now);
         self.send_pieces(now);
         self.answer_piece(now);
@@ -91,36 +96,48 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Sends a message without the log entries that are already in flight. If nothing else is in it, the receiver
-    /// gets a heartbeat now and then.
-    fn send_news(&mut self, to: ReplicaId, mut message: P::Message, now: Moment) {
-        let heartbeat = self.settings.timers.heartbeat;
-        if let Some(carried) = P::carried(&message).filter(|carried| carried.count > 0) {
-            let count = self.repeats.on_their_way(to, &carried, self.wire.in_transit(to), now);
-            if count == carried.count && !self.bulk.is_silent(to, now, heartbeat) {
+    /// Sends those log entries of a message that are not in flight, as far as the link has room for them. The protocol offers the
+    /// others again with its next heartbeat. Entries behind a gap are held back too, since the receiver would reject them.
+    fn send_entries(
+        &mut self,
+        to: ReplicaId,
+        mut message: P::Message,
+        carried: Carried,
+        now: Moment,
+    ) {
+        let in_flight = self.repeats.on_their_way(to, &carried, self.wire.in_transit(to), now);
+        if in_flight == carried.count
+            || self.wire.is_congested(to)
+            || self.repeats.leaves_gap(to, &carried)
+        {
+            if !self.repeats.holds_earlier(to, &carried) {
+                self.send_sign_of_life(to, &message, now);
+            }
+            return;
+        }
+        P::leave_out(&mut message, in_flight);
+        for part in in_parts::<P>(message) {
+            let Some(carried) = P::carried(&part) else { return };
+            if self.wire.is_congested(to)
+                || !self.hand_over(to, P::kind(&part), encode(&part), Way::InOrder, now)
+            {
                 return;
             }
-            P::leave_out(&mut message, count);
-        }
-        let bytes = encode(&message);
-        if bytes.len() > LONGEST_AT_ONCE
-            && let Some(rest) = P::split(&mut message)
-        {
-            self.send_news(to, message, now);
-            return self.send_news(to, rest, now);
-        }
-        let carried = P::carried(&message).filter(|carried| carried.count > 0);
-        let way = if carried.is_some() { Way::InOrder } else { Way::Usual };
-        if self.hand_over(to, P::kind(&message), bytes, way, now)
-            && let Some(carried) = carried
-        {
             // A single datagram may be lost, and the next heartbeat repeats it.
-            self.repeats.sent(to, &carried, self.wire.in_transit(to), now, heartbeat * 9 / 10);
+            let patience = self.settings.timers.heartbeat * 9 / 10;
+            self.repeats.sent(to, &carried, self.wire.in_transit(to), now, patience);
         }
     }
 
+    /// Sends any other message. A congested link drops a long one: protocols repeat their messages, and the repetitions would
+    /// queue up behind it.
     pub(super) fn send(&mut self, to: ReplicaId, message: &P::Message, now: Moment) {
-        self.hand_over(to, P::kind(message), encode(message), Way::Usual, now);
+        let bytes = encode(message);
+        let way = if P::is_control(message) { Way::Control } else { Way::Usual };
+        if way == Way::Usual && bytes.len() > self.wire.room() && self.wire.is_congested(to) {
+            return self.wire.reject(Dropped::NotSent);
+        }
+        self.hand_over(to, P::kind(message), bytes, way, now);
     }
 
     /// Sends a bulky message, unless the last one is still under way. Meanwhile the receiver gets heartbeats.
@@ -129,38 +146,44 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.send_sign_of_life(to, &message, now);
             return self.offer_snapshot(to, message, now);
         }
+        let Some(message) = self.offer_differences(to, message, now) else { return };
         let is_under_way = self.wire.is_bulk_under_way(to);
         if is_under_way {
             self.bulk.is_under_way(to, now);
         }
         let (kind, timers) = (P::kind(&message), &self.settings.timers);
-        let is_free = !is_under_way && self.bulk.is_due(to, now);
-        // Protocols repeat their messages within one of these times.
-        let until = now + timers.heartbeat.max(timers.compare) * 2;
-        if !self.bulk.take_turn((to, kind), is_free, now, until) {
+        let answered_within = self.wire.round_trip(to) + timers.heartbeat * 2;
+        let is_free = !is_under_way && self.bulk.is_due(to, answered_within, now);
+        if !self.bulk.turns(to).take(kind, is_free, timers, now) {
             self.wire.reject(Dropped::NotSent);
             return self.send_sign_of_life(to, &message, now);
         }
-        match self.store.writing() {
-            Writing::AtOnce | Writing::WhenTold => {
-                self.hand_over(to, kind, encode(&message), Way::Bulk, now);
-            }
-            Writing::Aside => self.bulk.encode_aside(to, kind, move || encode(&message)),
-        }
+        let parts = move || in_parts::<P>(message).iter().map(encode).collect();
+        self.bulk.is_encoding(to, kind, self.workers.start(parts));
     }
 
     fn send_sign_of_life(&mut self, to: ReplicaId, instead: &P::Message, now: Moment) {
         if let Some(sign) = P::sign_of_life(instead)
             && self.bulk.is_silent(to, now, self.settings.timers.heartbeat)
         {
-            self.send(to, &sign, now);
+            self.hand_over(to, P::kind(&sign), encode(&sign), Way::Control, now);
         }
     }
 
     /// Sends the bulky messages whose encoding has finished.
-    pub(super) fn send_encoded(&mut self, now: Moment) {
-        for (to, kind, bytes) in self.bulk.take_encoded() {
-            self.hand_over(to, kind, bytes, Way::Bulk, now);
+    fn send_encoded(&mut self, now: Moment) {
+        for (to, kind, parts) in self.bulk.take_encoded() {
+            self.hand_over_parts(to, kind, parts, now);
+        }
+    }
+
+    /// The wire keeps the order of the parts. So the message is under way as long as its last part is, which counts as the bulky one.
+    fn hand_over_parts(&mut self, to: ReplicaId, kind: usize, parts: Parts, now: Moment) {
+        let limit = self.settings.limits.message;
+        let could_leave = parts.iter().all(|part| part.len() <= limit);
+        self.bulk.encoded(to, parts.iter().map(Vec::len).sum(), could_leave, now);
+        for (later, part) in (0..parts.len()).rev().zip(parts) {
+            self.hand_over(to, kind, part, if later > 0 { Way::InOrder } else { Way::Bulk }, now);
         }
     }
 
@@ -173,10 +196,16 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         way: Way,
         now: Moment,
     ) -> bool {
-        let (length, limit) = (bytes.len(), self.settings.limits.message);
-        if way == Way::Bulk {
-            self.bulk.encoded(to, length, length <= limit, now);
+        if !self.fits(to, kind, bytes.len()) {
+            return false;
         }
+        self.messages.count_sent(kind);
+        self.wire.queue(to, bytes, way, now)
+    }
+
+    /// Whether a message of `length` bytes is within the limit. If it is not, that is logged.
+    pub(super) fn fits(&mut self, to: ReplicaId, kind: usize, length: usize) -> bool {
+        let limit = self.settings.limits.message;
         if length > limit {
             let (to, kind) = (to.0, P::kinds()[kind]);
             tracing::error!(
@@ -187,10 +216,17 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 "longer than `message` under [limits], so not sent: the replica stays behind"
             );
             self.wire.reject(Dropped::Oversized);
-            return false;
         }
-        self.messages.count_sent(kind);
-        self.wire.queue(to, bytes, way, now)
+        length <= limit
+    }
+}
+
+/// Splits a message, as far as the protocol can, until no part is longer than [`LONGEST_AT_ONCE`].
+fn in_parts<P: Hosted>(mut message: P::Message) -> Vec<P::Message> {
+    let is_long = serialized_size(&message).is_ok_and(|length| length > LONGEST_AT_ONCE);
+    match is_long.then(|| P::split(&mut message)).flatten() {
+        Some(rest) => [message, rest].into_iter().flat_map(in_parts::<P>).collect(),
+        None => vec![message],
     }
 }
 

@@ -30,7 +30,7 @@ const MARK: [u8; 5] = [0xFF, 0xFF, 0xFF, 0xFF, 0x0F];
 const PIECE: usize = 1 << 20;
 
 /// The longest pause after which a transfer goes on. Meanwhile it holds an earlier version of the store in memory.
-const LONGEST_PAUSE: Duration = Duration::from_secs(120);
+pub(super) const LONGEST_PAUSE: Duration = Duration::from_secs(120);
 
 /// The number of heartbeats for which a transfer goes on after the protocol has last sent its snapshot, and for which
 /// the next one waits, since the receiver's acknowledgement may be under way.
@@ -45,11 +45,17 @@ enum Note {
 
 /// A piece of a transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-struct Place {
+pub(super) struct Place {
     /// A random number, so that no other start of the sender has it.
-    transfer: u64,
+    pub(super) transfer: u64,
     /// From 0.
-    index: u64,
+    pub(super) index: u64,
+}
+
+impl Place {
+    pub(super) const fn next(self) -> Self {
+        Self { index: self.index + 1, ..self }
+    }
 }
 
 /// The transfers of a replica.
@@ -182,11 +188,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         offered.chain(self.snapshots.ended_at.values()).any(|at| now < *at + self.grace())
     }
 
-    fn piece_length(&self) -> usize {
+    pub(super) fn piece_length(&self) -> usize {
         PIECE.min(self.settings.limits.message / 2)
     }
 
-    fn grace(&self) -> Duration {
+    pub(super) fn grace(&self) -> Duration {
         self.settings.timers.heartbeat * HEARTBEATS
     }
 }
@@ -259,12 +265,17 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn ask_for(&mut self, to: ReplicaId, wanted: Place, now: Moment) {
-        self.wire.queue(to, [&MARK[..], &encode(&Note::Wanted(wanted))].concat(), Way::Usual, now);
+        self.wire.queue(
+            to,
+            [&MARK[..], &encode(&Note::Wanted(wanted))].concat(),
+            Way::Control,
+            now,
+        );
     }
 
-    /// Whether the replica would install a message of `length` bytes as a snapshot that takes more than a log segment.
+    /// Whether the replica would install a message of `length` bytes as a snapshot that is too long for a record.
     pub(super) fn is_long_snapshot(&self, message: &mut P::Message, length: usize) -> bool {
-        length as u64 > self.settings.limits.log
+        length as u64 > self.settings.limits.log.min(PIECE as u64)
             && P::snapshot_in(message)
                 .is_some_and(|(store, _)| store.applied > self.own_store().applied)
     }

@@ -39,6 +39,11 @@ pub(crate) fn latest_start(replica: u8, last: impl Fn(ClientId) -> Option<Reques
     requests.map(start_of).max().unwrap_or(0)
 }
 
+/// The lowest request number of a start.
+pub(crate) const fn first_request(start: u64) -> RequestId {
+    RequestId(start << (TURN_BITS + COUNT_BITS))
+}
+
 fn id(replica: ReplicaId, place: u32) -> ClientId {
     ClientId(u64::from(replica.0) << 32 | u64::from(place))
 }
@@ -109,7 +114,7 @@ impl ClientIds {
         if turn >= MOST_TURNS {
             return None;
         }
-        let first = self.boot << (TURN_BITS + COUNT_BITS) | turn << COUNT_BITS;
+        let first = first_request(self.boot).0 | turn << COUNT_BITS;
         Some(Numbers::new(id(self.replica, place), RequestId(first), 1 << COUNT_BITS))
     }
 }

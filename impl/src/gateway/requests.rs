@@ -26,8 +26,9 @@ const MOST_WAITING: usize = 65_536;
 /// The longest outcome that may stay in the replicas' table of clients, in bytes.
 const KEPT: usize = 64;
 
-/// A key that is never written. Its deletion is an update that every protocol records, also in a full store.
-const NO_KEY: &[u8] = b"\0expires\0holdfast-releases-an-answer";
+/// The prefix of keys that are never written. Deleting one is an update that every protocol records, also in a full store.
+/// Each client id has its own key, so that these deletions never wait for each other's locks or conflict.
+const NO_KEY: &str = "\0expires\0release-";
 
 /// The data that comes with an outcome.
 struct Heard {
@@ -115,6 +116,13 @@ impl Requests {
     /// Sets the epoch of this replica, which is stored with new updates.
     pub(super) const fn set_epoch(&mut self, epoch: Epoch) {
         self.epoch = epoch;
+    }
+
+    /// Drops the remaining request numbers of all ids. Each id gets new ones before its next operation.
+    pub(super) fn drop_numbers(&mut self) {
+        for slot in &mut self.slots {
+            slot.numbers = Numbers::new(slot.numbers.client(), RequestId(0), 0);
+        }
     }
 
     /// Wakes the driver if at least `enough` operations wait for it.
@@ -391,8 +399,9 @@ impl Requests {
             slot.is_overdue = slot.pending.is_some() && slot.holds_value;
         }
         for at in idle {
+            let key = format!("{NO_KEY}{}-{at}", self.me.0);
             let (operation, terms) =
-                (Operation::Delete { key: Key::from(NO_KEY) }, Terms::default());
+                (Operation::Delete { key: Key::from(&*key) }, Terms::default());
             let wanted = Wanted { owner: Owner::NONE, operation, seen: Token::default(), terms };
             self.begin(at, wanted, now + self.deadline, native, now);
         }

@@ -86,7 +86,14 @@ impl Work {
 
     /// Reads the status of the replica.
     pub(super) fn look_at_status(&mut self) {
-        self.status = self.submitter.status();
+        let before = std::mem::replace(&mut self.status, self.submitter.status());
+        // After a recovery, the node may skip starts that its lost disk had used.
+        if self.status.boot > before.boot
+            && let Ok(ids) = ClientIds::new(self.status.replica, self.status.boot)
+        {
+            self.ids = ids.started_at(time::of_day().as_secs());
+            self.requests.drop_numbers();
+        }
         self.requests.set_epoch(self.status.facts().epoch());
     }
 

@@ -3,7 +3,9 @@
 use holdfast_models::multi_leader::certification::{Certification, Message, Replica, Timer};
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_models::vocabulary::{Executed, Refusal, ReplicaId, ReplicaSet, Request};
+use holdfast_models::vocabulary::{
+    ClientId, Executed, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
+};
 
 use super::single_leader::LONGEST_LOG;
 use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service, Snapshot};
@@ -45,6 +47,10 @@ impl Hosted for Certification {
         SingleLeader::lagging(&replica.log)
     }
 
+    fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
+        SingleLeader::last_request(&replica.log, client)
+    }
+
     fn patience(&self, timer: Timer, timers: &Timers) -> Patience {
         match timer {
             Timer::Log(timer) => self.log.patience(timer, timers),
@@ -74,6 +80,14 @@ impl Hosted for Certification {
     fn snapshot_in(message: &mut Message) -> Option<Snapshot<'_>> {
         let Message::Log(message) = message else { return None };
         SingleLeader::snapshot_in(message)
+    }
+
+    fn is_control(message: &Message) -> bool {
+        match message {
+            Message::Log(message) => SingleLeader::is_control(message),
+            Message::End(_) | Message::EndsAt(..) => true,
+            Message::Submit(..) => false,
+        }
     }
 
     fn sign_of_life(message: &Message) -> Option<Message> {

@@ -1,14 +1,14 @@
 //! Multi-leader replication with convergence, on a node.
 
 use holdfast_models::multi_leader::convergent::{
-    Convergent, Message, Propagation, Replica, Timer, bytes_of,
+    Convergent, Durable, Message, Propagation, Replica, Timer, Told, bytes_of,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Context, Refusal, ReplicaId, Request};
+use holdfast_models::vocabulary::{ClientId, Context, Refusal, ReplicaId, Request, RequestId};
 
 use super::cells::CellObserver;
 use super::plausible::Plausible;
-use super::{CellFacts, Contents, Coordination, Facts, Hosted, Observation, Service};
+use super::{CellFacts, Contents, Coordination, Facts, Hosted, Observation, SavedWrite, Service};
 use crate::config::{Patience, Timers};
 
 /// Updates longer than this are sent one message at a time: a replica that misses others asks for them.
@@ -48,6 +48,18 @@ impl Hosted for Convergent {
         replica.durable.doubt.is_some()
     }
 
+    fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
+        replica.durable.answered.get(&client).map(|last| last.request)
+    }
+
+    fn unreplicated(durable: &Durable, me: ReplicaId, recent: RequestId) -> Vec<SavedWrite> {
+        SavedWrite::all_in(durable, me, recent)
+    }
+
+    fn lacks(&self, replica: &Replica, write: &SavedWrite) -> bool {
+        write.is_missing(self.register, &replica.durable)
+    }
+
     fn is_bulky(message: &Message) -> bool {
         match message {
             Message::Events(events) => bytes_of(events) > BULK,
@@ -59,6 +71,25 @@ impl Hosted for Convergent {
             | Message::Recover { told: Some(_), .. }
             | Message::Recovered { told: Some(_), .. } => true,
         }
+    }
+
+    fn take_store(message: &mut Message) -> Option<Contents> {
+        told_in(message).map(|told| Contents::Cells(std::mem::take(&mut told.cells)))
+    }
+
+    fn with_store(mut message: Message, store: Contents) -> Option<Message> {
+        let Contents::Cells(cells) = store else { return None };
+        told_in(&mut message)?.cells = cells;
+        Some(message)
+    }
+
+    fn is_control(message: &Message) -> bool {
+        matches!(message, Message::Have(_) | Message::Want(_))
+    }
+
+    fn split(message: &mut Message) -> Option<Message> {
+        let Message::Events(events) = message else { return None };
+        (events.len() > 1).then(|| Message::Events(events.split_off(events.len() / 2)))
     }
 
     fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
@@ -116,6 +147,15 @@ impl Hosted for Convergent {
 
     fn contents(replica: &Replica) -> Contents {
         Contents::Cells(replica.durable.cells.clone())
+    }
+}
+
+/// The sender's state in a message, if it has one.
+const fn told_in(message: &mut Message) -> Option<&mut Told> {
+    match message {
+        Message::State(told) => Some(told),
+        Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),
+        Message::Events(_) | Message::Have(_) | Message::Want(_) => None,
     }
 }
 

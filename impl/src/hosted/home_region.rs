@@ -4,9 +4,11 @@ use holdfast_models::multi_leader::home_region::{
     Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Epoch, Refusal, ReplicaId, Request};
+use holdfast_models::vocabulary::{
+    ClientId, Epoch, LogPosition, Refusal, ReplicaId, Request, RequestId,
+};
 
-use super::{Contents, Coordination, Facts, Hosted, Observation, RegionFacts, Service};
+use super::{Carried, Contents, Coordination, Facts, Hosted, Observation, RegionFacts, Service};
 use crate::bounds::CLIENTS_OF_A_REPLICA;
 use crate::config::{Patience, Timers};
 
@@ -43,6 +45,10 @@ impl Hosted for HomeRegion {
         replica.durable.doubt.is_some()
     }
 
+    fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
+        replica.durable.answered.get(&client).map(|last| last.request)
+    }
+
     fn is_bulky(message: &Message) -> bool {
         match message {
             Message::Recover { told, .. } => told.is_some(),
@@ -52,6 +58,38 @@ impl Hosted for HomeRegion {
             | Message::Forward { .. }
             | Message::Answer { .. } => false,
         }
+    }
+
+    fn take_store(message: &mut Message) -> Option<Contents> {
+        told_in(message).map(|told| Contents::Regions(std::mem::take(&mut told.records)))
+    }
+
+    fn with_store(mut message: Message, store: Contents) -> Option<Message> {
+        let Contents::Regions(records) = store else { return None };
+        told_in(&mut message)?.records = records;
+        Some(message)
+    }
+
+    fn is_control(message: &Message) -> bool {
+        matches!(message, Message::Have { .. })
+    }
+
+    /// Each region is the only leader of its own log, so there is one epoch.
+    fn carried(message: &Message) -> Option<Carried> {
+        let Message::Entries(entries) = message else { return None };
+        let first = LogPosition(entries.first()?.number);
+        Some(Carried { epoch: Epoch::default(), first, count: entries.len() })
+    }
+
+    fn leave_out(message: &mut Message, count: usize) {
+        if let Message::Entries(entries) = message {
+            entries.drain(..count.min(entries.len()));
+        }
+    }
+
+    fn split(message: &mut Message) -> Option<Message> {
+        let Message::Entries(entries) = message else { return None };
+        (entries.len() > 1).then(|| Message::Entries(entries.split_off(entries.len() / 2)))
     }
 
     fn is_plausible(&self, message: &Message) -> bool {
@@ -123,6 +161,17 @@ impl Hosted for HomeRegion {
 
     fn contents(replica: &Replica) -> Contents {
         Contents::Regions(replica.durable.records.clone())
+    }
+}
+
+/// The sender's state in a message, if it has one.
+const fn told_in(message: &mut Message) -> Option<&mut Told> {
+    match message {
+        Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),
+        Message::Entries(_)
+        | Message::Have { .. }
+        | Message::Forward { .. }
+        | Message::Answer { .. } => None,
     }
 }
 

@@ -1,8 +1,8 @@
 //! Multi-leader replication with distributed locks, on a node.
 
-use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Transaction};
+use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Told, Transaction};
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Refusal, ReplicaId, Request};
+use holdfast_models::vocabulary::{ClientId, Refusal, ReplicaId, Request, RequestId};
 
 use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Service};
 use crate::config::{Patience, Timers};
@@ -40,8 +40,24 @@ impl Hosted for Locking {
         replica.durable.doubt.is_some()
     }
 
+    fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
+        replica.durable.answered.get(&client).map(|last| last.request)
+    }
+
     fn is_bulky(message: &Message) -> bool {
         matches!(message, Message::Recovered(..))
+    }
+
+    fn take_store(message: &mut Message) -> Option<Contents> {
+        let Message::Recovered(_, told) = message else { return None };
+        Some(Contents::Locked(std::mem::take(&mut told.cells)))
+    }
+
+    fn with_store(message: Message, store: Contents) -> Option<Message> {
+        let (Message::Recovered(nonce, told), Contents::Locked(cells)) = (message, store) else {
+            return None;
+        };
+        Some(Message::Recovered(nonce, Told { cells, ..told }))
     }
 
     fn is_plausible(&self, message: &Message) -> bool {

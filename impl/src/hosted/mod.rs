@@ -11,6 +11,7 @@ mod locking;
 mod observer;
 mod plausible;
 mod printed;
+mod saved_write;
 mod single_leader;
 mod variants;
 
@@ -19,8 +20,8 @@ mod layout;
 
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request, Sequence,
-    StateMachine,
+    ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request,
+    RequestId, Sequence, StateMachine,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -31,6 +32,7 @@ pub use facts::{
     RegisterFacts,
 };
 pub use printed::Printed;
+pub use saved_write::SavedWrite;
 pub use variants::{variant, variants};
 
 pub use guarantee::guaranteed_followers;
@@ -148,6 +150,31 @@ pub trait Hosted:
         Vec::new()
     }
 
+    /// The replicas that a leader replicates to before they become members.
+    fn learners(_replica: &Self::Replica) -> ReplicaSet {
+        ReplicaSet::EMPTY
+    }
+
+    /// The last update of a client in the replica's client table, if the protocol has such a table.
+    fn last_request(_replica: &Self::Replica, _client: ClientId) -> Option<RequestId> {
+        None
+    }
+
+    /// The writes that replica `me` has acknowledged and that some other replica may lack. The node saves them before it empties
+    /// its disk: see [`Self::NAMES_UPDATES`]. Its last run numbered requests from `recent` on.
+    fn unreplicated(
+        _durable: &Self::Durable,
+        _me: ReplicaId,
+        _recent: RequestId,
+    ) -> Vec<SavedWrite> {
+        Vec::new()
+    }
+
+    /// Whether a replica that has recovered lacks such a write.
+    fn lacks(&self, _replica: &Self::Replica, _write: &SavedWrite) -> bool {
+        false
+    }
+
     /// The same operation. Nodes do not call it.
     #[deprecated = "a rule that decides about an input belongs in `Protocol::step`, where `check` explores it"]
     fn simplified(&self, _replica: &Self::Replica, operation: Operation) -> Operation {
@@ -186,6 +213,22 @@ pub trait Hosted:
         None
     }
 
+    /// Removes the sender's store from a bulky message of a protocol without a common log. The node sends only the ranges of
+    /// keys in which it differs from the receiver's [contents](Self::contents).
+    fn take_store(_message: &mut Self::Message) -> Option<Contents> {
+        None
+    }
+
+    /// The inverse of [`Self::take_store`]. Returns nothing if the message has no place for such a store.
+    fn with_store(_message: Self::Message, _store: Contents) -> Option<Self::Message> {
+        None
+    }
+
+    /// Whether a message is a short one that is of use before earlier data has arrived, such as a vote. It overtakes that data.
+    fn is_control(_message: &Self::Message) -> bool {
+        false
+    }
+
     /// A heartbeat for the receiver of a message, while a bulky one is on its way or the sender waits for its disk. It
     /// must be one that the sender could send anyway, and again.
     fn sign_of_life(_message: &Self::Message) -> Option<Self::Message> {
@@ -200,7 +243,7 @@ pub trait Hosted:
     /// Removes the first `count` log entries from a message. Without entries it is a heartbeat.
     fn leave_out(_message: &mut Self::Message, _count: usize) {}
 
-    /// Splits a message with several log entries in two. The first part stays.
+    /// Splits a message with several log entries or updates in two. The first part stays.
     fn split(_message: &mut Self::Message) -> Option<Self::Message> {
         None
     }

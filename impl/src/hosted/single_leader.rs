@@ -9,7 +9,9 @@ use holdfast_models::single_leader::{
     AckRule, Controller, Message, Monitor, Participant, Persistence, Remembered, Replica, Role,
     SingleLeader, Timer,
 };
-use holdfast_models::vocabulary::{Refusal, ReplicaId, ReplicaSet, Request, StateMachine};
+use holdfast_models::vocabulary::{
+    ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine,
+};
 
 pub(super) use plausible::LONGEST_LOG;
 use plausible::{is_plausible, names_possible_members};
@@ -89,6 +91,17 @@ impl Hosted for SingleLeader {
         lagging.map(|(id, _)| *id).collect()
     }
 
+    fn learners(participant: &Participant) -> ReplicaSet {
+        let Participant::Replica(replica) = participant else { return ReplicaSet::EMPTY };
+        let Role::Leader(leader) = &replica.role else { return ReplicaSet::EMPTY };
+        leader.learners
+    }
+
+    fn last_request(participant: &Participant, client: ClientId) -> Option<RequestId> {
+        let Participant::Replica(replica) = participant else { return None };
+        replica.exposed.answered(client).map(|last| last.request)
+    }
+
     fn patience(&self, timer: Timer, timers: &Timers) -> Patience {
         match timer {
             Timer::Heartbeat => Patience::exactly(timers.heartbeat),
@@ -128,6 +141,11 @@ impl Hosted for SingleLeader {
     fn snapshot_in(message: &mut Message) -> Option<Snapshot<'_>> {
         let Message::Snapshot { snapshot, entries, .. } = message else { return None };
         Some((snapshot, entries))
+    }
+
+    /// A follower would reject an `Append` that overtakes the entries before it.
+    fn is_control(message: &Message) -> bool {
+        !matches!(message, Message::Append { .. } | Message::Snapshot { .. })
     }
 
     fn sign_of_life(message: &Message) -> Option<Message> {

@@ -6,6 +6,7 @@ use holdfast_models::protocol::Effects;
 use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use crate::disk::{Disk, DiskError, Store};
+use crate::gateway::first_request;
 use crate::hosted::Hosted;
 use crate::time;
 
@@ -32,8 +33,11 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     {
         tracing::error!(
             "this disk has forgotten something, and the replica has run on it: it takes the state of the others, and serves \
-             no client until then. Updates that it alone has acknowledged meanwhile are lost"
+             no client until then. Then it repeats the writes to registers that it has acknowledged meanwhile. Updates of \
+             counters, sets and texts are lost unless an unaffected replica has them"
         );
+        let recent = first_request(store.lineage().last_count().unwrap_or_default());
+        store.save_writes(P::unreplicated(durable, me, recent))?;
         store.count_from(starts_before())?;
         store.replace(&blank)?;
         return store.sync();

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::Dropped;
+use super::flow::REPEAT_AFTER_AT_MOST;
 use super::frame::Frame;
 use super::transfer::{GIVE_UP_AFTER, MESSAGES_AT_MOST, SPREAD};
 use crate::moment::Moment;
@@ -28,9 +29,9 @@ pub(crate) struct Arriving {
     delivered: Option<u64>,
 }
 
-/// How long a complete message waits for an earlier one, so that messages keep their order: the protocol would have
-/// to request missing entries again.
-const ORDERED_WITHIN: Duration = Duration::from_millis(100);
+/// How long a complete message waits for an earlier one of which no further piece arrives. Messages have to keep their order:
+/// a follower would reject all entries behind a gap.
+const ORDERED_WITHIN: Duration = REPEAT_AFTER_AT_MOST.saturating_mul(3);
 
 /// The greatest number of pieces of a message that later ones wait for. A longer one is a snapshot.
 const LONGEST_AWAITED: u32 = 4_096;
@@ -66,10 +67,11 @@ impl Arriving {
     pub(crate) fn take_complete(&mut self, now: Moment) -> Vec<Vec<u8>> {
         let mut complete = Vec::new();
         while let Some((transfer, (_, since))) = self.early.first_key_value() {
-            let is_awaited = |(_, of): &(&u64, &Arrival)| of.count <= LONGEST_AWAITED;
-            if now < *since + ORDERED_WITHIN
-                && (self.messages.range(..transfer).any(|of| is_awaited(&of))
-                    || self.misses_before(*transfer))
+            let is_awaited = |(_, of): (_, &Arrival)| {
+                of.count <= LONGEST_AWAITED && now < of.progress_at + ORDERED_WITHIN
+            };
+            if self.messages.range(..transfer).any(is_awaited)
+                || now < *since + ORDERED_WITHIN && self.misses_before(*transfer)
             {
                 break;
             }
@@ -110,6 +112,11 @@ impl Arriving {
             self.confirm(transfer, index);
             return Ok(());
         }
+        if self.last == 0 || transfer >= self.last.saturating_add(SPREAD) {
+            // Earlier ones were for this replica before its restart, or the sender has given them up.
+            self.delivered = self.delivered.map(|_| transfer.saturating_sub(1));
+            self.messages.clear();
+        }
         self.messages.retain(|_, arrival| now < arrival.progress_at + GIVE_UP_AFTER);
         let held: usize = self.messages.values().map(|arrival| arrival.length).sum::<usize>()
             + self.early.values().map(|(message, _)| message.len()).sum::<usize>();
@@ -119,10 +126,6 @@ impl Arriving {
             held + bytes.len() > self.limit || count as usize > self.limit / SHORTEST_PIECE + 1;
         if is_too_long || is_one_more && self.messages.len() >= MESSAGES_AT_MOST {
             return Err(Dropped::TooMuch);
-        }
-        if self.last == 0 {
-            // Earlier ones were for this replica before its restart.
-            self.delivered = self.delivered.map(|_| transfer.saturating_sub(1));
         }
         self.last = self.last.max(transfer);
         let arrival = self.messages.entry(transfer).or_insert_with(|| Arrival {
@@ -220,7 +223,20 @@ mod tests {
         assert!(take(3, 0, 3).is_empty());
         assert!(take(4, 0, 3).is_empty());
         assert!(take(4, 1, 3).is_empty());
-        assert_eq!(take(5, 0, 103), [vec![4; 2]], "waiting is bounded");
+        assert_eq!(take(5, 0, 1_503), [vec![4; 2]], "waiting is bounded");
+    }
+
+    #[test]
+    fn a_message_waits_for_an_earlier_one_as_long_as_its_pieces_arrive() {
+        let mut arriving = Arriving::new(1 << 20);
+        let mut take = |transfer: u64, (index, count), seconds: u32| {
+            let now = Moment(u64::from(seconds) * 1_000_000_000);
+            arriving.take(transfer, index, count, &[transfer as u8], now).expect("there is room");
+            arriving.take_complete(now)
+        };
+        assert!(take(1, (0, 9), 0).is_empty() && take(2, (0, 1), 0).is_empty());
+        assert!((1..8).all(|index| take(1, (index, 9), index).is_empty()));
+        assert_eq!(take(1, (8, 9), 8), [vec![1; 9], vec![2]]);
     }
 
     /// The sender limits only the number of those with several pieces.
@@ -249,6 +265,7 @@ mod tests {
         assert!(take(10, 1).is_empty());
         assert_eq!(take(8, 2), [[8], [9], [10]]);
         assert!(take(12, 3).is_empty());
-        assert_eq!(take(13, 103), [[12], [13]], "the sender may have given up");
+        assert_eq!(take(13, 1_503), [[12], [13]], "an earlier release gives up without a sign");
+        assert_eq!(take(20 + SPREAD, 1_504), [[20]], "the sender has given up");
     }
 }

@@ -1,19 +1,21 @@
-//! Flow control of long messages: the number of pieces in flight to a peer, and their retransmission timeout.
+//! Congestion control of long messages: the number of pieces in flight to a peer, and their retransmission timeout.
 //!
-//! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1).
+//! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1). It also shrinks while pieces
+//! [wait in a queue](super::delay), because a deep queue delays heartbeats long before it loses anything.
 
 use std::time::Duration;
 
+use super::delay::{Delay, TARGET};
 use crate::moment::Moment;
 
-/// The first window, in bytes: the socket buffers of most systems have room for it.
-const FIRST_BYTES: usize = 64 << 10;
+/// The first window, in bytes. Losses alone never shrink it further: a lossy link is not a congested one.
+const FIRST_BYTES: usize = 32 << 10;
 
 /// The greatest window, in pieces.
 const MOST: usize = 512;
 
-/// The least window, in bytes, after any number of losses: a lossy link is not a congested one.
-const LEAST_BYTES: usize = 32 << 10;
+/// The least window, in pieces. So few pieces build no queue.
+const FEWEST: usize = 3;
 
 /// The least retransmission timeout. It grows while nothing arrives.
 const REPEAT_AFTER: Duration = Duration::from_millis(20);
@@ -22,28 +24,46 @@ const REPEAT_AFTER: Duration = Duration::from_millis(20);
 const REORDERED_WITHIN: Duration = Duration::from_millis(1);
 
 /// The greatest retransmission timeout.
-const REPEAT_AFTER_AT_MOST: Duration = Duration::from_millis(500);
+pub(super) const REPEAT_AFTER_AT_MOST: Duration = Duration::from_millis(500);
 
 pub(super) struct Flow {
     window: usize,
-    least: usize,
+    first_window: usize,
     /// The window up to which growth is exponential. Above, it is linear.
     threshold: usize,
     /// Pieces acknowledged since the window last grew.
     arrived: usize,
     /// The smoothed round-trip time.
     round_trip: Duration,
+    delay: Delay,
     halved_at: Moment,
     /// The window and the threshold before losses that may be none.
     before_loss: Option<(usize, usize)>,
 }
 
+/// The acknowledgement of one piece.
+#[derive(Clone, Copy)]
+pub(super) struct Acknowledgement {
+    pub(super) round_trip: Duration,
+    /// The time since the last transmission of the piece, if it was retransmitted.
+    pub(super) since_repeated: Option<Duration>,
+    /// Whether the sender fills its window. An unused window says nothing about the link, and does not grow (RFC 7661).
+    pub(super) is_window_used: bool,
+}
+
 impl Flow {
     pub(super) const fn new(piece_length: usize) -> Self {
-        let (window, least) = (FIRST_BYTES / piece_length + 1, LEAST_BYTES / piece_length + 1);
-        let round_trip = Duration::ZERO;
-        let (halved_at, before_loss) = (Moment(0), None);
-        Self { window, least, threshold: MOST, arrived: 0, round_trip, halved_at, before_loss }
+        let window = FIRST_BYTES / piece_length + 1;
+        Self {
+            window,
+            first_window: window,
+            threshold: MOST,
+            arrived: 0,
+            round_trip: Duration::ZERO,
+            delay: Delay::new(),
+            halved_at: Moment(0),
+            before_loss: None,
+        }
     }
 
     /// The greatest number of pieces in flight.
@@ -51,33 +71,60 @@ impl Flow {
         self.window
     }
 
-    /// Handles an acknowledgement, which shows this round-trip time. `since`: the time since the last transmission of the
-    /// piece, if it was retransmitted.
-    pub(super) fn on_arrival(&mut self, round_trip: Duration, since: Option<Duration>) {
+    pub(super) fn on_acknowledgement(&mut self, acknowledgement: Acknowledgement, now: Moment) {
+        let Acknowledgement { round_trip, since_repeated, is_window_used } = acknowledgement;
         // Only the answer to a single transmission shows for sure that the peer is faster than it was.
-        let weight = if since.is_none() && round_trip < self.round_trip { 2 } else { 8 };
+        let weight = if since_repeated.is_none() && round_trip < self.round_trip { 2 } else { 8 };
         let sum = self.round_trip * (weight - 1) + round_trip.min(REPEAT_AFTER_AT_MOST);
         self.round_trip = sum / weight;
-        // It answers an earlier transmission, so that nothing was lost (RFC 3522).
-        if since.is_some_and(|since| since < self.round_trip / 2)
-            && let Some(before) = self.before_loss.take()
-        {
-            (self.window, self.threshold) = before;
+        if self.delay.next_round(self.round_trip, now) {
+            self.drain_queue();
         }
+        match since_repeated {
+            None => self.delay.sample(round_trip, now),
+            // It answers an earlier transmission, so that nothing was lost (RFC 3522).
+            Some(since) if since < self.fastest_answer() => {
+                let present = (self.window, self.threshold);
+                (self.window, self.threshold) = self.before_loss.take().unwrap_or(present);
+            }
+            Some(_) => {}
+        }
+        if is_window_used {
+            self.grow();
+        }
+    }
+
+    fn grow(&mut self) {
+        let queued = self.delay.queued();
         self.arrived += 1;
-        if self.window < self.threshold || self.arrived >= self.window {
+        let is_exponential = self.window < self.threshold && queued < TARGET / 4;
+        if is_exponential || self.arrived >= self.window && queued < TARGET / 2 {
             self.window = (self.window + 1).min(MOST);
             self.arrived = 0;
         }
     }
 
-    /// Handles a loss. Several losses within a round trip count once.
-    pub(super) fn on_loss(&mut self, now: Moment) {
-        if now >= self.halved_at + REPEAT_AFTER.max(self.round_trip) {
+    /// Shrinks the window by the pieces that wait in a queue beyond the target delay, and at most by half.
+    fn drain_queue(&mut self) {
+        let (base, queued) = (self.delay.base(), self.delay.queued());
+        if queued <= TARGET {
+            return;
+        }
+        if self.window <= FEWEST {
+            return self.delay.rebase();
+        }
+        let fitting = self.window as u128 * (base + TARGET).as_nanos() / (base + queued).as_nanos();
+        self.window = (fitting as usize).max(self.window / 2).max(FEWEST);
+        self.before_loss = None;
+    }
+
+    /// Handles the loss of a piece that was sent at `sent_at`. The losses of one window count once (RFC 6582).
+    pub(super) fn on_loss(&mut self, sent_at: Moment, now: Moment) {
+        if sent_at >= self.halved_at {
             self.halved_at = now;
             self.before_loss.get_or_insert((self.window, self.threshold));
-            self.window = (self.window / 2).max(self.least);
-            self.threshold = self.window;
+            self.window = (self.window / 2).max(self.first_window.min(self.window));
+            self.threshold = self.window.max(self.first_window);
         }
     }
 
@@ -85,15 +132,20 @@ impl Flow {
         self.round_trip
     }
 
+    /// The time before which a transmission cannot be acknowledged.
+    pub(super) fn fastest_answer(&self) -> Duration {
+        self.delay.base().min(self.round_trip / 2)
+    }
+
     /// How much later a piece may be sent than another and arrive before it, without a loss.
     pub(super) fn reordering(&self) -> Duration {
         (self.round_trip / 4).max(REORDERED_WITHIN)
     }
 
-    /// The timeout of a piece that was sent at `sent_at`, after the last acknowledgement at `progress_at`.
-    pub(super) fn patience(&self, progress_at: Moment, sent_at: Moment) -> Duration {
+    /// The retransmission timeout, after the peer has acknowledged nothing for the time of `silence`.
+    pub(super) fn timeout(&self, silence: Duration) -> Duration {
         let least = REPEAT_AFTER.max(self.round_trip * 2).min(REPEAT_AFTER_AT_MOST);
-        ((sent_at - progress_at) / 4).clamp(least, REPEAT_AFTER_AT_MOST)
+        (silence / 4).clamp(least, REPEAT_AFTER_AT_MOST)
     }
 }
 
@@ -103,27 +155,65 @@ mod tests {
 
     const SOON: Duration = Duration::from_millis(1);
 
-    const DISTANT: Duration = Duration::from_millis(80);
+    const DISTANT: Duration = Duration::from_millis(200);
+
+    const fn after(round_trip: Duration) -> Acknowledgement {
+        Acknowledgement { round_trip, since_repeated: None, is_window_used: true }
+    }
 
     #[test]
     fn the_window_grows_with_acknowledgements_and_halves_after_a_loss() {
         let mut flow = Flow::new(1_100);
-        let first = flow.window();
-        (0..first).for_each(|_| flow.on_arrival(SOON, None));
+        let (first, now) = (flow.window(), Moment(1_000_000_000));
+        (0..first).for_each(|_| flow.on_acknowledgement(after(SOON), now));
         assert_eq!(flow.window(), 2 * first);
-        let now = Moment(1_000_000_000);
-        (0..5).for_each(|_| flow.on_loss(now));
+        (0..5).for_each(|_| flow.on_loss(Moment(1), now));
         assert_eq!(flow.window(), first);
-        (0..first).for_each(|_| flow.on_arrival(SOON, None));
+        (0..first).for_each(|_| flow.on_acknowledgement(after(SOON), now));
         assert_eq!(flow.window(), first + 1, "carefully from now on");
+    }
+
+    #[test]
+    fn an_unused_window_does_not_grow() {
+        let mut flow = Flow::new(1_100);
+        let (first, unused) =
+            (flow.window(), Acknowledgement { is_window_used: false, ..after(SOON) });
+        (0..1_000).for_each(|_| flow.on_acknowledgement(unused, Moment(1)));
+        assert_eq!(flow.window(), first);
     }
 
     #[test]
     fn the_timeout_is_longer_than_the_round_trip_to_a_distant_peer() {
         let mut flow = Flow::new(1_100);
-        let (sent_at, progress_at) = (Moment(0), Moment(0));
-        assert_eq!(flow.patience(progress_at, sent_at), REPEAT_AFTER);
-        (0..50).for_each(|_| flow.on_arrival(DISTANT, None));
-        assert!(flow.patience(progress_at, sent_at) > Duration::from_millis(150));
+        assert_eq!(flow.timeout(Duration::ZERO), REPEAT_AFTER);
+        (0..50).for_each(|_| flow.on_acknowledgement(after(DISTANT), Moment(1)));
+        assert!(flow.timeout(Duration::ZERO) > DISTANT * 3 / 2);
+    }
+
+    /// The windows in each of 30 round trips that have become long. Acknowledgements arrive `spacing` apart.
+    fn windows_once_delayed(spacing: Duration) -> Vec<usize> {
+        let (mut flow, mut now) = (Flow::new(1_100), Moment(1));
+        flow.on_acknowledgement(after(SOON), now);
+        let round = |_| {
+            now = now + DISTANT;
+            for _ in 0..flow.window() {
+                now = now + spacing;
+                flow.on_acknowledgement(after(DISTANT), now);
+            }
+            flow.window()
+        };
+        (0..30).map(round).collect()
+    }
+
+    #[test]
+    fn a_busy_peer_does_not_shrink_the_window() {
+        assert!(windows_once_delayed(Duration::ZERO).is_sorted());
+    }
+
+    #[test]
+    fn a_queue_shrinks_the_window_and_a_longer_route_only_for_a_while() {
+        let windows = windows_once_delayed(Duration::from_millis(6));
+        assert!(windows.iter().any(|window| *window <= 2 * FEWEST), "{windows:?}");
+        assert_eq!(windows.last(), Some(&MOST));
     }
 }

@@ -5,7 +5,7 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The newest supported version of the layout of datagrams, frames and messages.
-pub const VERSION: u8 = 3;
+pub const VERSION: u8 = 4;
 
 /// The version from which on snapshots travel in pieces.
 pub(crate) const WITH_PIECES: u8 = 2;
@@ -18,6 +18,9 @@ pub(super) const WITH_BUNDLES: u8 = 3;
 
 /// The version from which on messages are bound to a start of their receiver, and replicas answer inquiries.
 pub(crate) const WITH_BINDING: u8 = 3;
+
+/// The version from which on a store without a common log travels as its differences to the receiver's store.
+pub(crate) const WITH_DIFFERENCES: u8 = 4;
 
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;

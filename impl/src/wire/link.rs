@@ -44,7 +44,9 @@ pub(super) struct Link {
 /// The place of a message among others to the same peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Way {
-    /// It may overtake others.
+    /// A control message, such as a heartbeat or a vote. If it fits a datagram, it never waits for other messages.
+    Control,
+    /// It waits for the first transmission of earlier long messages, while the peer acknowledges pieces.
     Usual,
     /// It is of no use before the long messages that were sent earlier.
     InOrder,
@@ -88,11 +90,12 @@ impl Link {
     pub(super) fn send(&mut self, message: Vec<u8>, way: Way, now: Moment) -> bool {
         let is_long = message.len() + FRAME_OVERHEAD > self.capacity;
         let waits = match way {
+            Way::Control => false,
             Way::Usual | Way::Bulk => self.leaving.would_be_overtaken(now),
             Way::InOrder => self.leaving.is_busy(),
         };
         if is_long || waits {
-            if is_long && way == Way::Usual && self.leaving.has(&message) {
+            if is_long && matches!(way, Way::Control | Way::Usual) && self.leaving.has(&message) {
                 // It is a repetition, and the first has not arrived.
                 return true;
             }

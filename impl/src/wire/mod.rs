@@ -23,6 +23,7 @@
 mod acquaintance;
 mod arriving;
 mod counters;
+mod delay;
 mod flow;
 mod frame;
 mod header;
@@ -42,7 +43,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
 pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
-pub(crate) use header::{GREETED_AT, WITH_PIECES};
+pub(crate) use header::{GREETED_AT, WITH_DIFFERENCES, WITH_PIECES};
 pub(crate) use transfer::{Leaving, Ticket};
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
@@ -308,7 +309,12 @@ impl Wire {
         self.leaving(to).is_some_and(Leaving::has_backlog)
     }
 
-    /// The first and the last of these messages, if there are any.
+    /// Whether so many bytes wait for `to` that further ones should be held back.
+    pub(crate) fn is_congested(&self, to: ReplicaId) -> bool {
+        self.leaving(to).is_some_and(Leaving::is_congested)
+    }
+
+    /// The first and the last long message that is not bulky and has not arrived, if there are any.
     pub(crate) fn in_transit(&self, to: ReplicaId) -> Option<RangeInclusive<Ticket>> {
         self.leaving(to)?.in_transit()
     }

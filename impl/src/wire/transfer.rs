@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use super::flow::Flow;
+use super::flow::{Acknowledgement, Flow};
 use super::frame::Frame;
 use crate::moment::Moment;
 
@@ -30,6 +30,15 @@ const BUNDLE: usize = 96 << 10;
 
 /// The size of the queue of long messages, in bytes. A single message may exceed it.
 const WAITING_AT_MOST: usize = 64 << 20;
+
+/// A link is congested if it needs this long for the bytes that wait, and these are more than a few messages.
+const CONGESTED_FROM: (Duration, usize) = (Duration::from_millis(500), 256 << 10);
+
+/// The number of pieces that are retransmitted after a timeout.
+const PROBES: usize = 2;
+
+/// The time after which the round trip counts as unknown, if no piece that was sent once is acknowledged.
+const UNMEASURED: Duration = Duration::from_secs(1);
 
 /// The greatest distance between the numbers of messages in flight. So late pieces are recognised: earlier messages
 /// are complete or have timed out.
@@ -55,6 +64,8 @@ pub(crate) struct Leaving {
     flow: Flow,
     /// The time of the peer's last acknowledgement.
     heard_at: Option<Moment>,
+    /// When a piece was last sent.
+    sent_at: Moment,
     /// When the latest of the acknowledged pieces was sent.
     arrived: Moment,
     /// The time of the last acknowledgement of a piece that was sent once.
@@ -85,6 +96,21 @@ struct Sent {
     first: Moment,
     last: Moment,
     count: u32,
+    /// Whether the last one followed a timeout, without evidence of a loss.
+    is_probe: bool,
+}
+
+impl Departure {
+    /// Notes a transmission of a piece, and returns that piece.
+    fn transmit(&mut self, index: u32, is_probe: bool, now: Moment) -> Due {
+        if self.under_way.is_empty() {
+            // The time that it has waited for the window does not count against it.
+            self.progress_at = now;
+        }
+        let (first, count) = self.under_way.get(&index).map_or((now, 0), |it| (it.first, it.count));
+        self.under_way.insert(index, Sent { first, last: now, count: count + 1, is_probe });
+        Due { transfer: self.transfer, index, count: self.count, is_bundle: self.is_bundle }
+    }
 }
 
 /// A piece to send.
@@ -107,6 +133,7 @@ impl Leaving {
             waiting_length: 0,
             flow: Flow::new(piece_length),
             heard_at: None,
+            sent_at: Moment(0),
             arrived: Moment(0),
             measured_at: Moment(0),
             peer_heard_at: Moment(0),
@@ -168,6 +195,15 @@ impl Leaving {
     pub(crate) fn has_backlog(&self) -> bool {
         self.waiting.iter().any(|(_, ticket)| ticket.is_some())
             || self.messages.iter().any(|of| of.ticket.is_some() && of.unsent < of.count)
+    }
+
+    /// Whether so many bytes wait for their first transmission that further ones should be held back.
+    pub(crate) fn is_congested(&self) -> bool {
+        let unsent: usize = self.messages.iter().map(|of| (of.count - of.unsent) as usize).sum();
+        let waiting = self.waiting_length + unsent * self.piece_length;
+        let round_trips = waiting / (self.flow.window() * self.piece_length);
+        let (time, bytes) = CONGESTED_FROM;
+        waiting > bytes && self.flow.round_trip() * round_trips as u32 > time
     }
 
     /// Whether the peer has not acknowledged all of a message that is not bulky.
@@ -247,36 +283,71 @@ impl Leaving {
 
     /// The pieces to send or retransmit now.
     pub(crate) fn due(&mut self, now: Moment) -> Vec<Due> {
-        if self.messages.iter().any(|departure| now >= departure.progress_at + GIVE_UP_AFTER) {
+        let is_stuck =
+            |of: &Departure| !of.under_way.is_empty() && now >= of.progress_at + GIVE_UP_AFTER;
+        if self.messages.iter().any(is_stuck) {
             // The peer is down: queued messages would be outdated after its restart.
             self.give_up();
         }
         self.begin(now);
-        let mut due = Vec::new();
-        let mut under_way: usize = self.messages.iter().map(|of| of.under_way.len()).sum();
+        let mut due = if self.timeout_at().is_some_and(|at| at <= now) {
+            self.probe(now)
+        } else {
+            Vec::new()
+        };
+        let lost: Vec<_> = self.unacknowledged().filter(|(_, sent)| self.is_lost(sent)).collect();
+        lost.iter().for_each(|(_, sent)| self.flow.on_loss(sent.last, now));
+        let mut room = self.room();
+        for ((message, index), _) in lost.into_iter().take(room) {
+            due.push(self.messages[message].transmit(index, false, now));
+            room -= 1;
+        }
         for departure in &mut self.messages {
-            let Departure { transfer, count, is_bundle, .. } = *departure;
-            let progress_at = departure.progress_at;
-            for (index, Sent { last: sent_at, count: times, .. }) in &mut departure.under_way {
-                // Later ones have arrived: it is lost (RFC 8985).
-                let is_overtaken = self.arrived >= *sent_at + self.flow.reordering();
-                if is_overtaken || now >= *sent_at + self.flow.patience(progress_at, *sent_at) {
-                    *sent_at = now;
-                    *times += 1;
-                    self.flow.on_loss(now);
-                    due.push(Due { transfer, index: *index, count, is_bundle });
-                }
-            }
-            while under_way < self.flow.window() && departure.unsent < count {
-                under_way += 1;
-                departure
-                    .under_way
-                    .insert(departure.unsent, Sent { first: now, last: now, count: 1 });
-                due.push(Due { transfer, index: departure.unsent, count, is_bundle });
-                departure.unsent += 1;
+            while room > 0 && departure.unsent < departure.count {
+                due.push(departure.transmit(departure.unsent, false, now));
+                (departure.unsent, room) = (departure.unsent + 1, room - 1);
             }
         }
+        if !due.is_empty() {
+            self.sent_at = now;
+        }
         due
+    }
+
+    /// The pieces that were sent and are not acknowledged, each with the index of its message and its own.
+    fn unacknowledged(&self) -> impl DoubleEndedIterator<Item = ((usize, u32), Sent)> {
+        self.messages.iter().enumerate().flat_map(|(message, of)| {
+            of.under_way.iter().map(move |(index, sent)| ((message, *index), *sent))
+        })
+    }
+
+    /// A piece is lost if one that was sent later has arrived (RFC 8985).
+    fn is_lost(&self, sent: &Sent) -> bool {
+        self.arrived >= sent.last + self.flow.reordering()
+    }
+
+    /// The number of pieces that the window has room for.
+    fn room(&self) -> usize {
+        let in_flight = self.unacknowledged().filter(|(_, sent)| !self.is_lost(sent)).count();
+        self.flow.window().saturating_sub(in_flight)
+    }
+
+    /// When the retransmission timeout ends. Each acknowledgement restarts it, because a narrow link spaces them out.
+    fn timeout_at(&self) -> Option<Moment> {
+        let first = self.messages.iter().find(|of| !of.under_way.is_empty())?;
+        let progress_at = self.heard_at.unwrap_or_default().max(first.progress_at);
+        let since = self.sent_at.max(progress_at);
+        Some(since + self.flow.timeout(since - progress_at))
+    }
+
+    /// Retransmits the last pieces. Their acknowledgements show which others are lost (RFC 8985, §7). Retransmitting all would
+    /// flood a link that is merely slow.
+    fn probe(&mut self, now: Moment) -> Vec<Due> {
+        let last: Vec<_> = self.unacknowledged().rev().take(PROBES).collect();
+        let transmit = |((message, index), _): ((usize, u32), Sent)| {
+            self.messages[message].transmit(index, true, now)
+        };
+        last.into_iter().rev().map(transmit).collect()
     }
 
     pub(crate) fn bytes(&self, due: &Due) -> Vec<u8> {
@@ -289,6 +360,9 @@ impl Leaving {
 
     /// Handles an acknowledgement of `pieces`.
     pub(crate) fn received(&mut self, transfer: u64, pieces: &[u32], now: Moment) {
+        let is_window_used = self.has_unsent()
+            || self.messages.iter().map(|of| of.under_way.len()).sum::<usize>() * 2
+                >= self.flow.window();
         // Ignored for an unknown message: it is complete, or has timed out.
         for departure in self.messages.iter_mut().filter(|of| of.transfer == transfer) {
             for piece in pieces {
@@ -297,17 +371,21 @@ impl Leaving {
                     self.heard_at = Some(now);
                     self.is_blocked &= *piece + 1 == departure.count;
                     // An earlier acknowledgement is one of the piece's first transmission.
-                    if now - sent.last >= self.flow.round_trip() / 2 {
+                    if sent.count == 1 || now - sent.last >= self.flow.fastest_answer() {
                         self.arrived = self.arrived.max(sent.last);
                     }
                     if sent.count == 1 {
                         self.measured_at = now;
                     }
-                    // If every piece is retransmitted before it is acknowledged, the first transmission has arrived.
-                    let is_late = self.measured_at < sent.first;
+                    // If nothing but probes is acknowledged for long, the timeout is too short: the first transmissions arrive.
+                    let is_late = sent.is_probe && self.measured_at + UNMEASURED < now;
                     let measured = if is_late { sent.first } else { sent.last };
-                    let since = (sent.count > 1).then(|| now - sent.last);
-                    self.flow.on_arrival(now - measured, since);
+                    let acknowledgement = Acknowledgement {
+                        round_trip: now - measured,
+                        since_repeated: (sent.count > 1).then(|| now - sent.last),
+                        is_window_used,
+                    };
+                    self.flow.on_acknowledgement(acknowledgement, now);
                 }
             }
         }
@@ -316,6 +394,8 @@ impl Leaving {
 
     /// Drops all messages: the peer has restarted and lost its pieces, or is down.
     pub(crate) fn give_up(&mut self) {
+        // The jump tells the peer not to wait for the dropped messages.
+        self.last += SPREAD;
         self.messages.clear();
         self.waiting.clear();
         self.waiting_length = 0;
@@ -323,20 +403,15 @@ impl Leaving {
 
     /// When the next piece is due.
     pub(crate) fn deadline(&self) -> Option<Moment> {
-        if self.has_turn() {
+        let has_more = self.has_unsent() || self.unacknowledged().any(|(_, it)| self.is_lost(&it));
+        if self.has_turn() || has_more && self.room() > 0 {
             return Some(Moment(0));
         }
-        let under_way: usize = self.messages.iter().map(|of| of.under_way.len()).sum();
-        let has_more = self.messages.iter().any(|of| of.unsent < of.count);
-        if has_more && under_way < self.flow.window() {
-            return Some(Moment(0));
-        }
-        let due = |of: &Departure| {
-            let progress_at = of.progress_at;
-            let due = |sent: &Sent| sent.last + self.flow.patience(progress_at, sent.last);
-            of.under_way.values().map(due).min()
-        };
-        self.messages.iter().filter_map(due).min()
+        self.timeout_at()
+    }
+
+    fn has_unsent(&self) -> bool {
+        self.messages.iter().any(|of| of.unsent < of.count)
     }
 }
 

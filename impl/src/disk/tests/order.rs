@@ -162,3 +162,16 @@ fn a_log_that_does_not_continue_the_snapshot_is_refused() {
     let error = open(&disk).err().expect("it is another log");
     assert!(error.to_string().contains("is where record"), "{error}");
 }
+
+/// The snapshot that replaces them may have a name that is not durable yet.
+#[test]
+fn a_start_syncs_the_folder_before_it_removes_old_segments() {
+    let disk = FaultyDisk::default();
+    drop(open(&disk).expect("the disk is empty"));
+    disk.append("log-0000000000000000", b"old").expect("nothing fails");
+    disk.record();
+    drop(open(&disk).expect("the disk is whole"));
+    let operations: Vec<_> = disk.record().into_iter().map(|(operation, _)| operation).collect();
+    let removal = operations.iter().position(|it| *it == Operation::Remove).expect("it is old");
+    assert!(operations[..removal].contains(&Operation::SyncNames), "{operations:?}");
+}

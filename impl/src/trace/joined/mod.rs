@@ -303,16 +303,27 @@ fn is_part<P: Hosted>(whole: &P::Message, message: &P::Message) -> bool {
     if whole == message || P::sign_of_life(whole).as_ref() == Some(message) {
         return true;
     }
-    let (Some(all), Some(some)) = (P::carried(whole), P::carried(message)) else { return false };
+    let (Some(all), Some(some)) = (P::carried(whole), P::carried(message)) else {
+        return P::is_bulky(whole) && is_split_from::<P>(whole, message);
+    };
     if some.count == 0 || !may_begin::<P>(whole, message) || !may_end::<P>(whole, message) {
         return false;
     }
     let mut rest = whole.clone();
     P::leave_out(&mut rest, all.count - some.count);
-    if rest == *message {
-        return true;
+    rest == *message || is_split_from::<P>(whole, message)
+}
+
+/// Whether `message` has consecutive entries or updates of `whole`.
+fn is_split_from<P: Hosted>(whole: &P::Message, message: &P::Message) -> bool {
+    let wanted = singly::<P>(message.clone());
+    singly::<P>(whole.clone()).windows(wanted.len()).any(|parts| parts == wanted)
+}
+
+/// One message for each entry or update of `message`.
+fn singly<P: Hosted>(mut message: P::Message) -> Vec<P::Message> {
+    match P::split(&mut message) {
+        Some(rest) => [message, rest].into_iter().flat_map(singly::<P>).collect(),
+        None => vec![message],
     }
-    let mut first = whole.clone();
-    let second = (some.count > 0).then(|| P::split(&mut first)).flatten();
-    second.is_some_and(|second| is_part::<P>(&first, message) || is_part::<P>(&second, message))
 }

@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use super::*;
 
 const fn at(milliseconds: u64) -> Moment {
@@ -23,8 +25,20 @@ fn a_lost_piece_is_sent_again_once_later_ones_have_arrived() {
 #[test]
 fn messages_of_one_piece_are_not_limited_to_a_few_in_flight() {
     let mut leaving = Leaving::new(1_000);
-    (0..40).for_each(|_| assert!(leaving.add(vec![0; 1_000], false, at(1))));
-    assert_eq!(leaving.due(at(1)).len(), 40);
+    (0..30).for_each(|_| assert!(leaving.add(vec![0; 1_000], false, at(1))));
+    assert_eq!(leaving.due(at(1)).len(), 30);
+}
+
+#[test]
+fn a_timeout_retransmits_the_last_pieces_and_their_acknowledgement_the_others() {
+    let indices = |due: Vec<Due>| due.iter().map(|due| due.index).collect::<Vec<_>>();
+    let mut leaving = Leaving::new(1_000);
+    assert!(leaving.add(vec![0; 5_000], false, at(1)));
+    assert_eq!(leaving.due(at(1)).len(), 5);
+    assert_eq!(leaving.deadline(), Some(at(21)));
+    assert_eq!(indices(leaving.due(at(21))), [3, 4]);
+    leaving.received(1, &[3, 4], at(22));
+    assert_eq!(indices(leaving.due(at(22))), [0, 1, 2]);
 }
 
 #[test]
@@ -77,6 +91,22 @@ fn a_long_message_to_a_slow_peer_takes_few_round_trips() {
         sent += due.len();
         arriving.extend(due.into_iter().map(|due| (now + round_trip, due)));
     }
+}
+
+#[test]
+fn a_message_does_not_time_out_while_it_waits_for_an_earlier_one_on_a_narrow_link() {
+    let (mut leaving, mut queue) = (Leaving::new(1_000), VecDeque::new());
+    assert!((0..2).all(|_| leaving.add(vec![0; 1_000_000], false, at(1))));
+    // The link carries a piece in ten milliseconds, so that each message takes ten seconds.
+    let mut arrived = BTreeSet::new();
+    for now in (1..=2_010).map(|round| at(10 * round)) {
+        queue.extend(leaving.due(now));
+        if let Some(Due { transfer, index, .. }) = queue.pop_front() {
+            leaving.received(transfer, &[index], now);
+            arrived.insert((transfer, index));
+        }
+    }
+    assert_eq!(arrived.len(), 2_000);
 }
 
 #[test]

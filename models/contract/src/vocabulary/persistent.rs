@@ -101,6 +101,14 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         })
     }
 
+    /// The keys and values of `other` that this map does not have. Takes time in proportion to what the two do not share.
+    pub fn differing<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = (&'a K, &'a V)>
+    where
+        V: PartialEq,
+    {
+        self.differences(other).filter_map(|(key, value)| Some((key, value?)))
+    }
+
     /// Lets `key` have `value`, or nothing.
     pub fn set(&mut self, key: K, value: Option<V>) {
         match value {

@@ -158,7 +158,9 @@ impl Turn<'_> {
         durable.seen.merge(&told.delivered);
         durable.time = durable.time.max(told.time);
         let theirs = Memory { delivered: &told.delivered, removed: &told.removed };
-        for (key, other) in told.cells.iter() {
+        // If merging is idempotent, equal cells change nothing.
+        let settled = if self.policy.merges_once() { before.cells.clone() } else { Map::default() };
+        for (key, other) in settled.differing(&told.cells) {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);

@@ -89,7 +89,8 @@ impl Turn<'_> {
     /// # Rule 3.4: *Merge* a state
     /// 1. Take the greater `time`, `applied`, `closed` of each other region, request of each client, and (`epoch`,
     ///    `home`) of each key. The sender's `closed` rises to its `time`.
-    /// 2. Add its versions, as those of an entry are added. Persist if anything has changed.
+    /// 2. Where its record differs from the own, add its versions, as those of an entry are added. Persist if anything has
+    ///    changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;
@@ -107,7 +108,7 @@ impl Turn<'_> {
         }
         self.close(from, *time);
         let kept_from = self.kept_from();
-        for (key, theirs) in records.iter() {
+        for (key, theirs) in before.records.differing(records) {
             let mut record = self.replica.durable.record(self.policy, key);
             record.move_to(theirs.epoch, theirs.home);
             record.versions.extend(theirs.versions.clone());

@@ -162,7 +162,8 @@ impl Turn<'_> {
                 durable.answered.insert(*client, theirs.clone());
             }
         }
-        for (key, theirs) in cells.iter() {
+        let before = durable.cells.clone();
+        for (key, theirs) in before.differing(cells) {
             let Cell { grants, granted, .. } = durable.cell(key);
             let mut cell = Cell { grants: grants.max(theirs.grants), ..theirs.clone() };
             for (coordinator, time) in granted {

@@ -1,0 +1,44 @@
+//! Acknowledged writes that are kept in a file of their own while their replica recovers from an empty state.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::super::files::{Head, decode, encode, replace};
+use super::super::recovery::{list, read};
+use super::super::{Disk, DiskError, Journal};
+use super::Store;
+
+const SAVED: &str = "saved-writes";
+
+impl<D: Disk, J: Journal> Store<D, J> {
+    /// The saved writes, oldest first, if their file exists.
+    pub(crate) fn saved_writes<W: DeserializeOwned>(&self) -> Result<Option<Vec<W>>, DiskError> {
+        if !list(&self.disk)?.iter().any(|name| name == SAVED) {
+            return Ok(None);
+        }
+        decode(&read(&self.disk, SAVED)?, SAVED, self.identity).map(Some)
+    }
+
+    /// Adds writes to the saved ones, and syncs them.
+    pub(crate) fn save_writes<W>(&self, mut writes: Vec<W>) -> Result<(), DiskError>
+    where
+        W: Ord + Serialize + DeserializeOwned,
+    {
+        let mut saved: Vec<W> = self.saved_writes()?.unwrap_or_default();
+        // A crash may have interrupted an earlier attempt to empty the same disk.
+        let known: BTreeSet<_> = saved.iter().collect();
+        writes.retain(|write| !known.contains(write));
+        if writes.is_empty() {
+            return Ok(());
+        }
+        saved.extend(writes);
+        replace(&self.disk, SAVED, &encode(&Head::new(self.identity, 0), 0, &saved))
+    }
+
+    pub(crate) fn remove_saved_writes(&self) -> Result<(), DiskError> {
+        let removed = self.disk.remove(SAVED).and_then(|()| self.disk.sync_names());
+        removed.map_err(DiskError::failed("removing", SAVED))
+    }
+}

@@ -1,0 +1,79 @@
+//! What a node does once after its start, as soon as its replica is not recovering from a lost or restored disk.
+
+use holdfast_models::protocol::Input;
+
+use super::Driver;
+use crate::disk::{Disk, DiskError};
+use crate::gateway::latest_start;
+use crate::hosted::{Hosted, SavedWrite};
+use crate::moment::Moment;
+
+/// How far the node is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Resuming {
+    /// Nothing is done yet. The replica may have started in recovery.
+    Begun {
+        was_recovering: bool,
+    },
+    /// The saved writes are repeated. Their file goes once the record of this number is synced.
+    Syncing(u64),
+    Done,
+}
+
+impl<P: Hosted, D: Disk> Driver<P, D> {
+    /// Does what is due, before a commit writes its record.
+    pub(super) fn resume(&mut self, now: Moment) -> Result<(), DiskError> {
+        match self.resuming {
+            Resuming::Begun { was_recovering } if !self.machine.is_in_doubt() => {
+                if was_recovering {
+                    self.skip_used_starts()?;
+                }
+                let saved = if P::NAMES_UPDATES { self.store.saved_writes()? } else { None };
+                self.resuming = match saved {
+                    Some(writes) => {
+                        let has_written = self.repeat(writes, now);
+                        Resuming::Syncing(self.store.last() + u64::from(has_written))
+                    }
+                    None => Resuming::Done,
+                };
+            }
+            Resuming::Syncing(record) if self.store.progress().synced >= record => {
+                self.store.remove_saved_writes()?;
+                self.resuming = Resuming::Done;
+            }
+            Resuming::Begun { .. } | Resuming::Syncing(_) | Resuming::Done => {}
+        }
+        Ok(())
+    }
+
+    /// Whether clients have to wait, although the replica would serve them. No write of theirs may precede a saved one, not even if
+    /// the node restarts and repeats those again.
+    pub(super) fn is_resuming(&self) -> bool {
+        match self.resuming {
+            Resuming::Begun { was_recovering } => was_recovering && !self.machine.is_in_doubt(),
+            Resuming::Syncing(_) => true,
+            Resuming::Done => false,
+        }
+    }
+
+    /// Request numbers begin with the number of the node's start, and replicas ignore numbers below those in their client table.
+    /// A lost disk may have counted further than this one, for example because its machine's clock was wrong.
+    fn skip_used_starts(&mut self) -> Result<(), DiskError> {
+        let used = latest_start(self.settings.me.0, |client| self.machine.last_request(client));
+        if used > self.store.boot() { self.store.count_from(used + 1) } else { Ok(()) }
+    }
+
+    /// Repeats those of the saved `writes` that the replica lacks. Returns whether there were any.
+    fn repeat(&mut self, mut writes: Vec<SavedWrite>, now: Moment) -> bool {
+        let saved = writes.len();
+        writes.retain(|write| self.machine.lacks(write));
+        let repeated = writes.len();
+        for write in writes {
+            let from = write.client();
+            let request = write.into_request(self.machine.last_request(from));
+            self.step(Input::Request { from, request }, now);
+        }
+        tracing::info!(saved, repeated, "the saved writes that no other replica had were repeated");
+        repeated > 0
+    }
+}
