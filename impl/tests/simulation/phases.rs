@@ -23,7 +23,7 @@ use super::subject::Subject;
 use super::world::World;
 
 /// The time limit for each thing that has to happen once faults have ended.
-const BOUND: Duration = Duration::from_secs(60);
+pub(crate) const BOUND: Duration = Duration::from_secs(60);
 
 /// The deadline of `kv` during faults.
 const KV_DEADLINE: Duration = Duration::from_secs(5);
@@ -261,7 +261,7 @@ fn empty<P: Subject>(world: &mut World<P>, members: ReplicaSet, random: &mut Ran
 ///
 /// # Errors
 /// With the last bad one, after the [`BOUND`].
-fn insist<P: Subject>(
+pub(crate) fn insist<P: Subject>(
     world: &mut World<P>,
     id: ReplicaId,
     commands: &[Words],

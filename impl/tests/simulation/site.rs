@@ -7,7 +7,7 @@ use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_models::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
     CrashDamage, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
@@ -21,6 +21,7 @@ use holdfast_node::submission::{Status, Submission, Submitted, Submitter};
 use holdfast_node::trace::Tracer;
 use holdfast_node::wire::{VERSION, VERSION_OLDEST};
 
+use super::link::Link;
 use super::plan::Plan;
 use super::sockets::{Address, Alarm, Connection, NativeSocket, Sent, instant, set_clock};
 use super::subject::Subject;
@@ -39,7 +40,14 @@ pub(crate) struct Site<P: Subject> {
     /// The replicas that it has ever heard, as in the label of a folder.
     pub(crate) met: Arc<Mutex<ReplicaSet>>,
     /// The clock's skew.
-    ahead: Duration,
+    pub(crate) ahead: Duration,
+    pub(crate) link: Link,
+    /// How often its process was started.
+    pub(crate) runs: u64,
+    /// The most bytes that one round of its loop has decoded and written.
+    pub(crate) longest_step: u64,
+    /// The bytes that were written since the last sync began.
+    unsynced: u64,
     pub(crate) paused_until: Moment,
     /// Until when it cannot send, and cannot receive.
     pub(crate) mute_until: Moment,
@@ -120,6 +128,13 @@ pub(crate) const CONFIGURATION: u64 = 2;
 /// How often the status of a replica is renewed, as on a node.
 const REPORTED_EVERY: Duration = Duration::from_millis(5);
 
+/// The time that the loop takes for each byte that it decodes or writes, and that a disk takes for each byte.
+const HANDLING: Duration = Duration::from_nanos(20);
+const WRITING: Duration = Duration::from_nanos(5);
+
+/// The buffer that all connections of a node share for unread responses. It is small, so that one client can fill it.
+pub(crate) const UNREAD: usize = 2 << 20;
+
 const KEYS: Keys = Keys::Cluster(Secret([7; 32]));
 
 impl<P: Subject> Site<P> {
@@ -134,6 +149,10 @@ impl<P: Subject> Site<P> {
             has_forgotten: false,
             met: Arc::default(),
             ahead: Duration::from_millis(random.below(60_000)),
+            link: Link::default(),
+            runs: 0,
+            longest_step: 0,
+            unsynced: 0,
             paused_until: Moment(0),
             mute_until: Moment(0),
             deaf_until: Moment(0),
@@ -167,6 +186,7 @@ impl<P: Subject> Site<P> {
         }
         set_clock(now + self.ahead);
         (self.is_sync_planned, self.is_sync_over) = (false, false);
+        self.runs += 1;
         let limits = self.cluster.limits;
         // A short log, so that snapshots are written.
         match Store::open(
@@ -225,7 +245,8 @@ impl<P: Subject> Site<P> {
             counters: Arc::default(),
             is_stopping: Arc::default(),
         };
-        let config = gateway_config(&self.policy, cluster, &KEYS, me);
+        let mut config = gateway_config(&self.policy, cluster, &KEYS, me);
+        config.unread = UNREAD;
         let gateway = Server::new(config, submitter.clone(), surroundings);
         let gateway = gateway.map_err(|error| Stopped::Refused(error.to_string()))?;
         Ok(Node {
@@ -346,16 +367,31 @@ impl<P: Subject> Site<P> {
                 }
             }
             Process::Running(mut node) => {
+                let before = node.driver.bytes_handled();
                 self.arrived.drain(..).for_each(|mut bytes| node.driver.datagram(&mut bytes, own));
                 let ends_sync = std::mem::take(&mut self.is_sync_over);
                 self.is_sync_planned &= !ends_sync;
                 let wait = node.round(own, ends_sync, transmit).map_err(|_| Stopped::Failed)?;
                 sent.append(&mut node.native.take_sent());
+                self.charge(before, node.driver.bytes_handled(), now);
                 (Process::Running(node), wait)
             }
         };
         (self.process, self.due) = (process, Some(now + wait));
         Ok(())
+    }
+
+    /// Keeps the loop busy for the bytes that its last round has decoded and written.
+    fn charge(&mut self, before: (u64, u64), after: (u64, u64), now: Moment) {
+        let (decoded, written) = (after.0 - before.0, after.1 - before.1);
+        self.unsynced += written;
+        self.longest_step = self.longest_step.max(decoded + written);
+        self.paused_until = self.paused_until.max(now + HANDLING * (decoded + written) as u32);
+    }
+
+    /// How long the disk takes for the bytes of the sync that begins now.
+    pub(crate) fn take_writing_time(&mut self) -> Duration {
+        WRITING * std::mem::take(&mut self.unsynced) as u32
     }
 
     /// Whether it has begun to sync its log since the last call.
@@ -364,9 +400,9 @@ impl<P: Subject> Site<P> {
         is_syncing && !std::mem::replace(&mut self.is_sync_planned, true)
     }
 
-    /// Ends the sync that it began after this start.
-    pub(crate) fn end_sync(&mut self, boot: Option<u64>) {
-        self.is_sync_over |= self.boot() == boot;
+    /// Ends the sync that it began in this `run` of its process.
+    pub(crate) fn end_sync(&mut self, run: u64) {
+        self.is_sync_over |= self.runs == run;
         self.woken.set();
     }
 
@@ -380,6 +416,11 @@ impl<P: Subject> Site<P> {
     /// The number of starts on its disk, if it runs.
     pub(crate) fn boot(&self) -> Option<u64> {
         self.node().map(|node| node.driver.boot())
+    }
+
+    /// Its epoch, if it runs.
+    pub(crate) fn epoch(&self) -> Option<Epoch> {
+        self.node().map(|node| node.submitter.status().facts().epoch())
     }
 
     /// Whether `/readyz` answers 200.

@@ -113,6 +113,8 @@ pub(crate) struct Connection(Arc<Mutex<Buffers>>);
 pub(crate) struct Buffers {
     pub(crate) requests: VecDeque<u8>,
     pub(crate) responses: Vec<u8>,
+    /// Whether the client has stopped reading.
+    pub(crate) is_stalled: bool,
 }
 
 impl Connection {
@@ -135,7 +137,11 @@ impl Read for Connection {
 
 impl Write for Connection {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.buffers().responses.write(bytes)
+        let mut buffers = self.buffers();
+        if buffers.is_stalled {
+            return Err(ErrorKind::WouldBlock.into());
+        }
+        buffers.responses.write(bytes)
     }
 
     fn flush(&mut self) -> io::Result<()> {

@@ -31,6 +31,12 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// Whether a replica that has lost its disk returns under its id.
     const IS_RESTORED: bool = true;
 
+    /// The policies with which costs are measured. The first are the defaults.
+    const POLICIES: &[Policies];
+
+    /// Whether a recovery compares digests, and transfers only the keys that differ.
+    const RECOVERS_DIFFERENCES: bool = true;
+
     fn family(self) -> Family;
 
     /// What so many nodes run by default.
@@ -119,6 +125,9 @@ pub(crate) fn deployed<P: Deployed>(nodes: u8, chosen: &[(&str, &str)]) -> P {
     Deployment::of().read(nodes, chosen).expect("nodes run that")
 }
 
+/// Lines under `[policies]` in a cluster file.
+pub(crate) type Policies = &'static [(&'static str, &'static str)];
+
 /// A history with the guarantees that it has to satisfy.
 pub(crate) type Judged = (History, Vec<Guarantee>);
 
@@ -126,6 +135,15 @@ pub(crate) type Judged = (History, Vec<Guarantee>);
 pub(crate) type Of<'a, P> = (ReplicaId, &'a <P as Protocol>::Replica);
 
 impl Subject for SingleLeader {
+    const POLICIES: &[Policies] = &[
+        &[],
+        &[("ack", "all")],
+        &[("ack", "in-sync=2")],
+        &[("ack", "in-sync=2"), ("eviction", "local")],
+        &[("ack", "k=1")],
+        &[("read", "lease=100/300")],
+    ];
+
     const IS_RESTORED: bool = false;
 
     fn family(self) -> Family {
@@ -169,6 +187,11 @@ impl Subject for SingleLeader {
 }
 
 impl Subject for Leaderless {
+    const POLICIES: &[Policies] =
+        &[&[("anti-entropy", "ranges")], &[("anti-entropy", "ranges"), ("versions", "siblings")]];
+
+    const RECOVERS_DIFFERENCES: bool = false;
+
     const IS_RESTORED: bool = false;
 
     fn family(self) -> Family {
@@ -215,6 +238,8 @@ impl Subject for Leaderless {
 }
 
 impl Subject for Convergent {
+    const POLICIES: &[Policies] = &[&[], &[("register", "hybrid-clock")], &[("topology", "star")]];
+
     const IS_LINEARIZABLE: bool = false;
 
     const ACKNOWLEDGES_ALONE: bool = true;
@@ -259,6 +284,8 @@ impl Subject for Convergent {
 }
 
 impl Subject for Certification {
+    const POLICIES: &[Policies] = &[&[], &[("snapshot", "barrier")]];
+
     const IS_LINEARIZABLE: bool = false;
 
     fn family(self) -> Family {
@@ -298,6 +325,8 @@ impl Subject for Certification {
 }
 
 impl Subject for HomeRegion {
+    const POLICIES: &[Policies] = &[&[], &[("read", "snapshot")]];
+
     const IS_LINEARIZABLE: bool = false;
 
     const ACKNOWLEDGES_ALONE: bool = true;
@@ -326,6 +355,8 @@ impl Subject for HomeRegion {
 }
 
 impl Subject for Locking {
+    const POLICIES: &[Policies] = &[&[], &[("conflict", "die")]];
+
     fn family(self) -> Family {
         Family::Locking(self)
     }

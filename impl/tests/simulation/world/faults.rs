@@ -74,7 +74,7 @@ impl<P: Subject> World<P> {
         }
     }
 
-    fn copy(&mut self, site: usize) -> (FaultyDisk, ReplicaSet) {
+    pub(crate) fn copy(&mut self, site: usize) -> (FaultyDisk, ReplicaSet) {
         let copy = self.sites[site].disk.copy();
         copy.crash(CrashDamage::Kept, &mut self.random);
         (copy, *self.sites[site].met.lock().expect("there is one thread"))
@@ -92,7 +92,7 @@ impl<P: Subject> World<P> {
         self.start(site);
     }
 
-    fn lose_disk(&mut self, site: usize, (disk, met): (FaultyDisk, ReplicaSet)) {
+    pub(crate) fn lose_disk(&mut self, site: usize, (disk, met): (FaultyDisk, ReplicaSet)) {
         self.keep_down(site);
         (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
         *self.sites[site].met.lock().expect("there is one thread") = met;
@@ -124,7 +124,7 @@ impl<P: Subject> World<P> {
 
     /// `node restore`, with copies of the other folders at hand.
     fn restore(&mut self, lost: usize) -> Option<()> {
-        set_clock(self.now);
+        set_clock(self.now + self.sites[lost].ahead);
         let durable = |site: &Site<P>| {
             let copy = site.disk.copy();
             // Without the error that is planned for the original.

@@ -79,10 +79,10 @@ pub(crate) enum What {
     /// The next step of the repair of a disk.
     Repair,
     Start(usize),
-    /// The end of a sync that a replica began after a start.
+    /// The end of a sync that a replica began in one run of its process.
     Synced {
         site: usize,
-        boot: Option<u64>,
+        run: u64,
     },
     Client(usize),
     Session(usize),
@@ -250,7 +250,7 @@ impl<P: Subject> World<P> {
             What::Fault(index) => self.fail(self.plan.faults[index].1),
             What::Repair => self.go_on_repairing(),
             What::Start(site) => self.start(site),
-            What::Synced { site, boot } => self.sites[site].end_sync(boot),
+            What::Synced { site, run } => self.sites[site].end_sync(run),
             What::Client(client) => self.go_on(client),
             What::Session(session) => self.send_commands(session),
         }
@@ -284,8 +284,11 @@ impl<P: Subject> World<P> {
     pub(crate) fn send(&mut self, sent: Sent) {
         let out = sent.from.site().map_or(Duration::ZERO, |site| self.plan.distances[site].0);
         let back = sent.to.site().map_or(Duration::ZERO, |site| self.plan.distances[site].1);
+        let link = sent.to.site().map(|site| &mut self.sites[site].link);
+        let queued = link.map_or(Some(Duration::ZERO), |it| it.carry(sent.bytes.len(), self.now));
+        let Some(queued) = queued else { return };
         for delay in self.delays() {
-            self.after(out + back + delay, What::Datagram(sent.clone()));
+            self.after(out + back + queued + delay, What::Datagram(sent.clone()));
         }
     }
 
@@ -348,8 +351,8 @@ impl<P: Subject> World<P> {
             self.on_stopped(site, stopped);
         }
         if self.sites[site].begins_sync() {
-            let (after, boot) = (self.sync_time(), self.sites[site].boot());
-            self.after(after, What::Synced { site, boot });
+            let after = self.sync_time() + self.sites[site].take_writing_time();
+            self.after(after, What::Synced { site, run: self.sites[site].runs });
         }
         sent.into_iter().for_each(|sent| self.send(sent));
         let replies = std::mem::take(&mut *self.mailbox.lock().expect("there is one thread"));

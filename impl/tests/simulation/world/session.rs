@@ -34,6 +34,8 @@ pub(crate) struct Session {
     /// The index of its `FLUSHALL` among those of the reference.
     flush: Option<usize>,
     pub(crate) is_stopped: bool,
+    /// The times at which its commands succeeded.
+    pub(crate) served_at: Vec<Moment>,
 }
 
 /// A connection to a node.
@@ -57,6 +59,7 @@ impl Session {
             sent_at: Moment(0),
             flush: None,
             is_stopped: false,
+            served_at: Vec::new(),
         }
     }
 
@@ -144,6 +147,15 @@ impl<P: Subject> World<P> {
         Some(link.responses).filter(|responses| responses.len() == commands.len())
     }
 
+    /// Sends commands on a new connection, and never reads their responses. The connection lasts until it is dropped.
+    pub(crate) fn stall(&mut self, site: usize, commands: &[Words]) -> Option<Connection> {
+        let link = self.connect(site)?;
+        link.connection.buffers().is_stalled = true;
+        link.send(commands.iter());
+        self.sites[site].poke(link.id);
+        Some(link.connection)
+    }
+
     /// Lets a client send its next requests.
     pub(crate) fn send_commands(&mut self, index: usize) {
         if self.sessions[index].is_stopped {
@@ -183,6 +195,9 @@ impl<P: Subject> World<P> {
             return;
         }
         let responses = std::mem::take(&mut link.responses);
+        if responses.iter().any(|response| !matches!(response, Response::Error(_))) {
+            session.served_at.push(self.now);
+        }
         let (mut at, mut open, mut moves) =
             (0, BTreeSet::new(), session.random.per_mille(session.habits.moves));
         for request in std::mem::take(&mut session.sent) {

@@ -1,0 +1,100 @@
+//! What a cluster may spend. `spec-docs/running.md` states the same constants.
+
+use std::time::Duration;
+
+use holdfast_models::vocabulary::ReplicaSet;
+use holdfast_node::moment::Moment;
+
+use crate::simulation::link::Capacity;
+use crate::simulation::subject::Subject;
+use crate::simulation::world::World;
+
+/// The bytes a second that an idle replica may receive from each other one.
+const IDLE: u64 = 10_000;
+
+/// The time after the last request from which on a cluster has to be idle.
+const IDLE_AFTER: Duration = Duration::from_secs(3);
+
+/// How many times the missing bytes a link may carry.
+const WASTE: u64 = 3;
+
+/// A replica catches up within twice the time that its link needs, and this time for timeouts.
+const SLACK: Duration = Duration::from_secs(3);
+
+/// The bytes that one round of the loop may decode and write.
+const STEP: u64 = 5 << 20;
+
+/// The longest pause of writes during a procedure: that of a slow election.
+const PAUSE: Duration = Duration::from_secs(2);
+
+/// A budget that was exceeded, in words.
+pub(super) type Outcome = Result<(), String>;
+
+/// The time, and the bytes that the link into each machine has carried until then.
+pub(super) struct Meter {
+    since: Moment,
+    carried: Vec<u64>,
+}
+
+impl Meter {
+    pub(super) fn start<P: Subject>(world: &World<P>) -> Self {
+        let carried = world.sites.iter().map(|site| site.link.carried).collect();
+        Self { since: world.now, carried }
+    }
+
+    /// The bytes that `site` has received since the start, beyond those of an idle cluster.
+    fn beyond_idle<P: Subject>(&self, world: &World<P>, site: usize) -> u64 {
+        let (peers, millis) = (world.sites.len() as u64 - 1, (world.now - self.since).as_millis());
+        let idle = IDLE * peers * millis as u64 / 1_000;
+        (world.sites[site].link.carried - self.carried[site]).saturating_sub(idle)
+    }
+
+    /// Demands that `site` has received at most a small multiple of the bytes that it has `lacked`.
+    pub(super) fn bytes_follow_work<P: Subject>(
+        &self,
+        world: &World<P>,
+        site: usize,
+        lacked: u64,
+    ) -> Outcome {
+        let bytes = self.beyond_idle(world, site);
+        demand(bytes <= WASTE * lacked, || {
+            format!("wasted bytes: replica {site} lacked {lacked}, and received {bytes}")
+        })
+    }
+}
+
+/// Lets the cluster come to rest, and demands that its `members` then get little more than heartbeats.
+pub(super) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
+    world.settle(IDLE_AFTER);
+    let meter = Meter::start(world);
+    world.settle(Duration::from_secs(1));
+    members.iter().try_for_each(|id| {
+        let bytes = meter.beyond_idle(world, usize::from(id.0));
+        demand(bytes == 0, || format!("not quiet: idle, {id} gets {bytes} bytes a second too many"))
+    })
+}
+
+/// Demands that a replica has used much of its link's capacity while it caught up.
+pub(super) fn catches_up(took: Duration, lacked: u64, link: Capacity) -> Outcome {
+    let needed = link.time_for(lacked);
+    demand(took <= needed * 2 + SLACK, || {
+        format!("slow catch-up: {took:.1?} for bytes that the link carries in {needed:.1?}")
+    })
+}
+
+pub(super) fn steps_are_short<P: Subject>(world: &World<P>) -> Outcome {
+    world.sites.iter().try_for_each(|site| {
+        let (me, bytes) = (site.me, site.longest_step);
+        demand(bytes <= STEP, || format!("long step: {me} handles {bytes} bytes at once"))
+    })
+}
+
+/// Demands that no long pause lies between these times, at which a client's writes succeeded.
+pub(super) fn writes_go_on(served_at: &[Moment]) -> Outcome {
+    let pause = served_at.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or_default();
+    demand(pause <= PAUSE, || format!("paused writes: none succeeds for {pause:.1?}"))
+}
+
+pub(super) fn demand(holds: bool, violation: impl FnOnce() -> String) -> Outcome {
+    if holds { Ok(()) } else { Err(violation()) }
+}

@@ -1,0 +1,150 @@
+//! Tests of what nodes spend: bytes on narrow links, time in their loops, and pauses of writes.
+//!
+//! A seed chooses a protocol, a [drill](Drill) and policies, each in turn. It draws the narrow link and the length of values.
+
+mod budgets;
+mod drills;
+
+use std::time::Duration;
+
+use holdfast_models::leaderless::Leaderless;
+use holdfast_models::multi_leader::certification::Certification;
+use holdfast_models::multi_leader::convergent::Convergent;
+use holdfast_models::multi_leader::home_region::HomeRegion;
+use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::settings::Deployed;
+use holdfast_models::single_leader::SingleLeader;
+use holdfast_models::vocabulary::ReplicaId;
+use holdfast_node::config::Limits;
+use holdfast_node::random::Random;
+use holdfast_node::redis::commands::COMMANDS;
+
+use super::chance::any;
+use super::commands::Habits;
+use super::link::Capacity;
+use super::plan::Plan;
+use super::subject::{Subject, deployed};
+use super::world::World;
+use super::{assert_each, number};
+use drills::{Drill, FAR, LONG, NEW, Run};
+
+/// The number of seeds in which each protocol has each drill once.
+const ROUND: u64 = 6 * Drill::ALL.len() as u64;
+
+/// The length of the values of the client that writes throughout a procedure.
+const STEADY_VALUES: u64 = 4_000;
+
+/// The budget that the run of a seed exceeds, if there is one.
+fn exceeded(seed: u64) -> Option<String> {
+    let exceeded = match seed % 6 {
+        0 => exceeded_by::<SingleLeader>,
+        1 => exceeded_by::<Certification>,
+        2 => exceeded_by::<Convergent>,
+        3 => exceeded_by::<HomeRegion>,
+        4 => exceeded_by::<Locking>,
+        _ => exceeded_by::<Leaderless>,
+    };
+    exceeded(seed)
+}
+
+fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
+    let drill = Drill::ALL[(seed % ROUND / 6) as usize];
+    let policies = P::POLICIES[(seed / ROUND) as usize % P::POLICIES.len()];
+    let policy: P = deployed(3, policies);
+    let has_defaults = policies == P::POLICIES[0];
+    let outlives_one = policy.outlives(1) && has_defaults;
+    let policy = match drill {
+        Drill::Outage if !outlives_one => return None,
+        Drill::WrongClock if !P::IS_RESTORED => return None,
+        Drill::TwoCopies if !P::NAMES_UPDATES => return None,
+        Drill::Replace if P::PROTOCOL != SingleLeader::PROTOCOL => return None,
+        Drill::Replace => deployed(4, &[policies, &[("members", "0,1,2")]].concat()),
+        _ => policy,
+    };
+    let random = &mut Random::new(Random::new(seed).next());
+    let link = Capacity {
+        bytes_a_second: any(random, &[200_000, 1_000_000]),
+        queue: Duration::from_millis(any(random, &[100, 2_000])),
+    };
+    let (length, distance) = (any(random, &[500, LONG]), any(random, &[0, 40]));
+    let mut plan = calm(seed, policy, Duration::from_millis(distance));
+    plan.sessions.extend((drill == Drill::Replace).then(|| steady_writer(link)));
+    let (world, members) = (World::new(&plan), policy.members());
+    let mut run = Run { world, link, length, outlives_one, members };
+    if let Err(reason) = run.execute(drill) {
+        run.world.violate(reason);
+    }
+    let violation = run.world.violation.take()?;
+    let conditions = format!("{link:?}, {distance} ms each way, values of {length} bytes");
+    Some(format!(
+        "{}, {violation}\n{drill:?} with {policies:?}, {conditions}\nSEED={seed}",
+        P::PROTOCOL
+    ))
+}
+
+/// A plan without faults or clients, in which the replicas behind narrow links are a `distance` away.
+fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
+    let distances = (0..usize::from(policy.replicas())).map(|site| {
+        if [FAR, NEW].contains(&site) { (distance, distance) } else { Default::default() }
+    });
+    Plan {
+        lost: 0,
+        duplicated: 0,
+        slow: Duration::from_millis(1),
+        slow_syncs: 0,
+        limits: Limits::default(),
+        distances: distances.collect(),
+        clients: Vec::new(),
+        faults: Vec::new(),
+        // With such a seed, no node begins as an earlier release, and none writes a trace.
+        ..Plan::random(6 * seed + 1, policy)
+    }
+}
+
+/// A client whose writes take at most two fifths of the link.
+fn steady_writer(link: Capacity) -> Habits {
+    Habits {
+        id: 0,
+        seed: 0,
+        first: ReplicaId(0),
+        moves: 0,
+        commands: COMMANDS.iter().filter(|command| command.name == "set").collect(),
+        pipelined: 1,
+        pause: link.time_for(STEADY_VALUES * 5 / 2),
+        padding: STEADY_VALUES as usize,
+    }
+}
+
+/// A usual run has the drills with default policies and one protocol each.
+#[test]
+fn nodes_keep_within_their_budgets() {
+    let seeds: Vec<u64> = match number("SEED") {
+        Some(seed) => vec![seed],
+        None if cfg!(feature = "long-tests") => (0..2 * ROUND).collect(),
+        None => vec![0, 8, 15, 18, 28, 31, 37, 44],
+    };
+    assert_each(seeds.into_iter(), exceeded);
+}
+
+/// Such replicas send nothing but their states, and these are too large to travel whole.
+#[test]
+fn large_states_reach_a_replica_that_has_been_silent() {
+    let policy: Convergent = deployed(3, &[("propagation", "states")]);
+    let mut plan = calm(0, policy, Duration::ZERO);
+    plan.timers.compare = Duration::from_secs(10);
+    let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
+    let (world, members) = (World::new(&plan), policy.members());
+    let mut run = Run { world, link, length: LONG, outlives_one: true, members };
+    assert_eq!(run.write(0, "large", 60, LONG).and_then(|()| run.expect(&["large"], 1)), Ok(()));
+    run.world.settle(Duration::from_secs(30));
+    assert_eq!(run.write(1, "late", 1, 1).and_then(|()| run.expect(&["late"], 1)), Ok(()));
+}
+
+/// Lists the violation of each of `SEEDS` seeds from `SEED` on.
+#[test]
+#[ignore = "minutes: see spec-docs/testing.md"]
+fn budgets_are_kept_with_new_seeds() {
+    let (first, count) = (number("SEED").unwrap_or(0), number("SEEDS").unwrap_or(60 * ROUND));
+    let violations = (first..first + count).filter_map(exceeded);
+    assert_eq!(violations.inspect(|violation| println!("{violation}\n")).count(), 0);
+}
