@@ -176,7 +176,7 @@ impl<V: Clone + PartialEq + Serialize + DeserializeOwned> Table for Map<Key, V> 
     }
 
     fn replace(&mut self, ranges: &[Bounds], pairs: &[u8]) -> Result<(), Malformed> {
-        let pairs: Map<Key, V> = items(pairs)?.into_iter().collect();
+        let pairs: Self = items(pairs)?.into_iter().collect();
         if !pairs.iter().all(|(key, _)| ranges.iter().any(|bounds| bounds.contains(key))) {
             return Err(Malformed);
         }
