@@ -127,7 +127,7 @@ fn every_rule_of_a_handler_is_in_its_specification() {
 #[test]
 fn every_mentioned_scenario_and_property_exists() {
     let families = families();
-    // The foundation of every scenario, a meaning for the judge, features of packages, and a program.
+    // The foundation of every scenario, a meaning for the judge, features of packages, a program, and a file on disk.
     let others = [
         "if-absent",
         "no-handler-panics",
@@ -136,6 +136,7 @@ fn every_mentioned_scenario_and_property_exists() {
         "scale-out",
         "long-tests",
         "seed-faults",
+        "saved-writes",
     ];
     let mut known: BTreeSet<String> = others.map(str::to_owned).into();
     for family in &families {
