@@ -87,9 +87,12 @@ impl Turn<'_> {
         }
     }
 
+    /// A waiting update that is due. Only the oldest of each maker can be: a replica that catches up has
+    /// thousands waiting, and asks this after every update.
     fn ready(&self) -> Option<Dot> {
-        let ready = self.replica.waiting.values().find(|event| !self.is_early(event));
-        ready.map(|event| event.dot)
+        let oldest = |replica| self.replica.waiting.range(Dot { replica, counter: 0 }..).next();
+        let ready = self.policy.ids().filter_map(oldest).find(|(_, event)| !self.is_early(event));
+        ready.map(|(dot, _)| *dot)
     }
 
     /// Applies an update and records that.
