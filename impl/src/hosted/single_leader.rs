@@ -220,7 +220,13 @@ impl Hosted for SingleLeader {
 
     fn observe(&self, participant: &Participant, (): &mut ()) -> Observation {
         match participant {
-            Participant::Replica(replica) | Participant::Witness(replica) => observe(replica),
+            // It gets no entries, so it would never learn that it has joined.
+            Participant::Witness(replica) if !self.without_data().is_subset(self.members) => {
+                observe(replica, ReplicaSet::EMPTY)
+            }
+            Participant::Replica(replica) | Participant::Witness(replica) => {
+                observe(replica, replica.members)
+            }
             Participant::Monitor(Monitor { seen: registry })
             | Participant::Controller(Controller { registry }) => {
                 let (leader, epoch) = (registry.leader, registry.epoch);
@@ -240,7 +246,7 @@ impl Hosted for SingleLeader {
     }
 }
 
-fn observe(replica: &Replica) -> Observation {
+fn observe(replica: &Replica, members: ReplicaSet) -> Observation {
     let (role, matched) = match &replica.role {
         Role::Follower => ("follower", Vec::new()),
         Role::Candidate(_) => ("candidate", Vec::new()),
@@ -256,7 +262,7 @@ fn observe(replica: &Replica) -> Observation {
         committed: replica.commit_position,
         applied: replica.exposed.applied.position,
         matched,
-        members: replica.members.iter().collect(),
+        members: members.iter().collect(),
         in_doubt: replica.doubt.is_some(),
     };
     Observation { role, facts: Facts::Log(facts) }

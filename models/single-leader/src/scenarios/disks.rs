@@ -145,6 +145,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
             STEPS_ARE_PROVED;
 
+    "recovering-replica-has-a-later-epoch"
+        "Does a replica recover if it has started an election that no other replica has heard of?"
+        rejoining(Rejoin::AlwaysInDoubt),
+        failures(1, 1).suspected_by(&[2]).sparing(&[0, 1]).in_order(), ONE_WRITE;
+        reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, REPLICAS_RECOVER;
+
     "without-bound-answers"
         "Does an epoch have one leader if a vote reaches a later start of its candidate, after both have forgotten it?"
         FIVE_IN_DOUBT, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;

@@ -47,6 +47,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         holds REPLICAS_ARE_WELL_FORMED;
         violated NEW_MEMBERS_HOLD_THE_LOG 7;
 
+    "arbiter-joins"
+        "Can an arbiter become a member, although it never copies the log?"
+        SingleLeader { arbiters: ReplicaSet::of(&[2]), ..growing(Joining::AsLearner) }, CALM, WRITE_AND_ADD;
+        reached MEMBERS_CHANGE, AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
     "member-joins-as-a-learner"
         "Does a new member hold what is committed if it copies the log as a learner first?"
         growing(Joining::AsLearner), ONE_SUSPECTS, WRITE_AND_ADD;

@@ -8,7 +8,7 @@ use crate::{Message, SnapshotRule};
 use holdfast_contract::vocabulary::{
     Author, ClientId, LogPosition, Operation, Outcome, Refusal, Request, RequestId, Timed, Token,
 };
-use holdfast_single_leader as single_leader;
+use holdfast_single_leader::{self as single_leader, Participant};
 
 impl Turn<'_> {
     /// Handles a client's request.
@@ -41,7 +41,10 @@ impl Turn<'_> {
     /// The refusal of an operation that this protocol does not support.
     fn refusal(&self, operation: &Operation) -> Option<Refusal> {
         if self.replica.copy().is_none() {
-            return Some(Refusal::NotLeader { leader: None });
+            let Participant::Controller(controller) = &self.replica.log else {
+                return Some(Refusal::NotLeader { leader: None });
+            };
+            return Some(Refusal::NotLeader { leader: controller.registry.leader });
         }
         match operation {
             Operation::Read { .. }

@@ -4,7 +4,9 @@ use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use crate::{Certification, Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, RequestId, Value};
-use holdfast_single_leader::{self as single_leader, Election, Persistence, SingleLeader};
+use holdfast_single_leader::{
+    self as single_leader, Election, FIRST_LEADER, Persistence, SingleLeader,
+};
 
 #[test]
 fn a_session_waits_at_a_replica_that_lacks_what_it_has_seen() {
@@ -112,5 +114,8 @@ fn a_controller_refuses_transactions() {
     };
     let mut bench = Bench::start(Certification { log, ..Certification::write_sets(2) });
     bench.ask(2, 1, 1, write("x", "1"));
-    assert_eq!(bench.heard(), [(1, Outcome::Refused(Refusal::NotLeader { leader: None }))]);
+    assert_eq!(
+        bench.heard(),
+        [(1, Outcome::Refused(Refusal::NotLeader { leader: Some(FIRST_LEADER) }))]
+    );
 }

@@ -45,6 +45,7 @@ impl Turn<'_> {
         }
         if self.has_promised() || self.keeps_back(Safeguard::NoVoteInDoubt) {
             // A replica that grants no vote for now does not elect itself.
+            self.announce_epoch();
             return self.effects.arm.push(Timer::Suspect);
         }
         match self.policy.election {

@@ -43,6 +43,7 @@ impl Leading<'_> {
     ///
     /// # Other settings
     /// - `joining at-once`: 5.3 has no steps 2 and 4.
+    /// - `arbiters`: 5.3 has no step 2 for an arbiter, which acknowledges no entry.
     /// - `ack k=N`, `ack all`, `ack in-sync=N`: in step 4 of 5.3, the members that answer must also be enough for 3.7. They
     ///   include N followers, or all of `in_sync` as it will be after the change, which has at least N replicas.
     /// - `members`: the first members. Other replicas take no part until they are added.
@@ -149,7 +150,9 @@ impl Leading<'_> {
     pub(crate) fn has_to_learn(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
-        if self.policy.joining == Joining::AtOnce || is_member || !self.is_possible(change) {
+        let copies_log =
+            self.policy.joining == Joining::AsLearner && !self.policy.arbiters.contains(added);
+        if !copies_log || is_member || !self.is_possible(change) {
             return false;
         }
         let committed = self.replica.commit_position;

@@ -109,6 +109,17 @@ impl Turn<'_> {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
     }
 
+    /// A recovering replica ignores a leader of an earlier epoch, and starts no election that would replace that leader. It may
+    /// have raised its epoch before it noticed the loss, so it sends that epoch to the others. Part of rule 6.7.
+    pub(crate) fn announce_epoch(&mut self) {
+        if self.replica.doubt.is_some() {
+            let epoch = self.replica.durable.epoch;
+            self.others()
+                .iter()
+                .for_each(|to| self.send(to, Message::Vote { epoch, granted: false }));
+        }
+    }
+
     /// Ends the doubt once the entry that tells of this return is known to be committed. With an entry of its epoch, the
     /// replica refuses all candidates of that epoch: it may have voted there.
     ///
@@ -118,8 +129,10 @@ impl Turn<'_> {
     /// 2. Otherwise answer `AppendedInDoubt` with the nonce.
     ///
     /// # Rule 6.7: Keep back in doubt
-    /// 1. On `Suspect`, only arm the timer again. On `Confirm`, *follow* the sender, but do not answer. After 2.9, drop
-    ///    `PreVote` and `RequestVote` without taking their epoch.
+    /// 1. On `Suspect`, start no election. Send `Vote`, not `granted`, to the other members, so that a leader of an earlier
+    ///    epoch steps down. Arm the timer again.
+    /// 2. On `Confirm`, *follow* the sender, but do not answer. After 2.9, drop `PreVote` and `RequestVote` without taking
+    ///    their epoch.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
