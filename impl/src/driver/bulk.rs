@@ -2,7 +2,7 @@
 //! releases. Encoding one takes long, so a job does it. Protocols repeat them with each heartbeat until they are acknowledged;
 //! most repetitions are dropped here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -31,13 +31,22 @@ pub(super) struct Bulk {
     heard_at: BTreeMap<ReplicaId, Moment>,
     last: BTreeMap<ReplicaId, Last>,
     encoding: BTreeMap<ReplicaId, Encoding>,
+    unsent: BTreeMap<ReplicaId, Unsent>,
     /// When each was last sent a heartbeat in place of a bulky message.
     told_at: BTreeMap<ReplicaId, Moment>,
     turns: BTreeMap<ReplicaId, Turns>,
 }
 
 /// The encoded parts of a message, in order.
-pub(super) type Parts = Vec<Vec<u8>>;
+pub(super) type Parts = VecDeque<Vec<u8>>;
+
+/// The parts of a bulky message that wait for room on their link.
+pub(super) struct Unsent {
+    pub(super) kind: usize,
+    pub(super) parts: Parts,
+    /// When the protocol last repeated a message of this kind. It stops once the receiver has the data from another replica.
+    pub(super) offered_at: Moment,
+}
 
 /// A bulky message that a job is encoding, with its kind.
 struct Encoding {
@@ -80,6 +89,20 @@ impl Bulk {
 
     pub(super) fn drop_message_to(&mut self, to: ReplicaId) {
         self.encoding.remove(&to);
+        self.unsent.remove(&to);
+    }
+
+    /// Notes that the protocol has a message of this `kind` for `to`. Returns whether parts of an earlier one still wait.
+    pub(super) fn offer(&mut self, to: ReplicaId, kind: usize, now: Moment) -> bool {
+        let Some(unsent) = self.unsent.get_mut(&to) else { return false };
+        if unsent.kind == kind {
+            unsent.offered_at = now;
+        }
+        true
+    }
+
+    pub(super) const fn unsent(&mut self) -> &mut BTreeMap<ReplicaId, Unsent> {
+        &mut self.unsent
     }
 
     /// Messages whose encoding has finished since the last call.

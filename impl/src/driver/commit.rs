@@ -23,10 +23,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         now: Moment,
         mut transmit: impl FnMut(ReplicaId, &[u8]),
     ) -> Result<(), DiskError> {
-        if let Some(heard) = self.wire.lacking() {
-            self.store.was_outlived(heard.count)?;
-            return Err(DiskError::forgotten());
-        }
+        self.check_disk()?;
         self.go_on_comparing(now);
         self.resume(now)?;
         self.store.hear()?;

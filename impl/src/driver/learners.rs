@@ -1,7 +1,8 @@
 //! Whether a learner has caught up. A replica that joins while it lags would stop all commits that need it.
 //!
-//! The leader's state machine demands nine tenths of the log, which in an old cluster leaves out hours of writes. The node also
-//! demands every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014, §4.2.1).
+//! A learner has caught up once it holds every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014,
+//! §4.2.1). The state machine has no measure of time for that. It only guarantees `new-members-hold-the-log`, which in any
+//! cluster older than ten election timeouts follows from this rule if clients write at an even rate.
 
 use std::collections::VecDeque;
 

@@ -7,7 +7,7 @@
 use std::cell::RefCell;
 
 use holdfast_models::protocol::{Effects, Input};
-use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Timestamp};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Request, RequestId, Timestamp};
 
 use super::Driver;
 use crate::disk::Disk;
@@ -98,6 +98,10 @@ impl<P: Hosted> Machine<P> {
 
     pub(super) fn lacks(&self, write: &SavedWrite) -> bool {
         self.protocol.lacks(&self.replica, write)
+    }
+
+    pub(super) fn repetition(&self, write: &SavedWrite) -> Option<(ClientId, Request)> {
+        P::repetition(&self.replica, write)
     }
 
     pub(super) fn farewell(&self) -> Option<P::Timer> {

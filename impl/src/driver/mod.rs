@@ -24,6 +24,7 @@ mod messages;
 mod observing;
 mod outbox;
 mod pacing;
+mod pages;
 mod pieces;
 mod ranges;
 mod repeats;
@@ -41,6 +42,7 @@ mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
@@ -49,6 +51,7 @@ pub use clock::Clock;
 pub use held::ALL;
 pub use messages::Messages;
 pub use observing::{Report, Stored, Work};
+use postcard::experimental::serialized_size;
 pub use run::{Audience, NodeError, Sockets, run};
 
 use crate::config::{Limits, Timers};
@@ -70,6 +73,7 @@ use lingering::Lingering;
 use machine::Machine;
 use outbox::Outbox;
 use pacing::Pacing;
+use pages::Offers;
 use repeats::Repeats;
 use resuming::Resuming;
 use snapshots::Snapshots;
@@ -80,6 +84,10 @@ const COMPACTED_AT_ONCE: u64 = 32;
 
 /// The least number of times that a question is asked before its deadline.
 const QUESTIONS: u32 = 4;
+
+/// The time for each byte of questions before they are asked again. Short messages bypass the wire's window, so this keeps their
+/// repetitions to 50 kB a second.
+const ASKING: Duration = Duration::from_micros(20);
 
 /// Settings of a replica that do not depend on its protocol.
 #[derive(Clone, Copy, Debug)]
@@ -116,10 +124,13 @@ pub struct Driver<P: Hosted, D> {
     bulk: Bulk,
     snapshots: Snapshots<P>,
     differences: Differences<P::Message>,
+    offers: Offers<P::Message>,
     workers: Workers,
     repeats: Repeats,
     recent_commits: RecentCommits,
     resuming: Resuming,
+    /// The durable state of this start, while another replica may still show that it came from an old copy of the disk.
+    at_start: Option<P::Durable>,
     pacing: Pacing,
     caught_up: CaughtUp,
     heartbeats: Heartbeats<P::Message>,
@@ -161,6 +172,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             settings,
             shows_durable: machine.durable().is_some(),
             resuming: Resuming::Begun { was_recovering: machine.is_in_doubt() },
+            at_start: P::NAMES_UPDATES.then(|| store.durable().cloned()).flatten(),
             workers: Workers { writing: store.writing(), wake: Arc::new(|| ()) },
             protocol,
             machine,
@@ -178,6 +190,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             bulk: Bulk::default(),
             snapshots: Snapshots::default(),
             differences: Differences::default(),
+            offers: Offers::new(),
             repeats: Repeats::default(),
             recent_commits: RecentCommits::default(),
             pacing: Pacing::new(settings.limits.log / COMPACTED_AT_ONCE),
@@ -230,13 +243,17 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.lingering.drop_messages_to(to);
         self.bulk.drop_message_to(to);
         self.differences.forget(to);
+        self.offers.remove(&to);
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {
         self.decoded += bytes.len() as u64;
         match postcard::from_bytes(&bytes) {
             Ok(message) => self.receive(from, message, bytes.len(), now),
-            Err(_) if self.on_note(from, &bytes, now) || self.on_comparison(from, &bytes, now) => {}
+            Err(_)
+                if self.on_note(from, &bytes, now)
+                    || self.on_comparison(from, &bytes, now)
+                    || self.on_offer(from, &bytes, now) => {}
             Err(_) => self.wire.reject(Dropped::Malformed),
         }
     }
@@ -313,7 +330,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 self.random.within(self.protocol.patience(*timer, &self.settings.timers));
             if self.protocol.asks_again(*timer) {
                 let most = self.settings.timers.deadline / QUESTIONS;
-                after = after.max((self.wire.slowest_round_trip() * 2).min(most));
+                let answered_after = self.wire.slowest_round_trip() * 2;
+                after = after.max(answered_after.max(time_to_send(&effects.send)).min(most));
             }
             self.alarms.insert(*timer, now + after);
         }
@@ -353,4 +371,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.tracer.iter_mut().for_each(Tracer::flush);
         self.store.close()
     }
+}
+
+/// The time that the busiest link gets for these messages.
+fn time_to_send(messages: &[(ReplicaId, impl serde::Serialize)]) -> Duration {
+    let mut bytes = BTreeMap::<ReplicaId, usize>::new();
+    for (to, message) in messages {
+        *bytes.entry(*to).or_default() += serialized_size(message).unwrap_or_default();
+    }
+    ASKING.saturating_mul(bytes.into_values().max().unwrap_or_default() as u32)
 }

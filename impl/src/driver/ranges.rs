@@ -134,7 +134,7 @@ impl Target {
     }
 }
 
-fn short_digest(bytes: &[u8]) -> [u8; 16] {
+pub(super) fn short_digest(bytes: &[u8]) -> [u8; 16] {
     *digest(&SHA256, bytes).as_ref().first_chunk().expect("SHA-256 has 32 bytes")
 }
 

@@ -4,7 +4,7 @@ use holdfast_models::protocol::Input;
 
 use super::Driver;
 use crate::disk::{Disk, DiskError};
-use crate::gateway::latest_start;
+use crate::gateway::{first_request, latest_start};
 use crate::hosted::{Hosted, SavedWrite};
 use crate::moment::Moment;
 
@@ -21,7 +21,8 @@ pub(super) enum Resuming {
 }
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
-    /// Does what is due, before a commit writes its record.
+    /// Does what is due, before a commit writes its record. So one record holds both the end of the recovery and all repeated
+    /// writes, and no crash can make the node repeat an addition twice.
     pub(super) fn resume(&mut self, now: Moment) -> Result<(), DiskError> {
         match self.resuming {
             Resuming::Begun { was_recovering } if !self.machine.is_in_doubt() => {
@@ -46,6 +47,21 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
+    /// Fails if another replica has heard more of this one than its disk holds. The node then restarts, and recovers.
+    pub(super) fn check_disk(&mut self) -> Result<(), DiskError> {
+        let Some(heard) = self.wire.lacking() else {
+            self.at_start.take_if(|_| !self.wire.is_inquiring());
+            return Ok(());
+        };
+        if let Some((at_start, durable)) = self.at_start.as_ref().zip(self.store.durable()) {
+            let (me, recent) = (self.settings.me, first_request(self.store.boot()));
+            let writes = P::unreplicated_since(at_start, durable, me, recent);
+            self.store.save_writes(writes, SavedWrite::identity)?;
+        }
+        self.store.was_outlived(heard.count)?;
+        Err(DiskError::forgotten())
+    }
+
     /// Whether clients have to wait, although the replica would serve them. No write of theirs may precede a saved one, not even if
     /// the node restarts and repeats those again.
     pub(super) fn is_resuming(&self) -> bool {
@@ -67,11 +83,12 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     fn repeat(&mut self, mut writes: Vec<SavedWrite>, now: Moment) -> bool {
         let saved = writes.len();
         writes.retain(|write| self.machine.lacks(write));
-        let repeated = writes.len();
+        let mut repeated = 0;
         for write in writes {
-            let from = write.client();
-            let request = write.into_request(self.machine.last_request(from));
-            self.step(Input::Request { from, request }, now);
+            if let Some((from, request)) = self.machine.repetition(&write) {
+                self.step(Input::Request { from, request }, now);
+                repeated += 1;
+            }
         }
         tracing::info!(saved, repeated, "the saved writes that no other replica had were repeated");
         repeated > 0

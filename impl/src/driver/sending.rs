@@ -4,7 +4,7 @@ use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
 use postcard::experimental::serialized_size;
 
 use super::Driver;
-use super::bulk::Parts;
+use super::bulk::Unsent;
 use super::heartbeats;
 use super::outbox::LONG;
 use super::waiting::Whereabouts;
@@ -50,7 +50,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 self.send_bulk(to, message, now);
             } else if let Some(carried) = P::carried(&message).filter(|it| it.count > 0) {
                 self.send_entries(to, message, carried, now);
-            } else {
+            } else if let Some(message) = self.offer_page(to, message, now) {
                 self.send(to, &message, now);
             }
         }
@@ -147,11 +147,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             return self.offer_snapshot(to, message, now);
         }
         let Some(message) = self.offer_differences(to, message, now) else { return };
-        let is_under_way = self.wire.is_bulk_under_way(to);
+        let (kind, timers) = (P::kind(&message), &self.settings.timers);
+        let is_under_way = self.bulk.offer(to, kind, now) || self.wire.is_bulk_under_way(to);
         if is_under_way {
             self.bulk.is_under_way(to, now);
         }
-        let (kind, timers) = (P::kind(&message), &self.settings.timers);
         let answered_within = self.wire.round_trip(to) + timers.heartbeat * 2;
         let is_free = !is_under_way && self.bulk.is_due(to, answered_within, now);
         if !self.bulk.turns(to).take(kind, is_free, timers, now) {
@@ -170,25 +170,30 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Sends the bulky messages whose encoding has finished.
+    /// Sends the parts of bulky messages whose encoding has finished, as far as their links have room.
     fn send_encoded(&mut self, now: Moment) {
         for (to, kind, parts) in self.bulk.take_encoded() {
-            self.hand_over_parts(to, kind, parts, now);
+            let could_leave = parts.iter().all(|part| part.len() <= self.settings.limits.message);
+            self.bulk.encoded(to, parts.iter().map(Vec::len).sum(), could_leave, now);
+            self.bulk.unsent().insert(to, Unsent { kind, parts, offered_at: now });
         }
-    }
-
-    /// The wire keeps the order of the parts. So the message is under way as long as its last part is, which counts as the bulky one.
-    fn hand_over_parts(&mut self, to: ReplicaId, kind: usize, parts: Parts, now: Moment) {
-        let limit = self.settings.limits.message;
-        let could_leave = parts.iter().all(|part| part.len() <= limit);
-        self.bulk.encoded(to, parts.iter().map(Vec::len).sum(), could_leave, now);
-        for (later, part) in (0..parts.len()).rev().zip(parts) {
-            self.hand_over(to, kind, part, if later > 0 { Way::InOrder } else { Way::Bulk }, now);
+        for (to, mut unsent) in std::mem::take(self.bulk.unsent()) {
+            while !self.wire.has_backlog(to)
+                && let Some(part) = unsent.parts.pop_front()
+            {
+                // The wire keeps the order of the parts. So the message is under way as long as its last part is.
+                let way = if unsent.parts.is_empty() { Way::Bulk } else { Way::InOrder };
+                self.hand_over(to, unsent.kind, part, way, now);
+            }
+            let is_wanted = now < unsent.offered_at + self.grace() + self.wire.round_trip(to);
+            if is_wanted && !unsent.parts.is_empty() {
+                self.bulk.unsent().insert(to, unsent);
+            }
         }
     }
 
     /// Gives a message to the wire. Returns whether it was sent.
-    fn hand_over(
+    pub(super) fn hand_over(
         &mut self,
         to: ReplicaId,
         kind: usize,

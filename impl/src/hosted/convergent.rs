@@ -53,7 +53,20 @@ impl Hosted for Convergent {
     }
 
     fn unreplicated(durable: &Durable, me: ReplicaId, recent: RequestId) -> Vec<SavedWrite> {
-        SavedWrite::all_in(durable, me, recent)
+        SavedWrite::all_in(durable, me, recent, None)
+    }
+
+    fn unreplicated_since(
+        at_start: &Durable,
+        durable: &Durable,
+        me: ReplicaId,
+        recent: RequestId,
+    ) -> Vec<SavedWrite> {
+        SavedWrite::all_in(durable, me, recent, Some(at_start))
+    }
+
+    fn repetition(replica: &Replica, write: &SavedWrite) -> Option<(ClientId, Request)> {
+        write.repetition(&replica.durable)
     }
 
     fn lacks(&self, replica: &Replica, write: &SavedWrite) -> bool {

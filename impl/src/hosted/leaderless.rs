@@ -1,7 +1,7 @@
 //! Leaderless replication on a node.
 
 use holdfast_models::leaderless::{
-    Cell, Leaderless, Message, Patience as Given, Register, Replica, Timer,
+    Cell, Leaderless, Message, Patience as Given, Piece, Register, Replica, Timer,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
@@ -71,6 +71,26 @@ impl Hosted for Leaderless {
 
     fn is_bulky(_: &Message) -> bool {
         false
+    }
+
+    fn without_page(message: &Message) -> Option<Message> {
+        let Message::Recovered { nonce, after, piece, promised } = message else { return None };
+        let piece = Piece { registers: Vec::new(), last: piece.last.clone() };
+        Some(Message::Recovered {
+            nonce: *nonce,
+            after: after.clone(),
+            piece,
+            promised: promised.clone(),
+        })
+    }
+
+    fn with_page(&self, mut message: Message, store: &Contents) -> Option<Message> {
+        let Message::Recovered { after, piece, .. } = &mut message else { return None };
+        let Contents::Registers(registers) = store else { return None };
+        let page = registers.after(after.as_ref()).take(usize::from(self.batch));
+        let page = page.take_while(|(key, _)| piece.last.as_ref().is_none_or(|last| *key <= last));
+        piece.registers = page.map(|(key, register)| (key.clone(), register.clone())).collect();
+        Some(message)
     }
 
     fn is_plausible(&self, message: &Message) -> bool {

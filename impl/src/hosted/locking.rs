@@ -28,6 +28,10 @@ impl Hosted for Locking {
         }
     }
 
+    fn asks_again(&self, timer: Timer) -> bool {
+        timer == Timer::Repeat
+    }
+
     /// A replica that was just heard is not suspected. A repetition is not postponed.
     fn is_put_off(&self, timer: Timer) -> bool {
         match timer {

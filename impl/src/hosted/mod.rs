@@ -170,9 +170,24 @@ pub trait Hosted:
         Vec::new()
     }
 
+    /// The same, if the state `at_start` of that run is still known. It gives the amount of the first addition to each counter.
+    fn unreplicated_since(
+        _at_start: &Self::Durable,
+        durable: &Self::Durable,
+        me: ReplicaId,
+        recent: RequestId,
+    ) -> Vec<SavedWrite> {
+        Self::unreplicated(durable, me, recent)
+    }
+
     /// Whether a replica that has recovered lacks such a write.
     fn lacks(&self, _replica: &Self::Replica, _write: &SavedWrite) -> bool {
         false
+    }
+
+    /// The request with which its client would make such a write again, unless that would change nothing.
+    fn repetition(_replica: &Self::Replica, _write: &SavedWrite) -> Option<(ClientId, Request)> {
+        None
     }
 
     /// The same operation. Nodes do not call it.
@@ -221,6 +236,17 @@ pub trait Hosted:
 
     /// The inverse of [`Self::take_store`]. Returns nothing if the message has no place for such a store.
     fn with_store(_message: Self::Message, _store: Contents) -> Option<Self::Message> {
+        None
+    }
+
+    /// A message with a page of the sender's store, without the keys and values of that page. The node sends this with a digest,
+    /// since the receiver often holds the same page.
+    fn without_page(_message: &Self::Message) -> Option<Self::Message> {
+        None
+    }
+
+    /// The inverse of [`Self::without_page`], with the page that is in `store`.
+    fn with_page(&self, _message: Self::Message, _store: &Contents) -> Option<Self::Message> {
         None
     }
 

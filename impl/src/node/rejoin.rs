@@ -7,7 +7,7 @@ use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use crate::disk::{Disk, DiskError, Store};
 use crate::gateway::first_request;
-use crate::hosted::Hosted;
+use crate::hosted::{Hosted, SavedWrite};
 use crate::time;
 
 /// An empty file in a folder that `node restore` has made, until its first start.
@@ -32,15 +32,18 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         && let Some(blank) = blank_in_doubt(protocol, me)
     {
         tracing::error!(
-            "this disk has forgotten something, and the replica has run on it: it takes the state of the others, and serves \
-             no client until then. Then it repeats the writes to registers that it has acknowledged meanwhile. Updates of \
-             counters, sets and texts are lost unless an unaffected replica has them"
+            "this disk has forgotten something, and the replica has run on it. It takes the state of the others, repeats the \
+             updates that it has acknowledged meanwhile, and serves no client until then"
         );
         let recent = first_request(store.lineage().last_count().unwrap_or_default());
-        store.save_writes(P::unreplicated(durable, me, recent))?;
+        store.save_writes(P::unreplicated(durable, me, recent), SavedWrite::identity)?;
         store.count_from(starts_before())?;
         store.replace(&blank)?;
         return store.sync();
+    }
+    if P::NAMES_UPDATES && store.has_saved_writes()? && !is_recovering(protocol, me, durable) {
+        // The recovery has ended, so these writes were repeated.
+        store.remove_saved_writes()?;
     }
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
@@ -71,6 +74,10 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
 pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
     doubting.filter(|doubting| !protocol.is_needed(me, doubting))
+}
+
+fn is_recovering<P: Hosted>(protocol: &P, me: ReplicaId, durable: &P::Durable) -> bool {
+    P::is_in_doubt(&protocol.start(me, Some(durable), Timestamp::default(), &mut Effects::none()))
 }
 
 /// What a new replica persists at its first start.

@@ -5,7 +5,7 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The newest supported version of the layout of datagrams, frames and messages.
-pub const VERSION: u8 = 4;
+pub const VERSION: u8 = 5;
 
 /// The version from which on snapshots travel in pieces.
 pub(crate) const WITH_PIECES: u8 = 2;
@@ -21,6 +21,9 @@ pub(crate) const WITH_BINDING: u8 = 3;
 
 /// The version from which on a store without a common log travels as its differences to the receiver's store.
 pub(crate) const WITH_DIFFERENCES: u8 = 4;
+
+/// The version from which on a page of a leaderless replica's store is first offered by its digest.
+pub(crate) const WITH_PAGES: u8 = 5;
 
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;

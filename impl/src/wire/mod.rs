@@ -43,7 +43,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
 pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
-pub(crate) use header::{GREETED_AT, WITH_DIFFERENCES, WITH_PIECES};
+pub(crate) use header::{GREETED_AT, WITH_DIFFERENCES, WITH_PAGES, WITH_PIECES};
 pub(crate) use transfer::{Leaving, Ticket};
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
@@ -187,6 +187,11 @@ impl Wire {
     pub(crate) fn lacking(&self) -> Option<Start> {
         let lacking = self.links.iter().flatten().filter_map(|link| link.acquaintance.lacking());
         lacking.max_by_key(|start| start.count)
+    }
+
+    /// Whether some replica has not yet said what it knows of this one's disk.
+    pub(crate) fn is_inquiring(&self) -> bool {
+        self.links.iter().flatten().any(|link| link.acquaintance.inquires_at().is_some())
     }
 
     /// The start of `peer`, once it was heard.

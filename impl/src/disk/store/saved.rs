@@ -13,23 +13,27 @@ use super::Store;
 const SAVED: &str = "saved-writes";
 
 impl<D: Disk, J: Journal> Store<D, J> {
+    pub(crate) fn has_saved_writes(&self) -> Result<bool, DiskError> {
+        Ok(list(&self.disk)?.iter().any(|name| name == SAVED))
+    }
+
     /// The saved writes, oldest first, if their file exists.
     pub(crate) fn saved_writes<W: DeserializeOwned>(&self) -> Result<Option<Vec<W>>, DiskError> {
-        if !list(&self.disk)?.iter().any(|name| name == SAVED) {
+        if !self.has_saved_writes()? {
             return Ok(None);
         }
         decode(&read(&self.disk, SAVED)?, SAVED, self.identity).map(Some)
     }
 
-    /// Adds writes to the saved ones, and syncs them.
-    pub(crate) fn save_writes<W>(&self, mut writes: Vec<W>) -> Result<(), DiskError>
-    where
-        W: Ord + Serialize + DeserializeOwned,
-    {
+    /// Adds writes to the saved ones, and syncs them. A write with the `identity` of a saved one is left out.
+    pub(crate) fn save_writes<W: Serialize + DeserializeOwned, I: Ord>(
+        &self,
+        mut writes: Vec<W>,
+        identity: impl Fn(&W) -> I,
+    ) -> Result<(), DiskError> {
         let mut saved: Vec<W> = self.saved_writes()?.unwrap_or_default();
-        // A crash may have interrupted an earlier attempt to empty the same disk.
-        let known: BTreeSet<_> = saved.iter().collect();
-        writes.retain(|write| !known.contains(write));
+        let known: BTreeSet<_> = saved.iter().map(&identity).collect();
+        writes.retain(|write| !known.contains(&identity(write)));
         if writes.is_empty() {
             return Ok(());
         }

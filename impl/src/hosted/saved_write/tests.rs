@@ -1,0 +1,163 @@
+use holdfast_models::multi_leader::convergent::{Clock, Convergent, Propagation, Replica, Ties};
+use holdfast_models::protocol::{Effects, Input, Protocol};
+use holdfast_models::vocabulary::{Edit, Outcome, Place, Timestamp, Value};
+
+use super::*;
+
+const ME: ReplicaId = ReplicaId(1);
+
+const KEEPING_ALL: Convergent = Convergent::keeping_all(3);
+
+fn x() -> Key {
+    Key::from("x")
+}
+
+fn write(value: &str) -> Operation {
+    Operation::Write { key: x(), value: Value::from(value) }
+}
+
+fn add(amount: i64) -> Operation {
+    Operation::Add { key: x(), amount }
+}
+
+fn edit(edit: Edit) -> Operation {
+    Operation::Edit { key: x(), edit }
+}
+
+fn insert(place: u32, element: &str) -> Operation {
+    edit(Edit::Insert { place: Place(place), element: Value::from(element) })
+}
+
+/// Lets the replica execute `operations` for a client of its boot number `boot`, which is also the time.
+fn after(policy: Convergent, replica: &Replica, boot: u64, operations: &[Operation]) -> Replica {
+    let mut replica = replica.clone();
+    for operation in operations.iter().cloned() {
+        let id = RequestId(boot << 44 | replica.durable.taken);
+        let request = Request { id, token: Token::default(), operation, terms: Terms::default() };
+        let input = Input::Request { from: ClientId(0), request };
+        policy.step(ME, &mut replica, Timestamp(boot), input, &mut Effects::none());
+    }
+    replica
+}
+
+fn new(policy: Convergent) -> Replica {
+    policy.start(ME, None, Timestamp(0), &mut Effects::none())
+}
+
+/// A replica after `operations` in its first boot, which all others have received.
+fn replicated(operations: &[Operation]) -> Replica {
+    let mut replica = after(KEEPING_ALL, &new(KEEPING_ALL), 1, operations);
+    replica.durable.events = Default::default();
+    replica
+}
+
+/// The values at x after the updates on the `copy`, which last ran as boot 2, are repeated on the `recovered` state.
+fn repeated(
+    policy: Convergent,
+    (at_start, copy): (Option<&Replica>, &Replica),
+    mut recovered: Replica,
+) -> Vec<String> {
+    let at_start = at_start.map(|replica| &replica.durable);
+    let mut saved = SavedWrite::all_in(&copy.durable, ME, RequestId(2 << 44), at_start);
+    saved.retain(|write| write.is_missing(policy.register, &recovered.durable));
+    for write in saved {
+        if let Some((from, request)) = write.repetition(&recovered.durable) {
+            let input = Input::Request { from, request };
+            policy.step(ME, &mut recovered, Timestamp(9), input, &mut Effects::none());
+        }
+    }
+    let cell = recovered.durable.cells.get(&x()).expect("it was written");
+    let values = match cell.shown_whole(&policy, &Context::default()).0 {
+        Outcome::Found(value) => Vec::from_iter(value),
+        Outcome::Siblings(values) | Outcome::Elements(values) => values.into_iter().collect(),
+        other => panic!("a read is not answered with {other}"),
+    };
+    values.iter().map(|it| String::from_utf8_lossy(it.as_bytes()).into_owned()).collect()
+}
+
+/// The values at x if a copy was taken after the operations `before`, and both the lost disk and the copy went on from there.
+fn merged(before: &[Operation], lost: &[Operation], on_copy: &[Operation]) -> Vec<String> {
+    let start = replicated(before);
+    let copy = after(KEEPING_ALL, &start, 2, on_copy);
+    repeated(KEEPING_ALL, (Some(&start), &copy), after(KEEPING_ALL, &start, 3, lost))
+}
+
+#[test]
+fn a_write_on_the_copy_becomes_a_sibling_although_its_name_and_its_request_number_were_used() {
+    assert_eq!(merged(&[], &[write("a"), write("b")], &[write("copy")]), ["b", "copy"]);
+}
+
+#[test]
+fn a_write_is_saved_where_replicas_keep_no_events() {
+    let policy = Convergent { propagation: Propagation::States, ..KEEPING_ALL };
+    let written = |boot, value| after(policy, &new(policy), boot, &[write(value)]);
+    assert_eq!(repeated(policy, (None, &written(2, "copy")), written(3, "a")), ["a", "copy"]);
+}
+
+#[test]
+fn an_update_that_another_replica_has_received_is_not_repeated() {
+    for (operation, expected) in [(write("a"), "a"), (add(3), "3"), (insert(0, "a"), "a")] {
+        let (start, policy) = (new(KEEPING_ALL), KEEPING_ALL);
+        let copy = after(policy, &start, 2, &[operation]);
+        assert_eq!(repeated(policy, (Some(&start), &copy), copy.clone()), [expected]);
+    }
+}
+
+#[test]
+fn an_update_from_before_the_copy_is_not_repeated() {
+    let policy = KEEPING_ALL;
+    for (first, second, expected) in [(write("old"), write("new"), "new"), (add(1), add(2), "3")] {
+        let copy = after(policy, &new(policy), 1, &[first]);
+        let lost = after(policy, &copy, 1, &[second]);
+        assert_eq!(repeated(policy, (Some(&copy), &copy), lost), [expected]);
+    }
+}
+
+#[test]
+fn the_later_write_wins_where_the_rule_says_so() {
+    let register = RegisterRule::LastWriter { clock: Clock::Wall, ties: Ties::HigherReplica };
+    let policy = Convergent { register, ..KEEPING_ALL };
+    let written = |boot, value| after(policy, &new(policy), boot, &[write(value)]);
+    assert_eq!(repeated(policy, (None, &written(2, "at 2")), written(1, "at 1")), ["at 2"]);
+    assert_eq!(repeated(policy, (None, &written(2, "at 2")), written(3, "at 3")), ["at 3"]);
+}
+
+#[test]
+fn a_counter_has_the_additions_of_the_lost_disk_and_of_the_copy() {
+    assert_eq!(merged(&[add(100)], &[add(20)], &[add(5), add(-2)]), ["123"]);
+}
+
+#[test]
+fn an_addition_of_unknown_amount_is_repeated_as_far_as_it_is_certain() {
+    let start = replicated(&[add(100)]);
+    let copy = after(KEEPING_ALL, &start, 2, &[add(5), add(1)]);
+    assert_eq!(repeated(KEEPING_ALL, (None, &copy), start.clone()), ["106"]);
+    let lost = after(KEEPING_ALL, &start, 3, &[add(20)]);
+    assert_eq!(repeated(KEEPING_ALL, (None, &copy), lost), ["121"]);
+}
+
+#[test]
+fn a_set_gets_the_copys_additions_and_loses_only_what_the_copy_has_seen() {
+    let [a, b, c, d] = ["a", "b", "c", "d"].map(|it| edit(Edit::Include(Value::from(it))));
+    let remove = |it| edit(Edit::Exclude(Value::from(it)));
+    let on_copy = [remove("a"), remove("b"), c, d, remove("d")];
+    assert_eq!(merged(&[a, b.clone()], &[b], &on_copy), ["b", "c"]);
+}
+
+#[test]
+fn edits_of_a_text_keep_their_places() {
+    let erase = |place| edit(Edit::Erase { place: Place(place) });
+    let before = [insert(0, "a"), insert(1, "b"), insert(2, "c")];
+    let on_copy = [insert(2, "2"), insert(2, "1"), insert(4, "typo"), erase(4), erase(0)];
+    assert_eq!(merged(&before, &[insert(0, "<")], &on_copy), ["<", "b", "1", "2", "c"]);
+}
+
+#[test]
+fn writes_that_an_earlier_release_has_saved_are_read() {
+    let copy = after(KEEPING_ALL, &new(KEEPING_ALL), 2, &[write("a")]);
+    for (recent, is_recent) in [(2, true), (3, false)] {
+        let saved = SavedWrite::all_in(&copy.durable, ME, RequestId(recent << 44), None);
+        let earlier = postcard::to_stdvec(&vec![(x(), &saved[0].version, is_recent)]);
+        assert_eq!(postcard::from_bytes(&earlier.expect("it is plain data")), Ok(saved));
+    }
+}

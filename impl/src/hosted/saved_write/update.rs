@@ -1,0 +1,148 @@
+//! Saved updates of counters, sets and texts. Their events refer to the old copy's state, so each is translated into an operation
+//! on the recovered state.
+
+use std::collections::BTreeMap;
+
+use holdfast_models::multi_leader::convergent::{
+    Cell, Change, Durable, Element, Event, Stamp, Sum, Text,
+};
+use holdfast_models::vocabulary::{Dot, Edit, Key, Operation, Place, ReplicaId, Value};
+use serde::{Deserialize, Serialize};
+
+/// An update of a counter, set or text.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum Update {
+    Add(i64),
+    /// An addition of which only the replica's sum afterwards is known, because the event before it was already dropped.
+    Reach(Sum),
+    Include(Value),
+    /// The removal of these additions of an element.
+    Exclude(Value, Vec<Dot>),
+    /// An insertion `offset` elements behind the `anchor`, which is the nearest element to its left that is not saved.
+    Insert {
+        anchor: Option<Name>,
+        offset: u32,
+        element: Value,
+    },
+    Erase(Name),
+}
+
+/// Both names of a text's element. One of them alone may have been given to another element on the lost disk.
+type Name = (Stamp, Dot);
+
+const fn name(element: &Element) -> Name {
+    (element.name, element.dot)
+}
+
+impl Update {
+    /// The updates in the `events` that one replica has made at one key, which now holds `cell`.
+    pub(super) fn all_in<'a>(
+        cell: &Cell,
+        events: &[&'a Event],
+        at_start: Option<&Durable>,
+    ) -> Vec<(&'a Event, Self)> {
+        let (mut updates, mut insertions, mut last_sum) = (Vec::new(), BTreeMap::new(), None);
+        for &event in events {
+            let update = match &event.change {
+                Change::Add(amount) => Some(Self::Add(*amount)),
+                Change::Bring(sum) => {
+                    let before = last_sum.replace(*sum).or_else(|| sum_at_start(event, at_start?));
+                    let amount = before.and_then(|it| i64::try_from(sum.total() - it.total()).ok());
+                    Some(amount.map_or(Self::Reach(*sum), Self::Add))
+                }
+                Change::Include(element) => {
+                    let is_left = cell.set.additions_of(element).contains(&event.dot);
+                    is_left.then(|| Self::Include(element.clone()))
+                }
+                Change::Exclude { element, additions } => {
+                    Some(Self::Exclude(element.clone(), additions.clone()))
+                }
+                Change::Insert { .. } => {
+                    insertions.insert(event.dot, event);
+                    None
+                }
+                Change::Erase(stamp) => {
+                    let erased = cell.text.elements().find(|it| it.name == *stamp);
+                    erased.map(|it| Self::Erase(name(it)))
+                }
+                Change::Write(_) | Change::Replace { .. } | Change::Give { .. } => None,
+            };
+            updates.extend(update.map(|update| (event, update)));
+        }
+        updates.extend(in_text_order(&cell.text, &insertions));
+        updates
+    }
+
+    /// The operation that has its effect on a `cell` of replica `me`, unless nothing is left to do.
+    pub(super) fn operation(&self, key: Key, cell: &Cell, me: ReplicaId) -> Option<Operation> {
+        let edit = match self {
+            Self::Add(amount) => return Some(Operation::Add { key, amount: *amount }),
+            // The lost disk may have added to the same counter. That hides a part of this addition, and never adds too much.
+            Self::Reach(sum) => {
+                let own = cell.counter.of(me);
+                let (plus, minus) =
+                    (sum.plus.saturating_sub(own.plus), sum.minus.saturating_sub(own.minus));
+                let amount = i64::try_from(Sum { plus, minus }.total()).ok()?;
+                return Some(Operation::Add { key, amount });
+            }
+            Self::Include(element) => Edit::Include(element.clone()),
+            // An addition that the removal has not seen wins.
+            Self::Exclude(element, seen) => {
+                let has_seen_all =
+                    cell.set.additions_of(element).iter().all(|it| seen.contains(it));
+                has_seen_all.then(|| Edit::Exclude(element.clone()))?
+            }
+            Self::Insert { anchor, offset, element } => {
+                let after = anchor.map_or(Some(0), |anchor| {
+                    let (place, is_shown) = find(&cell.text, anchor)?;
+                    Some(place + u32::from(is_shown))
+                });
+                // Without its anchor, it goes to the end.
+                let place = Place(after.map_or(u32::MAX, |after| after.saturating_add(*offset)));
+                Edit::Insert { place, element: element.clone() }
+            }
+            Self::Erase(name) => {
+                let (place, _) = find(&cell.text, *name).filter(|(_, is_shown)| *is_shown)?;
+                Edit::Erase { place: Place(place) }
+            }
+        };
+        Some(Operation::Edit { key, edit })
+    }
+}
+
+/// The sum of an event's replica at the event's key when its last run began, if the event was made in that run.
+fn sum_at_start(event: &Event, at_start: &Durable) -> Option<Sum> {
+    let sum = at_start.cells.get(&event.key).map(|cell| cell.counter.of(event.dot.replica));
+    (event.dot.counter > at_start.taken).then(|| sum.unwrap_or_default())
+}
+
+/// The `insertions` that are not erased, from left to right.
+fn in_text_order<'a>(
+    text: &Text,
+    insertions: &BTreeMap<Dot, &'a Event>,
+) -> Vec<(&'a Event, Update)> {
+    let (mut updates, mut anchor, mut offset) = (Vec::new(), None, 0);
+    for element in text.elements() {
+        match (insertions.get(&element.dot), element.value.clone()) {
+            (None, _) => (anchor, offset) = (Some(name(element)), 0),
+            (Some(_), None) => {}
+            (Some(event), Some(element)) => {
+                updates.push((*event, Update::Insert { anchor, offset, element }));
+                offset += 1;
+            }
+        }
+    }
+    updates
+}
+
+/// The number of visible elements before an element, and whether that is visible.
+fn find(text: &Text, wanted: Name) -> Option<(u32, bool)> {
+    let mut place = 0;
+    for element in text.elements() {
+        if name(element) == wanted {
+            return Some((place, element.value.is_some()));
+        }
+        place += u32::from(element.value.is_some());
+    }
+    None
+}
