@@ -156,7 +156,7 @@ fn lines(text: &str) -> Vec<Words> {
 fn time(form: TimeForm, random: &mut Random) -> &'static str {
     match form {
         TimeForm::Milliseconds if random.per_mille(500) => SOON,
-        TimeForm::Seconds | TimeForm::Milliseconds => "90000000",
+        TimeForm::Seconds | TimeForm::Milliseconds => "900000000",
         TimeForm::AtSecond => "4000000000",
         TimeForm::AtMillisecond => "4000000000000",
     }

@@ -1,4 +1,4 @@
-//! Worlds as users run them: a protocol with the defaults of nodes, Redis clients that never stop, and an operator.
+//! Worlds as users run them: a protocol with its policies, Redis clients that never stop, and an operator.
 
 use std::time::Duration;
 
@@ -12,7 +12,9 @@ use holdfast_node::redis::commands::COMMANDS;
 use super::chance::{any, millis};
 use super::commands::Habits;
 use super::fault::Fault;
+use super::link::Capacity;
 use super::plan::{Plan, TROUBLE, fault};
+use super::policies::{Guarantees, drawn};
 use super::subject::Subject;
 
 /// The longest round trip for which the default timers are meant.
@@ -22,10 +24,69 @@ const USUAL_ROUND_TRIP: Duration = Duration::from_millis(250);
 const NEAR: Duration = Duration::from_millis(50);
 
 impl<P: Subject> Plan<P> {
+    /// A plan with the default policies, wide links, and one procedure at a time.
     pub(crate) fn of_nodes(seed: u64) -> Self {
         let random = &mut Random::new(Random::new(seed).next());
         let replicas = any(random, &[1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7]);
-        let policy = P::by_default(replicas, random);
+        Self::running(seed, P::by_default(replicas, random), random)
+    }
+
+    /// A plan with any policies that nodes accept. It may have a narrow link, clocks that are days apart, and procedures that overlap.
+    pub(crate) fn of_any_policy(seed: u64) -> Self {
+        let random = &mut Random::new(Random::new(!seed).next());
+        let nodes = any(random, &[2, 3, 3, 3, 3, 4, 4, 5, 5]);
+        let members = P::by_default(nodes, random).members();
+        let ids = members.iter().map(|id| id.0.to_string()).collect::<Vec<_>>().join(",");
+        let given = [("members", ids.as_str())];
+        let has_spares = members.len() < usize::from(nodes);
+        // Responses can be checked only if the guarantees are kept.
+        let guarantees =
+            if random.per_mille(500) { Guarantees::Kept } else { Guarantees::MayBeGivenUp };
+        let (policy, lines) = drawn::<P>(nodes, &given[..has_spares.into()], guarantees, random);
+        let skew = any(random, &[Duration::from_mins(1), Duration::from_hours(72)]);
+        let mut plan = Self { lines, skew, ..Self::running(seed, policy, random) };
+        if plan.is_upgraded() && !plan.procedures.is_empty() {
+            // The oldest wire version carries eight long messages in a round trip, so a far learner needs slow clients.
+            let pause = plan.round_trip() / 2;
+            plan.sessions.iter_mut().for_each(|habits| habits.pause = habits.pause.max(pause));
+        }
+        if random.per_mille(500) {
+            plan.overlap_procedures(random);
+        }
+        if random.per_mille(400) {
+            plan.narrow_a_link(random);
+        }
+        plan
+    }
+
+    /// Lets the last replica join during the first procedure, or moves a replica then.
+    fn overlap_procedures(&mut self, random: &mut Random) {
+        match self.procedures[..] {
+            [_, .., (_, Procedure::Join(new))] => {
+                self.procedures.pop();
+                self.joins_meanwhile = Some(new);
+            }
+            [(at, Procedure::Join(_))] if self.policy.doubts() => {
+                let replica = any_of(random, self.policy.members());
+                self.faults.push((at, Fault::PutBack { replica, after: Duration::ZERO }));
+            }
+            _ => {}
+        }
+    }
+
+    /// Puts a replica behind a narrow link, of which clients use about half at most.
+    fn narrow_a_link(&mut self, random: &mut Random) {
+        let link = Capacity::any(random);
+        self.narrow = Some((any_of(random, ReplicaSet::first(self.policy.replicas())), link));
+        let shares = 2 * self.sessions.len() * usize::from(self.policy.replicas());
+        for habits in &mut self.sessions {
+            let bytes = shares * habits.pipelined * (2 * habits.padding + 500);
+            habits.pause = habits.pause.max(link.time_for(bytes as u64));
+        }
+    }
+
+    fn running(seed: u64, policy: P, random: &mut Random) -> Self {
+        let replicas = policy.replicas();
         let mut plan = Self {
             lost: any(random, &[0, 0, 20, 200]),
             slow_syncs: any(random, &[0, 30]),
@@ -167,7 +228,8 @@ fn procedures<P: Subject>(policy: P, random: &mut Random) -> Vec<(Duration, Proc
     for new in ReplicaSet::first(policy.replicas()).difference(members).iter() {
         let member = any_of(random, members);
         members = members.with(new);
-        let kind = random.below(4);
+        // A replica without data replaces none.
+        let kind = random.below(4).max(if policy.keeps_data(new) { 0 } else { 2 });
         procedures.push((
             at,
             if kind == 0 { Procedure::Replace { lost: member, new } } else { Procedure::Join(new) },

@@ -36,6 +36,12 @@ pub(crate) enum Fault {
     DiskLoss { replica: ReplicaId },
 }
 
+impl Fault {
+    pub(crate) const fn loses_synced_data(self) -> bool {
+        matches!(self, Self::PutBack { .. } | Self::WrittenOver { .. } | Self::DiskLoss { .. })
+    }
+}
+
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let unsynced = |damage| match damage {

@@ -3,6 +3,9 @@
 use std::time::Duration;
 
 use holdfast_node::moment::Moment;
+use holdfast_node::random::Random;
+
+use super::chance::any;
 
 /// The headers of IPv4 and UDP, in bytes.
 const HEADERS: u64 = 28;
@@ -16,6 +19,13 @@ pub(crate) struct Capacity {
 }
 
 impl Capacity {
+    pub(crate) fn any(random: &mut Random) -> Self {
+        Self {
+            bytes_a_second: any(random, &[200_000, 1_000_000]),
+            queue: Duration::from_millis(any(random, &[100, 2_000])),
+        }
+    }
+
     /// How long the link needs for so many bytes.
     pub(crate) fn time_for(self, bytes: u64) -> Duration {
         Duration::from_nanos(bytes * 1_000_000_000 / self.bytes_a_second)
@@ -23,7 +33,6 @@ impl Capacity {
 }
 
 /// A link that all senders to one machine share. It is unlimited until it gets a capacity.
-#[derive(Default)]
 pub(crate) struct Link {
     pub(crate) capacity: Option<Capacity>,
     /// When the last queued datagram has passed.
@@ -33,6 +42,10 @@ pub(crate) struct Link {
 }
 
 impl Link {
+    pub(crate) const fn new(capacity: Option<Capacity>) -> Self {
+        Self { capacity, free_at: Moment(0), carried: 0 }
+    }
+
     /// Queues a datagram of `length` bytes. Returns the time until it has passed, unless it is dropped.
     pub(crate) fn carry(&mut self, length: usize, now: Moment) -> Option<Duration> {
         let bytes = length as u64 + HEADERS;

@@ -13,6 +13,7 @@
 //! $ SEEDS=10000 cargo test --release -p holdfast-node --test tests -- --ignored --nocapture
 //! ```
 
+mod budgets;
 mod certification;
 mod chance;
 mod client;
@@ -30,6 +31,7 @@ mod nodes;
 mod operator;
 mod phases;
 mod plan;
+mod policies;
 mod reference;
 mod shrink;
 mod site;

@@ -1,4 +1,4 @@
-//! Tests of whole nodes with their default settings, from the Redis command to the disk.
+//! Tests of whole nodes from the Redis command to the disk.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -18,8 +18,15 @@ use super::subject::Subject;
 use super::world::SIMULATED;
 use super::{assert_each, number};
 
-/// The violation in the world of a seed, if there is one. Half of the seeds are for the single leader, whose members change.
-fn broken(seed: u64, shrinks: bool) -> Option<String> {
+/// The policies that a seed draws.
+#[derive(Clone, Copy, Debug)]
+enum Policies {
+    Default,
+    Any,
+}
+
+/// The violation in the run of a seed, if there is one. Half of the seeds are for the single leader, whose members change.
+fn broken(seed: u64, policies: Policies, shrinks: bool) -> Option<String> {
     let broken = match seed % 10 {
         0 => broken_with::<Leaderless>,
         2 => broken_with::<Convergent>,
@@ -28,11 +35,14 @@ fn broken(seed: u64, shrinks: bool) -> Option<String> {
         8 => broken_with::<Locking>,
         _ => broken_with::<SingleLeader>,
     };
-    broken(seed, shrinks)
+    broken(seed, policies, shrinks)
 }
 
-fn broken_with<P: Subject>(seed: u64, shrinks: bool) -> Option<String> {
-    let plan = Plan::<P>::of_nodes(seed);
+fn broken_with<P: Subject>(seed: u64, policies: Policies, shrinks: bool) -> Option<String> {
+    let plan = match policies {
+        Policies::Default => Plan::<P>::of_nodes(seed),
+        Policies::Any => Plan::of_any_policy(seed),
+    };
     let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
     let (plan, reason) = if shrinks { shrunk(plan, &[], reason) } else { (plan, reason) };
     Some(format!("{}, {reason}\n{}\nSEED={seed}", P::PROTOCOL, plan.told()))
@@ -41,7 +51,15 @@ fn broken_with<P: Subject>(seed: u64, shrinks: bool) -> Option<String> {
 #[test]
 fn whole_nodes_keep_their_promises_and_make_progress() {
     let usual = if cfg!(feature = "long-tests") { 0..120 } else { 0..10 };
-    assert_each(number("SEED").map_or(usual, |seed| seed..seed + 1), |seed| broken(seed, true));
+    let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
+    assert_each(seeds, |seed| broken(seed, Policies::Default, true));
+}
+
+#[test]
+fn whole_nodes_make_progress_under_any_policy() {
+    let usual = if cfg!(feature = "long-tests") { 0..60 } else { 0..10 };
+    let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
+    assert_each(seeds, |seed| broken(seed, Policies::Any, true));
 }
 
 /// Worlds in which a defect was found, and which the usual seeds lack: a store whose client id is never idle, a far learner of long
@@ -51,25 +69,43 @@ fn whole_nodes_keep_their_promises_and_make_progress() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_worlds_are_kept() {
     let seeds = [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294];
-    assert_each(seeds.into_iter(), |seed| broken(seed, true));
+    assert_each(seeds.into_iter(), |seed| broken(seed, Policies::Default, true));
 }
 
-/// Seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words.
+/// The same with random policies: a recovering replica with a later epoch, a client of a controller under certification, a witness and an
+/// arbiter that join, and a convergent replica that goes on sending a backlog which the receiver already has.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn rare_policies_are_kept() {
+    assert_each([65, 324, 367, 599, 2532].into_iter(), |seed| broken(seed, Policies::Any, true));
+}
+
 #[test]
 #[ignore = "an hour: `.ci/weekly nodes`"]
 fn whole_nodes_with_new_seeds() {
+    search(Policies::Default);
+}
+
+#[test]
+#[ignore = "an hour: `.ci/weekly policies`"]
+fn any_policy_with_new_seeds() {
+    search(Policies::Any);
+}
+
+/// Runs seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words, or with all if `ALL=1`.
+fn search(policies: Policies) {
     let (first, started) = (number("SEED").unwrap_or(1_000_000), Instant::now());
     let limit = Duration::from_secs(number("SECONDS").unwrap_or(3_600));
     let found = Mutex::new((0, Duration::ZERO, BTreeMap::<String, Vec<u64>>::new()));
     let seeds = (first..).take_while(|_| started.elapsed() < limit);
     assert_each(seeds, |seed| {
-        let reason = broken(seed, false);
+        let reason = broken(seed, policies, false);
         let (runs, simulated, kinds) = &mut *found.lock().expect("a panic is a violation");
         (*runs, *simulated) = (*runs + 1, *simulated + SIMULATED.take());
         let (kind, _) = reason.as_ref()?.split_once(':')?;
         let seeds = kinds.entry(kind.to_owned()).or_default();
         seeds.push(seed);
-        if seeds.len() == 1 {
+        if seeds.len() == 1 || number("ALL").is_some() {
             println!("{}\n", reason?);
         }
         None

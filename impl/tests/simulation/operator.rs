@@ -17,7 +17,9 @@ pub(crate) struct Desk {
     /// The procedure that has failed, and is repeated once faults end.
     pub(crate) pending: Option<Procedure>,
     /// The members before the first attempt of the last procedure.
-    pub(crate) found: ReplicaSet,
+    found: ReplicaSet,
+    /// The replica whose `kv join` a second operator repeats whenever the first one waits.
+    pub(crate) joins_meanwhile: Option<ReplicaId>,
 }
 
 /// One run of `kv`.
@@ -25,9 +27,18 @@ struct Run<'a, P: Subject> {
     world: &'a mut World<P>,
     key: ClientKey,
     numbers: Option<Numbers>,
+    /// The second operator's replica, until it has joined.
+    joins_meanwhile: Option<ReplicaId>,
 }
 
+/// The deadline of each of the second operator's attempts.
+const ATTEMPT: Duration = Duration::from_millis(150);
+
 impl Desk {
+    pub(crate) const fn new(members: ReplicaSet) -> Self {
+        Self { members, pending: None, found: members, joins_meanwhile: None }
+    }
+
     /// Runs a procedure for at most `patience`. Returns why it has failed, if it has.
     pub(crate) fn execute<P: Subject>(
         &mut self,
@@ -42,7 +53,7 @@ impl Desk {
             self.found = self.members;
         }
         let (found, deadline) = (live(self.found, world), instant(world.now + patience));
-        let mut run = Run { world, key: ClientKey::derive(NAME, None), numbers: None };
+        let mut run = Run::new(world, self.joins_meanwhile);
         let done = procedure.execute(&mut run, deadline, &mut |step| {
             if let Operation::AddReplica(new) = *step {
                 self.members = self.members.with(new);
@@ -50,6 +61,9 @@ impl Desk {
                 self.members = self.members.without(member);
             }
         });
+        if let Some(joined) = self.joins_meanwhile.take_if(|_| run.joins_meanwhile.is_none()) {
+            self.members = self.members.with(joined);
+        }
         if matches!(procedure, Procedure::Replace { .. }) && live(self.members, world) < found {
             world.violate(format!(
                 "fewer members: `{}` leaves {} of {found} live ones",
@@ -64,7 +78,7 @@ impl Desk {
     /// The members that may count at some replica.
     pub(crate) fn possible_members(&self) -> Vec<ReplicaSet> {
         let members = self.members;
-        match self.pending {
+        let mut possible = match self.pending {
             None => vec![members],
             Some(Procedure::Join(new)) => vec![members, members.with(new)],
             Some(Procedure::Leave { member, .. }) => vec![members, members.without(member)],
@@ -76,11 +90,19 @@ impl Desk {
                     members.with(new).without(lost),
                 ]
             }
+        };
+        if let Some(new) = self.joins_meanwhile {
+            possible.extend(possible.clone().into_iter().map(|members| members.with(new)));
         }
+        possible
     }
 }
 
-impl<P: Subject> Run<'_, P> {
+impl<'a, P: Subject> Run<'a, P> {
+    fn new(world: &'a mut World<P>, joins_meanwhile: Option<ReplicaId>) -> Self {
+        Self { world, key: ClientKey::derive(NAME, None), numbers: None, joins_meanwhile }
+    }
+
     /// Sends a datagram, and waits for the answer that `wanted` takes.
     fn exchange<T>(
         &mut self,
@@ -151,6 +173,11 @@ impl<P: Subject> Operator for Run<'_, P> {
     }
 
     fn pause(&mut self, duration: Duration) {
-        self.world.settle(duration);
+        let (until, deadline) = (self.world.now + duration, instant(self.world.now + ATTEMPT));
+        self.joins_meanwhile.take_if(|new| {
+            let second = &mut Run::new(self.world, None);
+            Procedure::Join(*new).execute(second, deadline, &mut |_| ()).is_ok()
+        });
+        self.world.settle(until - self.world.now);
     }
 }

@@ -1,17 +1,20 @@
-//! The phases of a run with Redis clients: trouble, liveness, audit, and emptying a full store.
+//! The phases of a run with Redis clients: trouble, liveness, audit, emptying a full store, and rest.
 //!
 //! The liveness phase follows TigerBeetle, *Simulation Testing for Liveness* (2023): a core of replicas is healed, and the
 //! faults of the others last. Otherwise a stuck cluster would be freed by the next random restart.
 
+use std::ops::ControlFlow;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_models::vocabulary::{Key, ReplicaId, ReplicaSet};
 use holdfast_node::config::Limits;
+use holdfast_node::disk::CrashDamage;
 use holdfast_node::moment::Moment;
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
 use holdfast_node::redis::resp::Response;
 
+use super::budgets::idle_is_quiet;
 use super::chance::any;
 use super::commands::{CONTENDED, COUNTER, Words, words};
 use super::fault::Fault;
@@ -36,12 +39,24 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
     // Not the world's: the choices stay the same while a plan is shrunk.
     let random = &mut Random::new(world.plan.seed ^ 0x5eed);
     let members = world.plan.policy.members();
-    let mut desk = Desk { members, pending: None, found: members };
+    let mut desk = Desk::new(members);
+    desk.joins_meanwhile = world.plan.joins_meanwhile;
+    world.reference.is_void = !world.plan.policy.gives_up().is_empty();
     trouble(world, &mut desk, random);
-    liveness(world, &mut desk, random);
+    if liveness(world, &mut desk, random).is_break() {
+        return;
+    }
     audit(world, desk.members);
-    if world.plan.limits.store < Limits::default().store {
+    // Where one write can overrule later ones, a deletion may free nothing.
+    if world.plan.limits.store < Limits::default().store && world.plan.policy.gives_up().is_empty()
+    {
         empty(world, desk.members, random);
+    }
+    if world.violation.is_none()
+        && world.plan.policy.is_quiet_when_idle()
+        && let Err(reason) = idle_is_quiet(world, desk.members)
+    {
+        world.violate(reason);
     }
 }
 
@@ -65,8 +80,12 @@ fn trouble<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Rando
     world.settle(world.began + TROUBLE - world.now);
 }
 
-/// The core has to serve, whatever the others do. Clients go on.
-fn liveness<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Random) {
+/// The core has to serve, whatever the others do. Clients go on. Breaks if the runbook says to begin a new cluster.
+fn liveness<P: Subject>(
+    world: &mut World<P>,
+    desk: &mut Desk,
+    random: &mut Random,
+) -> ControlFlow<()> {
     world.is_calm = true;
     let core = core(world, desk, random);
     let mut fates = Vec::new();
@@ -83,35 +102,69 @@ fn liveness<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Rand
         ));
     }
     let fates = fates.join(", ");
+    trust_disks_if_needed(world, desk.members);
     if !world.run_until(BOUND, |world| world.repair.is_none()) {
         world.violate(format!(
             "no recovery: a replica whose disk was replaced is not ready; {fates}"
         ));
     }
-    if let Some(procedure) = desk.pending
-        && let Some(reason) = desk.execute(world, procedure, BOUND)
-    {
-        let command = told(procedure);
-        world.violate(format!(
-            "unfinished {}: `{command}`: {reason}; {fates}",
-            command.split(' ').nth(1).unwrap_or_default()
-        ));
-    }
+    finish_procedures(world, desk, &fates)?;
     // A store that may be full takes only deletions.
     let is_limited = world.plan.limits.store < Limits::default().store;
+    let policy = world.plan.policy;
     let probe = |id: ReplicaId| {
-        words(&if is_limited {
-            format!("del probe-{}", id.0)
-        } else {
-            format!("set probe-{} 1", id.0)
-        })
+        let mut keys = (0..).map(|count| format!("probe-{}-{count}", id.0));
+        let key = keys.find(|key| policy.serves_key(&Key::from(key.as_str()), core));
+        let key = key.expect("the core serves some keys");
+        // A deletion follows the write, since it must need no other replica either.
+        let commands = [words(&format!("set {key} 1")), words(&format!("del {key}"))];
+        commands[is_limited.into()..].to_vec()
     };
     let is_served = |response: &Response| !matches!(response, Response::Error(_));
     for id in core.intersection(desk.members).iter() {
-        if let Err(last) = insist(world, id, &[probe(id)], is_served) {
+        if let Err(last) = insist(world, id, &probe(id), is_served) {
             world.violate(format!("no progress: a write at {id} gets {last}; {fates}"));
         }
     }
+    ControlFlow::Continue(())
+}
+
+/// With `rejoin = "always-in-doubt"`, crashes can leave too few replicas that vote. The runbook then says to restart all with
+/// `rejoin = "trusted"`.
+fn trust_disks_if_needed<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
+    let Some(trusting) = world.plan.policy.trusting() else { return };
+    world.settle(BOUND / 4);
+    if world.sites.iter().all(|site| site.is_ready() || site.is_gone && !members.contains(site.me))
+    {
+        return;
+    }
+    world.reference.is_void |= world.plan.faults.iter().any(|(_, fault)| fault.loses_synced_data());
+    world.sites.iter_mut().for_each(|site| site.policy = trusting);
+    world.fail(Fault::CrashAll { damage: CrashDamage::Kept, down: RETRIED_AFTER });
+}
+
+/// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the policy needs that member.
+fn finish_procedures<P: Subject>(
+    world: &mut World<P>,
+    desk: &mut Desk,
+    fates: &str,
+) -> ControlFlow<()> {
+    let second = desk.joins_meanwhile;
+    for procedure in desk.pending.into_iter().chain(second.map(Procedure::Join)) {
+        desk.joins_meanwhile.take_if(|new| procedure == Procedure::Join(*new));
+        let before = desk.members;
+        let Some(reason) = desk.execute(world, procedure, BOUND) else { continue };
+        let left = world.sites.iter().filter(|site| !site.is_gone).map(|site| site.me).collect();
+        if !world.plan.policy.serves(left, desk.members) {
+            return ControlFlow::Break(());
+        }
+        if !reason.starts_with("refused") || desk.members != before {
+            let command = told(procedure);
+            let name = command.split(' ').nth(1).unwrap_or_default();
+            world.violate(format!("unfinished {name}: `{command}`: {reason}; {fates}"));
+        }
+    }
+    ControlFlow::Continue(())
 }
 
 /// Replicas that are enough to serve, and mostly no more.
@@ -123,15 +176,12 @@ fn core<P: Subject>(world: &World<P>, desk: &Desk, random: &mut Random) -> Repli
         Some(Procedure::Leave { .. }) | None => None,
     };
     // A replica that may be in doubt needs all others, or a majority without it.
-    let repairs = |(_, fault): &(_, Fault)| {
-        matches!(fault, Fault::PutBack { .. } | Fault::WrittenOver { .. } | Fault::DiskLoss { .. })
-    };
-    let tries =
-        if world.plan.faults.iter().any(repairs) { 0 } else { any(random, &[0, 20, 20, 20]) };
+    let repairs = world.plan.faults.iter().any(|(_, fault)| fault.loses_synced_data());
+    let tries = if repairs { 0 } else { any(random, &[0, 20, 20, 20]) };
     for _ in 0..tries {
         let id = ReplicaId(random.below(world.sites.len() as u64) as u8);
         let rest = core.without(id);
-        if Some(id) != joining
+        if ![joining, desk.joins_meanwhile].contains(&Some(id))
             && desk
                 .possible_members()
                 .into_iter()
@@ -210,8 +260,10 @@ fn judge_read<P: Subject>(
         return reference.judge(std::slice::from_ref(read), response, since..world.now);
     }
     let (counted, (sure, open)) = (shown(response).parse().unwrap_or(0), reference.increments);
-    let may_lose = reference.is_void || reference.flushes.iter().any(|flush| !flush.is_empty());
-    let is_possible = counted <= sure + open && (may_lose || counted >= sure);
+    let may_lose =
+        !reference.is_judged(COUNTER) || reference.flushes.iter().any(|it| !it.is_empty());
+    let may_gain = !world.plan.policy.gives_up().is_empty();
+    let is_possible = (may_gain || counted <= sure + open) && (may_lose || counted >= sure);
     is_possible.then_some(()).ok_or_else(|| {
         format!("miscounted: {counted}, of {sure} acknowledged increments and {open} open ones")
     })

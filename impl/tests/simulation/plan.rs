@@ -10,6 +10,8 @@ use holdfast_node::random::Random;
 
 use super::commands::Habits;
 use super::fault::Fault;
+use super::link::Capacity;
+use super::policies::Lines;
 use super::subject::Subject;
 
 /// A complete plan: the same plan gives the same run.
@@ -18,6 +20,8 @@ pub(crate) struct Plan<P> {
     /// The seed of all other random choices.
     pub(crate) seed: u64,
     pub(crate) policy: P,
+    /// The lines under `[policies]` that have led to it, if they were drawn.
+    pub(crate) lines: Lines,
     /// Lost datagrams in a thousand.
     pub(crate) lost: u64,
     pub(crate) duplicated: u64,
@@ -27,6 +31,10 @@ pub(crate) struct Plan<P> {
     pub(crate) slow_syncs: u64,
     /// For each replica, what its place adds to the delay of datagrams from it, and to it.
     pub(crate) distances: Vec<(Duration, Duration)>,
+    /// A replica behind a narrow link.
+    pub(crate) narrow: Option<(ReplicaId, Capacity)>,
+    /// The greatest distance between two clocks.
+    pub(crate) skew: Duration,
     pub(crate) timers: Timers,
     /// The limits of the replicas. Small ones make them compact by bytes, send snapshots in pieces, or fill their store.
     pub(crate) limits: Limits,
@@ -36,6 +44,8 @@ pub(crate) struct Plan<P> {
     pub(crate) sessions: Vec<Habits>,
     /// What the operator does, with the earliest time of each.
     pub(crate) procedures: Vec<(Duration, Procedure)>,
+    /// A replica that a second operator lets join during the first procedure.
+    pub(crate) joins_meanwhile: Option<ReplicaId>,
     /// Faults with their times.
     pub(crate) faults: Vec<(Duration, Fault)>,
 }
@@ -96,6 +106,10 @@ impl<P: Subject> Plan<P> {
             clients,
             sessions: Vec::new(),
             procedures: Vec::new(),
+            joins_meanwhile: None,
+            lines: Lines::new(),
+            narrow: None,
+            skew: Duration::from_mins(1),
             faults,
         }
     }
@@ -129,6 +143,8 @@ impl<P: Subject> Plan<P> {
         lines.extend(far.map(|(id, (out, back))| {
             format!("datagrams from replica {id} take {out:?} more, those to it {back:?}")
         }));
+        lines.extend(self.narrow.map(|(id, link)| format!("the link to {id} has {link:?}")));
+        lines.extend(self.joins_meanwhile.map(|id| format!("a second operator lets {id} join")));
         for (id, asked) in self.clients.iter().enumerate() {
             let asked: Vec<_> = asked.iter().map(Asked::told).collect();
             lines.push(format!("client {id}: {}", asked.join("; ")));
@@ -145,7 +161,10 @@ impl<P: Subject> Plan<P> {
     fn told_policy(&self) -> String {
         let (replicas, members) = (self.policy.replicas(), self.policy.members().len());
         if self.clients.is_empty() {
-            format!("{replicas} nodes, of which {members} begin as members")
+            let Self { lines, skew, .. } = self;
+            format!(
+                "{replicas} nodes, of which {members} begin as members, with {lines:?} and clocks {skew:?} apart"
+            )
         } else {
             format!("{:?}", self.policy)
         }

@@ -32,8 +32,9 @@ pub(crate) struct Reference {
     pub(crate) flushes: Vec<Range<Moment>>,
     /// The increments of the shared counter that were acknowledged, and those that may have happened.
     pub(crate) increments: (i64, i64),
-    /// Whether a fault has happened that loses acknowledged writes by design.
+    /// Whether the policy or a fault loses acknowledged writes by design: any writes, or those to some keys.
     pub(crate) is_void: bool,
+    pub(crate) excused: BTreeSet<String>,
     /// The number of updates that were acknowledged and judged.
     pub(crate) judged: u64,
 }
@@ -90,6 +91,10 @@ pub(crate) fn shown(response: &Response) -> String {
 }
 
 impl Reference {
+    pub(crate) fn is_judged(&self, key: &str) -> bool {
+        !self.is_void && !self.excused.contains(key)
+    }
+
     /// Stops judging a key.
     pub(crate) fn forget(&mut self, key: &str) {
         self.keys.remove(key);
@@ -124,8 +129,12 @@ impl Reference {
             self.increments.0 += 1;
         }
         let keys = keys_in(request);
-        if self.is_void || keys.is_empty() || is_refusal(response) || *response == Response::NoArray
-        {
+        let is_judged = !keys.is_empty() && keys.iter().all(|key| self.is_judged(key));
+        if !is_judged {
+            // The command may have changed its other keys.
+            self.excused.extend(keys.iter().map(|key| (*key).clone()));
+        }
+        if !is_judged || is_refusal(response) || *response == Response::NoArray {
             return Ok(());
         }
         let mut stores = vec![Store::new()];

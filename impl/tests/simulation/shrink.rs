@@ -76,6 +76,12 @@ fn candidates<P: Subject>(plan: &Plan<P>) -> Vec<Plan<P>> {
     if !plan.procedures.is_empty() {
         with(&|plan| plan.procedures.truncate(plan.procedures.len() - 1));
     }
+    if plan.narrow.is_some() {
+        with(&|plan| plan.narrow = None);
+    }
+    if plan.joins_meanwhile.is_some() {
+        with(&|plan| plan.joins_meanwhile = None);
+    }
     if plan.limits != Limits::default() {
         with(&|plan| plan.limits = Limits::default());
     }

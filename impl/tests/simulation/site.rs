@@ -21,6 +21,7 @@ use holdfast_node::submission::{Status, Submission, Submitted, Submitter};
 use holdfast_node::trace::Tracer;
 use holdfast_node::wire::{VERSION, VERSION_OLDEST};
 
+use super::chance::millis;
 use super::link::Link;
 use super::plan::Plan;
 use super::sockets::{Address, Alarm, Connection, NativeSocket, Sent, instant, set_clock};
@@ -28,7 +29,7 @@ use super::subject::Subject;
 
 pub(crate) struct Site<P: Subject> {
     pub(crate) me: ReplicaId,
-    policy: P,
+    pub(crate) policy: P,
     cluster: Arc<Cluster>,
     process: Process<P>,
     pub(crate) disk: FaultyDisk,
@@ -148,8 +149,8 @@ impl<P: Subject> Site<P> {
             is_restored: false,
             has_forgotten: false,
             met: Arc::default(),
-            ahead: Duration::from_millis(random.below(60_000)),
-            link: Link::default(),
+            ahead: millis(random, plan.skew.as_millis() as u64),
+            link: Link::new(plan.narrow.filter(|(to, _)| to.0 == id).map(|(_, link)| link)),
             runs: 0,
             longest_step: 0,
             unsynced: 0,
@@ -441,11 +442,15 @@ impl<P: Subject> Site<P> {
         self.node().map(|node| node.driver.replica())
     }
 
-    /// What `/state` and `/readyz` say.
+    /// What `/state` and `/readyz` say, and the messages that it has sent.
     pub(crate) fn told(&self) -> String {
         let told = |node: &Node<P>| {
             let state = serde_json::to_string(&node.submitter.status().observation);
-            format!("{}: {}", node.hindrance.unwrap_or("ready"), state.expect("it is plain data"))
+            let mut sent = node.driver.messages().sent;
+            sent.retain(|(_, count)| *count > 0);
+            let (hindrance, state) =
+                (node.hindrance.unwrap_or("ready"), state.expect("it is plain data"));
+            format!("{hindrance}: {state}, sent {sent:?}")
         };
         format!("{}: {}", self.me, self.node().map_or("down".to_owned(), told))
     }

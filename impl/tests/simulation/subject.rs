@@ -5,12 +5,12 @@ use std::time::Duration;
 use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::leaderless::{AntiEntropy, Leaderless, Register};
 use holdfast_models::multi_leader::certification::Certification;
-use holdfast_models::multi_leader::convergent::Convergent;
+use holdfast_models::multi_leader::convergent::{Convergent, Propagation};
 use holdfast_models::multi_leader::home_region::{Durable, HomeRegion};
 use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::settings::{Deployed, Deployment};
-use holdfast_models::single_leader::{Participant, SingleLeader};
+use holdfast_models::single_leader::{AckRule, Participant, Rejoin, SingleLeader};
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
@@ -34,9 +34,6 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// The policies with which costs are measured. The first are the defaults.
     const POLICIES: &[Policies];
 
-    /// Whether a recovery compares digests, and transfers only the keys that differ.
-    const RECOVERS_DIFFERENCES: bool = true;
-
     fn family(self) -> Family;
 
     /// What so many nodes run by default.
@@ -52,6 +49,35 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// Whether writes succeed while only `core` is connected.
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
         self.outlives(members.difference(core).len())
+    }
+
+    /// Whether a replica is neither a witness nor an arbiter.
+    fn keeps_data(&self, _: ReplicaId) -> bool {
+        true
+    }
+
+    /// The policy with `rejoin = "trusted"`, if this one can need that after ordinary crashes.
+    fn trusting(self) -> Option<Self> {
+        None
+    }
+
+    /// Whether such a `core` also serves this key.
+    fn serves_key(&self, _: &Key, _core: ReplicaSet) -> bool {
+        true
+    }
+
+    /// The keys whose acknowledged writes may be gone with a `lost` disk, or nothing if that may be any key.
+    fn keys_at_stake(
+        &self,
+        _lost: &Self::Durable,
+        _survivors: &[Self::Durable],
+    ) -> Option<Vec<Key>> {
+        (!Self::ACKNOWLEDGES_ALONE).then(Vec::new)
+    }
+
+    /// Whether replicas send nothing but heartbeats once they have converged.
+    fn is_quiet_when_idle(&self) -> bool {
+        self.gives_up().is_empty()
     }
 
     /// Whether the others make up for a disk that has forgotten something.
@@ -134,6 +160,15 @@ pub(crate) type Judged = (History, Vec<Guarantee>);
 /// A replica with its id.
 pub(crate) type Of<'a, P> = (ReplicaId, &'a <P as Protocol>::Replica);
 
+/// Whether the replicas of a `core` can elect a leader and commit an entry.
+fn log_commits(log: &SingleLeader, core: ReplicaSet, members: ReplicaSet) -> bool {
+    let is_usual = log.ack == AckRule::Majority && log.elects_by_majority();
+    let keep_data = log.witnesses.union(log.arbiters).is_empty();
+    // A replica that always recovers after a restart needs a majority of the others.
+    let all_vote = log.rejoin != Rejoin::AlwaysInDoubt && log.lag_limit.is_none();
+    members.is_subset(core) || is_usual && keep_data && all_vote && is_majority(core, members)
+}
+
 impl Subject for SingleLeader {
     const POLICIES: &[Policies] = &[
         &[],
@@ -159,7 +194,23 @@ impl Subject for SingleLeader {
     }
 
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
-        is_majority(core, members)
+        log_commits(self, core, members)
+    }
+
+    fn keeps_data(&self, replica: ReplicaId) -> bool {
+        !self.without_data().contains(replica)
+    }
+
+    fn trusting(self) -> Option<Self> {
+        (self.rejoin == Rejoin::AlwaysInDoubt).then_some(Self { rejoin: Rejoin::Trusted, ..self })
+    }
+
+    fn doubts(&self) -> bool {
+        self.rejoin != Rejoin::Trusted && self.members.len() >= 3
+    }
+
+    fn converges(&self) -> bool {
+        self.gives_up().is_empty()
     }
 
     fn changes(&self) -> Option<[Operation; 2]> {
@@ -190,8 +241,6 @@ impl Subject for Leaderless {
     const POLICIES: &[Policies] =
         &[&[("anti-entropy", "ranges")], &[("anti-entropy", "ranges"), ("versions", "siblings")]];
 
-    const RECOVERS_DIFFERENCES: bool = false;
-
     const IS_RESTORED: bool = false;
 
     fn family(self) -> Family {
@@ -204,7 +253,13 @@ impl Subject for Leaderless {
     }
 
     fn converges(&self) -> bool {
-        self.anti_entropy == AntiEntropy::Ranges
+        self.anti_entropy == AntiEntropy::Ranges && self.gives_up().is_empty()
+    }
+
+    /// Whichever replicas a key has, enough of them are left.
+    fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
+        let needed = self.write_quorum.max(self.read_quorum).max(self.copies / 2 + 1);
+        members.difference(core).len() <= usize::from(self.copies - needed)
     }
 
     fn agree(&self, (me, one): Of<'_, Self>, (you, other): Of<'_, Self>) -> bool {
@@ -252,6 +307,27 @@ impl Subject for Convergent {
         !core.is_empty()
     }
 
+    fn doubts(&self) -> bool {
+        self.replicas >= 3 && self.can_recover()
+    }
+
+    fn converges(&self) -> bool {
+        self.gives_up().iter().all(|it| it.property != "equal-updates-mean-equal-stores")
+    }
+
+    /// The keys whose content is on no other disk. Without events, a replica on an old copy saves only its writes to registers.
+    fn keys_at_stake(&self, lost: &Self::Durable, survivors: &[Self::Durable]) -> Option<Vec<Key>> {
+        let is_copied =
+            |key: &Key, cell| survivors.iter().any(|it| it.cells.get(key) == Some(cell));
+        let cells = lost.cells.iter().filter(|(key, cell)| !is_copied(key, *cell));
+        (self.propagation == Propagation::Events)
+            .then(|| cells.map(|(key, _)| key.clone()).collect())
+    }
+
+    fn is_quiet_when_idle(&self) -> bool {
+        self.propagation == Propagation::Events && self.converges()
+    }
+
     /// Once all others have the same updates.
     fn restored(
         &self,
@@ -290,6 +366,22 @@ impl Subject for Certification {
 
     fn family(self) -> Family {
         Family::Certification(self)
+    }
+
+    fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
+        log_commits(&self.log, core, members)
+    }
+
+    fn trusting(self) -> Option<Self> {
+        self.log.trusting().map(|log| Self { log, ..self })
+    }
+
+    fn doubts(&self) -> bool {
+        self.log.doubts()
+    }
+
+    fn converges(&self) -> bool {
+        self.gives_up().is_empty()
     }
 
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
@@ -333,6 +425,14 @@ impl Subject for HomeRegion {
 
     fn family(self) -> Family {
         Family::HomeRegion(self)
+    }
+
+    fn serves(&self, core: ReplicaSet, _: ReplicaSet) -> bool {
+        !core.is_empty()
+    }
+
+    fn serves_key(&self, key: &Key, core: ReplicaSet) -> bool {
+        core.contains(self.first_home(key))
     }
 
     /// Compares visible values and home regions.

@@ -6,7 +6,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::native::Procedure;
 use holdfast_node::redis::resp::Response;
 
-use super::budgets::{self, Meter, Outcome, demand};
+use crate::simulation::budgets::{self, Meter, Outcome, demand};
 use crate::simulation::commands::{Words, words};
 use crate::simulation::fault::Fault;
 use crate::simulation::link::Capacity;
@@ -137,9 +137,8 @@ impl<P: Subject> Run<P> {
         let meter = Meter::start(&self.world);
         self.repair(Fault::PutBack { replica: ReplicaId(FAR as u8), after: Duration::ZERO })?;
         self.world.settle(Duration::from_secs(1));
-        // Nothing differs, so digests are all that it lacks. Otherwise each other replica sends its keys once.
-        let store = (LARGE * LONG) as u64;
-        let lacked = if P::RECOVERS_DIFFERENCES { store / 300 } else { store };
+        // Nothing differs, so digests are all that it lacks.
+        let lacked = (LARGE * LONG / 300) as u64;
         (0..=FAR).try_for_each(|site| meter.bytes_follow_work(&self.world, site, lacked))
     }
 
@@ -152,7 +151,7 @@ impl<P: Subject> Run<P> {
         self.world.sites[NEW].link.capacity = Some(self.link);
         self.world.settle(Duration::from_secs(3));
         let (since, members) = (self.world.now, self.members);
-        let mut desk = Desk { members, pending: None, found: members };
+        let mut desk = Desk::new(members);
         let (lost, new) = (ReplicaId(FAR as u8), ReplicaId(NEW as u8));
         let failure = desk.execute(&mut self.world, Procedure::Replace { lost, new }, BOUND);
         failure.map_or(Ok(()), |reason| Err(format!("unfinished replace: {reason}")))?;
@@ -192,7 +191,10 @@ impl<P: Subject> Run<P> {
                 format!("starved client: `{command:.20}` takes {took:.1?}")
             })?;
         }
-        demand(unread.is_some_and(|it| !it.is_closed()), || "closed: the slow client".to_owned())
+        demand(unread.is_some_and(|it| !it.is_closed()), || "closed: the slow client".to_owned())?;
+        // Its pipeline runs to its end, and each read may take a round trip.
+        self.world.settle(Duration::from_secs(15));
+        Ok(())
     }
 
     fn restore_with_a_wrong_clock(&mut self) -> Outcome {

@@ -1,8 +1,7 @@
 //! Tests of what nodes spend: bytes on narrow links, time in their loops, and pauses of writes.
 //!
-//! A seed chooses a protocol, a [drill](Drill) and policies, each in turn. It draws the narrow link and the length of values.
+//! A seed chooses a protocol and a [drill](Drill), each in turn. It draws the policies, the narrow link and the length of values.
 
-mod budgets;
 mod drills;
 
 use std::time::Duration;
@@ -14,7 +13,7 @@ use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_models::vocabulary::ReplicaId;
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::config::Limits;
 use holdfast_node::random::Random;
 use holdfast_node::redis::commands::COMMANDS;
@@ -23,6 +22,7 @@ use super::chance::any;
 use super::commands::Habits;
 use super::link::Capacity;
 use super::plan::Plan;
+use super::policies::{Guarantees, Lines, drawn};
 use super::subject::{Subject, deployed};
 use super::world::World;
 use super::{assert_each, number};
@@ -49,23 +49,29 @@ fn exceeded(seed: u64) -> Option<String> {
 
 fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let drill = Drill::ALL[(seed % ROUND / 6) as usize];
-    let policies = P::POLICIES[(seed / ROUND) as usize % P::POLICIES.len()];
-    let policy: P = deployed(3, policies);
-    let has_defaults = policies == P::POLICIES[0];
-    let outlives_one = policy.outlives(1) && has_defaults;
+    // Every other round draws its policies.
+    let round = (seed / ROUND) as usize;
+    let policies = if round % 2 == 0 {
+        P::POLICIES[round / 2 % P::POLICIES.len()].to_vec()
+    } else {
+        drawn::<P>(3, &[], Guarantees::Kept, &mut Random::new(seed)).1
+    };
+    let policy: P = deployed(3, &policies);
+    let outlives_one =
+        policy.outlives(1) && policy.serves(ReplicaSet::of(&[0, 2]), policy.members());
+    if round % 2 == 1 && !has_budgets(policy, &policies) {
+        return None;
+    }
     let policy = match drill {
         Drill::Outage if !outlives_one => return None,
         Drill::WrongClock if !P::IS_RESTORED => return None,
         Drill::TwoCopies if !P::NAMES_UPDATES => return None,
         Drill::Replace if P::PROTOCOL != SingleLeader::PROTOCOL => return None,
-        Drill::Replace => deployed(4, &[policies, &[("members", "0,1,2")]].concat()),
+        Drill::Replace => deployed(4, &[&policies[..], &[("members", "0,1,2")]].concat()),
         _ => policy,
     };
     let random = &mut Random::new(Random::new(seed).next());
-    let link = Capacity {
-        bytes_a_second: any(random, &[200_000, 1_000_000]),
-        queue: Duration::from_millis(any(random, &[100, 2_000])),
-    };
+    let link = Capacity::any(random);
     let (length, distance) = (any(random, &[500, LONG]), any(random, &[0, 40]));
     let mut plan = calm(seed, policy, Duration::from_millis(distance));
     plan.sessions.extend((drill == Drill::Replace).then(|| steady_writer(link)));
@@ -80,6 +86,15 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
         "{}, {violation}\n{drill:?} with {policies:?}, {conditions}\nSEED={seed}",
         P::PROTOCOL
     ))
+}
+
+/// Whether the budgets apply. A replica catches up by one `batch` in a round trip, and by a snapshot if the log is compacted early.
+fn has_budgets<P: Subject>(policy: P, lines: &Lines) -> bool {
+    let is_size = |name: &str| name == "batch" || name.starts_with("compact");
+    let is_small = |(name, value): &(&str, &str)| {
+        is_size(name) && value.parse().is_ok_and(|it: u32| it < 1_000)
+    };
+    policy.converges() && policy.is_quiet_when_idle() && !lines.iter().any(is_small)
 }
 
 /// A plan without faults or clients, in which the replicas behind narrow links are a `distance` away.
@@ -120,7 +135,7 @@ fn steady_writer(link: Capacity) -> Habits {
 fn nodes_keep_within_their_budgets() {
     let seeds: Vec<u64> = match number("SEED") {
         Some(seed) => vec![seed],
-        None if cfg!(feature = "long-tests") => (0..2 * ROUND).collect(),
+        None if cfg!(feature = "long-tests") => (0..3 * ROUND).collect(),
         None => vec![0, 8, 15, 18, 28, 31, 37, 44],
     };
     assert_each(seeds.into_iter(), exceeded);

@@ -94,9 +94,17 @@ impl<P: Subject> World<P> {
 
     pub(crate) fn lose_disk(&mut self, site: usize, (disk, met): (FaultyDisk, ReplicaSet)) {
         self.keep_down(site);
+        let survivors = self.sites.iter().filter(|other| other.me != self.sites[site].me);
+        let survivors: Vec<_> = survivors.filter_map(|it| durable(it, CrashDamage::Lost)).collect();
+        let lost = durable(&self.sites[site], CrashDamage::Kept);
+        match lost
+            .map_or(Some(Vec::new()), |lost| self.plan.policy.keys_at_stake(&lost, &survivors))
+        {
+            Some(keys) => self.reference.excused.extend(keys.iter().map(ToString::to_string)),
+            None => self.reference.is_void = true,
+        }
         (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
         *self.sites[site].met.lock().expect("there is one thread") = met;
-        self.reference.is_void |= P::ACKNOWLEDGES_ALONE;
     }
 
     pub(crate) fn go_on_repairing(&mut self) {
@@ -125,19 +133,20 @@ impl<P: Subject> World<P> {
     /// `node restore`, with copies of the other folders at hand.
     fn restore(&mut self, lost: usize) -> Option<()> {
         set_clock(self.now + self.sites[lost].ahead);
-        let durable = |site: &Site<P>| {
-            let copy = site.disk.copy();
-            // Without the error that is planned for the original.
-            copy.crash(CrashDamage::Kept, &mut Random::new(0));
-            let store = Store::open(copy, site.identity(), u64::MAX, Writing::AtOnce);
-            store.ok()?.durable().cloned()
-        };
         let me = self.sites[lost].me;
-        let others: Option<Vec<_>> =
-            self.sites.iter().filter(|site| site.me != me).map(durable).collect();
+        let others = self.sites.iter().filter(|site| site.me != me);
+        let others: Option<Vec<_>> = others.map(|site| durable(site, CrashDamage::Kept)).collect();
         let (durable, started) = self.plan.policy.restored(me, others?)?;
         let site = &mut self.sites[lost];
         (site.disk, site.is_restored) = (FaultyDisk::default(), true);
         fill(site.disk.clone(), site.identity(), Some(&durable), started).ok()
     }
+}
+
+/// What the disk of a site would hold after a crash.
+fn durable<P: Subject>(site: &Site<P>, damage: CrashDamage) -> Option<P::Durable> {
+    let copy = site.disk.copy();
+    // This also drops the error that is planned for the original.
+    copy.crash(damage, &mut Random::new(0));
+    Store::open(copy, site.identity(), u64::MAX, Writing::AtOnce).ok()?.durable().cloned()
 }

@@ -28,16 +28,16 @@ const STEP: u64 = 5 << 20;
 const PAUSE: Duration = Duration::from_secs(2);
 
 /// A budget that was exceeded, in words.
-pub(super) type Outcome = Result<(), String>;
+pub(crate) type Outcome = Result<(), String>;
 
 /// The time, and the bytes that the link into each machine has carried until then.
-pub(super) struct Meter {
+pub(crate) struct Meter {
     since: Moment,
     carried: Vec<u64>,
 }
 
 impl Meter {
-    pub(super) fn start<P: Subject>(world: &World<P>) -> Self {
+    pub(crate) fn start<P: Subject>(world: &World<P>) -> Self {
         let carried = world.sites.iter().map(|site| site.link.carried).collect();
         Self { since: world.now, carried }
     }
@@ -50,7 +50,7 @@ impl Meter {
     }
 
     /// Demands that `site` has received at most a small multiple of the bytes that it has `lacked`.
-    pub(super) fn bytes_follow_work<P: Subject>(
+    pub(crate) fn bytes_follow_work<P: Subject>(
         &self,
         world: &World<P>,
         site: usize,
@@ -64,7 +64,7 @@ impl Meter {
 }
 
 /// Lets the cluster come to rest, and demands that its `members` then get little more than heartbeats.
-pub(super) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
+pub(crate) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
     world.settle(IDLE_AFTER);
     let meter = Meter::start(world);
     world.settle(Duration::from_secs(1));
@@ -75,14 +75,14 @@ pub(super) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSe
 }
 
 /// Demands that a replica has used much of its link's capacity while it caught up.
-pub(super) fn catches_up(took: Duration, lacked: u64, link: Capacity) -> Outcome {
+pub(crate) fn catches_up(took: Duration, lacked: u64, link: Capacity) -> Outcome {
     let needed = link.time_for(lacked);
     demand(took <= needed * 2 + SLACK, || {
         format!("slow catch-up: {took:.1?} for bytes that the link carries in {needed:.1?}")
     })
 }
 
-pub(super) fn steps_are_short<P: Subject>(world: &World<P>) -> Outcome {
+pub(crate) fn steps_are_short<P: Subject>(world: &World<P>) -> Outcome {
     world.sites.iter().try_for_each(|site| {
         let (me, bytes) = (site.me, site.longest_step);
         demand(bytes <= STEP, || format!("long step: {me} handles {bytes} bytes at once"))
@@ -90,11 +90,11 @@ pub(super) fn steps_are_short<P: Subject>(world: &World<P>) -> Outcome {
 }
 
 /// Demands that no long pause lies between these times, at which a client's writes succeeded.
-pub(super) fn writes_go_on(served_at: &[Moment]) -> Outcome {
+pub(crate) fn writes_go_on(served_at: &[Moment]) -> Outcome {
     let pause = served_at.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or_default();
     demand(pause <= PAUSE, || format!("paused writes: none succeeds for {pause:.1?}"))
 }
 
-pub(super) fn demand(holds: bool, violation: impl FnOnce() -> String) -> Outcome {
+pub(crate) fn demand(holds: bool, violation: impl FnOnce() -> String) -> Outcome {
     if holds { Ok(()) } else { Err(violation()) }
 }

@@ -1,0 +1,70 @@
+//! Random policies: any that a cluster file may have.
+
+use holdfast_models::settings::Deployment;
+use holdfast_node::random::Random;
+
+use super::chance::any;
+use super::subject::Subject;
+
+/// Values for the settings whose values have no names. A setting that is in neither group fails [`values`].
+const VALUES: &[(&str, &[&str])] = &[
+    ("ack", &["async", "k=1", "k=2", "all", "in-sync=2", "majority"]),
+    ("read", &["leader", "lease=1500/2000", "read-index", "follower", "token"]),
+    ("lag-limit", &["50", "5000"]),
+    ("batch", &["8", "4096"]),
+    ("compact-after", &["8", "500"]),
+    ("compact-keeping", &["0", "100"]),
+    ("witnesses", &["2"]),
+    ("arbiters", &["2"]),
+    ("n", &["1", "2", "3"]),
+    ("w", &["1", "2", "3"]),
+    ("r", &["1", "2", "3"]),
+    ("versions", &["query", "wall-clock", "commit-wait=5", "hybrid-clock", "siblings"]),
+    ("lock-life", &["300", "3000"]),
+    // The operator's procedures choose the members.
+    ("members", &[]),
+];
+
+/// Lines under `[policies]`.
+pub(crate) type Lines = Vec<(&'static str, &'static str)>;
+
+/// What drawn policies may do to the guarantees of the defaults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Guarantees {
+    Kept,
+    MayBeGivenUp,
+}
+
+/// Up to four settings that so many `nodes` accept together with the `given` ones, and the result.
+pub(crate) fn drawn<P: Subject>(
+    nodes: u8,
+    given: &[(&str, &str)],
+    guarantees: Guarantees,
+    random: &mut Random,
+) -> (P, Lines) {
+    let deployment = Deployment::<P>::of();
+    let settings = deployment.settings().iter();
+    let settings = settings.map(|it| (it.name, values(it.name, &it.names)));
+    let settings: Vec<_> = settings.filter(|(_, values)| !values.is_empty()).collect();
+    loop {
+        let mut lines = Lines::new();
+        for _ in 0..=random.below(4) {
+            let (name, values) = &settings[random.below(settings.len() as u64) as usize];
+            lines.retain(|(other, _)| other != name);
+            lines.push((name, any(random, values)));
+        }
+        if let Ok(policy) = deployment.read(nodes, &[given, &lines].concat())
+            && (guarantees == Guarantees::MayBeGivenUp || policy.gives_up().is_empty())
+        {
+            return (policy, lines);
+        }
+    }
+}
+
+fn values(setting: &str, names: &[&'static str]) -> Vec<&'static str> {
+    if !names.is_empty() {
+        return names.to_vec();
+    }
+    let listed = VALUES.iter().find(|(name, _)| *name == setting);
+    listed.unwrap_or_else(|| panic!("list some values of `{setting}` in VALUES")).1.to_vec()
+}
