@@ -206,7 +206,7 @@ impl Link {
         leaving.hear_peer(now);
         let Some(known) = incoming else { return Err(Dropped::Forged) };
         known.understands = known.understands.max(header.version);
-        let (mut is_for_me, mut is_inquiring) = (true, false);
+        let (mut is_for_me, mut is_inquiring, mut knows_me) = (true, false, false);
         while !rest.is_empty() {
             let (frame, after) = Frame::read(rest).ok_or(Dropped::Malformed)?;
             rest = after;
@@ -219,13 +219,14 @@ impl Link {
             }
             let is_open = is_for_me && !is_inquiring && acquaintance.inquires_at().is_none();
             match frame {
-                Frame::For(salt) if salt == Salt::of(me) => {}
+                Frame::For(salt) if salt == Salt::of(me) => knows_me = true,
                 Frame::For(_) => {
                     is_for_me = false;
                     acquaintance.show_up();
                 }
                 Frame::Known { to, later, heard } if to == Salt::of(me) => {
-                    acquaintance.on_known(me, later, heard);
+                    // A start keeps its salt when it raises its count. An inquiry from before that is outdated by this very start.
+                    acquaintance.on_known(me, later.filter(|_| !knows_me), heard);
                 }
                 Frame::Received { transfer: GREETING, .. } => acquaintance.on_greeting(was_known),
                 Frame::Received { transfer: OUTLIVED, pieces } => acquaintance.on_outlived(&pieces),

@@ -43,7 +43,7 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
     desk.joins_meanwhile = world.plan.joins_meanwhile;
     world.reference.is_void = !world.plan.policy.gives_up().is_empty();
     trouble(world, &mut desk, random);
-    if liveness(world, &mut desk, random).is_break() {
+    if !world.plan.policy.is_live() || liveness(world, &mut desk, random).is_break() {
         return;
     }
     audit(world, desk.members);

@@ -10,7 +10,7 @@ use super::subject::Subject;
 const VALUES: &[(&str, &[&str])] = &[
     ("ack", &["async", "k=1", "k=2", "all", "in-sync=2", "majority"]),
     ("read", &["leader", "lease=1500/2000", "read-index", "follower", "token"]),
-    ("lag-limit", &["50", "5000"]),
+    ("lag-limit", &["200", "5000"]),
     ("batch", &["8", "4096"]),
     ("compact-after", &["8", "500"]),
     ("compact-keeping", &["0", "100"]),

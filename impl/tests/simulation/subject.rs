@@ -5,12 +5,14 @@ use std::time::Duration;
 use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::leaderless::{AntiEntropy, Leaderless, Register};
 use holdfast_models::multi_leader::certification::Certification;
-use holdfast_models::multi_leader::convergent::{Convergent, Propagation};
+use holdfast_models::multi_leader::convergent::{Convergent, Propagation, Topology};
 use holdfast_models::multi_leader::home_region::{Durable, HomeRegion};
 use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::settings::{Deployed, Deployment};
-use holdfast_models::single_leader::{AckRule, Participant, Rejoin, SingleLeader};
+use holdfast_models::single_leader::{
+    AckRule, Election, Participant, Persistence, Rejoin, SingleLeader,
+};
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
@@ -49,6 +51,11 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// Whether writes succeed while only `core` is connected.
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
         self.outlives(members.difference(core).len())
+    }
+
+    /// Whether the cluster has to make progress once faults have ended.
+    fn is_live(&self) -> bool {
+        true
     }
 
     /// Whether a replica is neither a witness nor an arbiter.
@@ -197,6 +204,14 @@ impl Subject for SingleLeader {
         log_commits(self, core, members)
     }
 
+    /// The manual lists the policies under which a cluster can stall for good.
+    fn is_live(&self) -> bool {
+        let forgets = [Persistence::Nothing, Persistence::EpochOnly, Persistence::LogOnly];
+        let splits = [Election::Anyone, Election::BestReachable];
+        let is_misappointed = self.controller().is_some() && !self.gives_up().is_empty();
+        !forgets.contains(&self.persistence) && !splits.contains(&self.election) && !is_misappointed
+    }
+
     fn keeps_data(&self, replica: ReplicaId) -> bool {
         !self.without_data().contains(replica)
     }
@@ -328,12 +343,15 @@ impl Subject for Convergent {
         self.propagation == Propagation::Events && self.converges()
     }
 
-    /// Once all others have the same updates.
+    /// From a copy once all others have the same updates. They may never have if the lost replica relayed updates between them.
     fn restored(
         &self,
         lost: ReplicaId,
         others: Vec<Self::Durable>,
     ) -> Option<(Self::Durable, u64)> {
+        if self.topology != Topology::AllToAll {
+            return Some((blank_in_doubt(self, lost)?, 0));
+        }
         let first = others
             .first()
             .filter(|first| others.iter().all(|other| other.delivered == first.delivered))?;
@@ -370,6 +388,10 @@ impl Subject for Certification {
 
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
         log_commits(&self.log, core, members)
+    }
+
+    fn is_live(&self) -> bool {
+        self.log.is_live()
     }
 
     fn trusting(self) -> Option<Self> {

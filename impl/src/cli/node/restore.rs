@@ -44,9 +44,12 @@ pub(super) fn restore(
             let (durable, started) = successor(policy, lost, from)?;
             make((lost, protocol), Some(&durable), started, to)
         }
+        (Family::Convergent(policy), None) if policy.can_recover() => {
+            return_in_doubt(policy, (lost, protocol), to)
+        }
         (Family::Convergent(_), None) => Err(Failure(
-            "it would number updates a second time: --from the folder of another replica, which knows the \
-             last number"
+            "under these policies it cannot merge the states of the others, and would number updates a second time: \
+             give the folder of another replica with --from"
                 .to_owned(),
         )),
         (

@@ -51,6 +51,21 @@ fn a_queued_answer_is_dropped_when_the_next_start_is_heard() {
 }
 
 #[test]
+fn a_late_inquiry_from_before_a_start_raised_its_count_is_no_evidence() {
+    let first = Lineage::default().with(Start { count: 1, salt: BOOT.salt, synced: 0 });
+    let inquiring = |count| {
+        let mut wire = restarted(count, 8);
+        wire.inquire(&first.with(Start { count, salt: 8, synced: 17 }));
+        wire
+    };
+    let (late, mut raised, mut one) = (flush(&mut inquiring(2), 0), inquiring(500), knowing());
+    open(&mut one, &flush(&mut raised, 0)[0]).expect("it is a new start");
+    assert_eq!(open(&mut one, &late[0]), Err(Dropped::OldBoot));
+    open(&mut raised, &flush(&mut one, 0)[0]).expect("it is an answer");
+    assert_eq!(raised.lacking(), None);
+}
+
+#[test]
 fn replicas_exchange_messages_only_once_nothing_is_lacking() {
     let first = Lineage::default().with(Start { count: 1, salt: BOOT.salt, synced: 0 });
     for (synced, is_whole) in [(17, true), (16, false)] {
