@@ -3,7 +3,7 @@
 use super::Property;
 use super::judging::{
     Converging, Remembering, expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes,
-    records, was_answered,
+    records, shortest_ttl, was_answered,
 };
 use crate::properties;
 use holdfast_contract::protocol::Protocol;
@@ -83,6 +83,12 @@ impl<P: Protocol> Property<P> {
         /// A key whose deadline was extended is found until then.
         pub const EXTENDED_KEYS_STAY =
             invariant("extended-keys-stay", |view| extended_keys_stay(view.history()));
+
+        /// No read finds a key expired before as many ticks have passed as its TTL has, whatever the clocks show.
+        pub const KEYS_LAST_THEIR_TTL = invariant("keys-last-their-ttl", |view| {
+            let has_expired = records(view).any(|record| is_expired(view.history(), record));
+            !has_expired || shortest_ttl(view.history()) <= Some(view.ticks_passed().into())
+        });
 
         /// Every client has been answered.
         pub const EVERY_CLIENT_IS_DONE =

@@ -49,6 +49,8 @@ pub enum Stage {
     /// From now on, messages from the first replica to the second are still in flight when the search begins. Where a crash
     /// closes connections, it takes them along.
     Delay(u8, u8),
+    /// The clock of a replica is set ahead by so many ticks.
+    SetClock(u8, u8),
 }
 
 impl CustomRequest for Directive {
@@ -91,6 +93,7 @@ impl Stage {
             | Self::Send(_, id)
             | Self::Crash(id, _)
             | Self::Copy(id)
+            | Self::SetClock(id, _)
             | Self::TimeOut(id, _) => vec![id],
             Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
@@ -123,6 +126,9 @@ impl fmt::Display for Stage {
             Self::Copy(replica) => write!(f, "the disk of replica {replica} is copied"),
             Self::Delay(from, to) => {
                 write!(f, "messages from replica {from} to replica {to} are delayed")
+            }
+            Self::SetClock(replica, ticks) => {
+                write!(f, "the clock of replica {replica} is set ahead by {ticks}")
             }
             Self::Wait(ticks) => write!(f, "the clocks advance by {ticks}"),
             Self::TimeOut(replica, timer) => {

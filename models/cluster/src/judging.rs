@@ -191,6 +191,15 @@ pub fn extended_keys_stay(history: &History) -> bool {
     })
 }
 
+/// The shortest TTL that a client has asked for, in ticks. It is 0 if a request for one was not acknowledged.
+pub(crate) fn shortest_ttl(history: &History) -> Option<u64> {
+    let ttl = |(_, record): (_, &Record)| match Timed::of(&record.operation)?.until {
+        Until::After(ticks) if record.outcome() == Some(&Outcome::Swapped(true)) => Some(ticks),
+        Until::After(_) | Until::Never | Until::Kept | Until::At(_) => Some(0),
+    };
+    history.operations().filter_map(ttl).min()
+}
+
 /// What a single store makes of `operation` on a register with `value`: the next value, and the outcome.
 #[doc(hidden)]
 #[must_use]

@@ -99,6 +99,9 @@ impl<P: Protocol> Preparing<P> {
                 disk.copied = disk.synced.clone();
             }
             Stage::Delay(from, to) => run.delay(ReplicaId(from), ReplicaId(to)),
+            Stage::SetClock(replica, ticks) => {
+                run.state.place_mut(ReplicaId(replica)).set_by += i64::from(ticks);
+            }
             Stage::Wait(ticks) => (0..ticks).for_each(|_| run.tick()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {

@@ -98,6 +98,7 @@ impl Conditions {
                 }
                 Stage::RestartAll => more(&mut faults.crashes, ReplicaSet::CAPACITY),
                 Stage::Copy(_) => more(&mut faults.forgets, 1),
+                Stage::SetClock(..) => more(&mut faults.clock_jumps, 1),
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect | Stage::Delay(..) => {}

@@ -281,6 +281,12 @@ impl<'a, P: Protocol> View<'a, P> {
         clients.flat_map(|(client, at)| &client.script[at.next..])
     }
 
+    /// The ticks that have passed since the preparation, if their budget is limited.
+    pub(super) fn ticks_passed(&self) -> u8 {
+        self.reads.look(|seen| seen.clients = true);
+        untyped!(self, |own| own.cluster.environment.faults.ticks - own.state.budget.ticks)
+    }
+
     /// Whether every fault of the budget has happened, and every copy of a disk was put back.
     pub(super) fn faults_are_spent(&self) -> bool {
         self.reads.look(|seen| seen.clients = true);

@@ -4,6 +4,7 @@
 
 mod bytes;
 mod custom;
+mod clocks;
 mod difference;
 mod edit;
 mod executed;
@@ -21,6 +22,7 @@ mod timed;
 mod value;
 mod version;
 
+pub use clocks::{Clocks, Deadline};
 pub use difference::{LogDifference, StoreDifference};
 pub use edit::{Edit, Place};
 pub use executed::Executed;

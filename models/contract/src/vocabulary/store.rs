@@ -2,6 +2,7 @@
 
 mod absence;
 mod expiry;
+mod timestamp;
 
 use serde::{Deserialize, Serialize};
 

@@ -69,7 +69,8 @@ holdfast_contract::safeguards! {
     LearnersUncounted,
     /// A leader that hands over steps down first.
     HandOverEndsLeadership,
-    /// A leader that finds an expired key logs its deletion before it answers.
+    /// Expiry follows the log, and not each replica's own clock: a leader logs the cluster time with each TTL, and the deletion of an
+    /// expired key before it answers.
     ExpiryLogged,
     /// A leader decides by the latest deadline in its log, committed or not.
     LatestDeadlineCounts,

@@ -4,6 +4,7 @@ pub(crate) mod state;
 pub(crate) mod message;
 mod step;
 mod admission;
+mod cluster_time;
 pub(crate) mod turn;
 pub(crate) mod replication;
 mod election;

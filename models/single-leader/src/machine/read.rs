@@ -4,7 +4,7 @@ use super::turn::Leading;
 use super::turn::Turn;
 use crate::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
-    ClientId, Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId,
+    ClientId, Clocks, Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId,
     StateMachine, Timestamp, Token,
 };
 
@@ -51,7 +51,9 @@ impl<L> Turn<'_, L> {
         {
             return self.refuse(client, request.id, Refusal::Behind);
         }
-        self.effects.reply.push((client, answer(exposed, request.id, &request.operation)));
+        self.effects
+            .reply
+            .push((client, answer(exposed, request.id, &request.operation, self.clocks())));
     }
 
     /// The clock, where leases depend on it.
@@ -164,7 +166,9 @@ impl Leading<'_> {
         let knows_all = self.replica.commit_position >= self.leader.epoch_start;
         if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {
             let confirmed = self.served_round();
-            let replies = self.leader.serve_confirmed_reads(&self.replica.exposed, confirmed);
+            let clocks = self.clocks();
+            let replies =
+                self.leader.serve_confirmed_reads(&self.replica.exposed, confirmed, clocks);
             self.effects.reply.extend(replies);
         }
         if let Some(next) = self.leader.next_round()
@@ -215,10 +219,11 @@ impl Leader {
         &mut self,
         store: &StateMachine,
         confirmed: u64,
+        clocks: Clocks,
     ) -> Vec<(ClientId, Reply)> {
         let mut replies = Vec::new();
         for read in self.reads.extract_if(.., |read| read.round <= confirmed) {
-            let answer = answer(store, read.request, &read.operation);
+            let answer = answer(store, read.request, &read.operation, clocks);
             self.served.insert(read.client, answer.clone());
             replies.push((read.client, answer));
         }
@@ -235,7 +240,14 @@ impl Leader {
 }
 
 /// The result of the read-only `operation` on `store`.
-fn answer(store: &StateMachine, request: RequestId, operation: &Operation) -> Reply {
+fn answer(
+    store: &StateMachine,
+    request: RequestId,
+    operation: &Operation,
+    clocks: Clocks,
+) -> Reply {
+    let shown = store.shown_to(operation, clocks);
+    let store = shown.as_ref().unwrap_or(store);
     // The leader has settled deadlines at the end of its log. Here, one may be left that no longer counts; none expires at time 0.
     let settled = store.settled(operation, Timestamp(0));
     let outcome = settled.map_or_else(|| store.after(operation).1, |executed| executed.outcome);

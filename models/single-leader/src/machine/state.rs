@@ -114,7 +114,7 @@ pub struct Replica {
     pub commit_position: LogPosition,
     /// The store as reads see it.
     pub exposed: StateMachine,
-    /// The log that it had when it restarted, replayed.
+    /// The log that it had when it restarted, replayed; and when it saw the last timestamp in its log.
     pub replayed: Replayed,
     /// The store that the log is compacted to once enough entries follow it.
     pub compacts_to: Option<StateMachine>,

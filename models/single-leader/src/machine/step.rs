@@ -72,6 +72,7 @@ impl Protocol for SingleLeader {
             None => turn.start_first(),
             Some(_) => turn.start_again(),
         }
+        turn.follow_cluster_time();
         if self.without_data().contains(me) {
             return Participant::Witness(Box::new(replica));
         }
@@ -124,6 +125,7 @@ impl Turn<'_> {
             Input::Message { from, message } => self.on_message(from, message),
             Input::Timeout(timer) => self.on_timeout(timer),
         }
+        self.follow_cluster_time();
     }
 
     fn on_request(&mut self, client: ClientId, request: Request) {

@@ -4,9 +4,7 @@ use std::mem;
 
 use super::recovery::replay::apply_to;
 use super::state::{Contact, Durable, Replica, Role};
-use crate::{
-    Election, Leader, Message, Persistence, Remembered, Replayed, SingleLeader, Timer, Truncation,
-};
+use crate::{Election, Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
 use holdfast_contract::protocol::{Effects, Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
@@ -254,7 +252,7 @@ impl<L> Turn<'_, L> {
         let replica = &mut *self.replica;
         if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {
             replica.exposed = store.clone();
-            replica.replayed = Replayed::default();
+            replica.replayed.drop_store();
         }
         apply_to(&mut replica.exposed, &replica.durable.log, target);
     }

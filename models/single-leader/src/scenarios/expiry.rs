@@ -2,6 +2,7 @@
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};
+use holdfast_cluster::{Crash, Custom, Directive, Stage};
 
 /// A value for one tick.
 const SET: Step = call(&Limited { key: "x", value: Some("1"), ticks: 1 }, 0);
@@ -21,6 +22,36 @@ const ONE_TICK: Environment = CALM.with_ticks(1).at_most_once();
 /// One client extends the deadline, and another one reads the key meanwhile.
 const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), client(&[read("x", 0)])];
 
+/// A lock for two ticks.
+const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
+
+/// The clock of replica 1 is ahead from the beginning. A client takes the lock, and reads it at both replicas.
+const NEXT_CLOCK_IS_AHEAD: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
+    call(&LOCK, 0),
+    read("x", 1),
+    read("x", 0),
+])];
+
+/// The leader restarts with a clock that was set ahead while the lock was held. Long before, it has logged another timestamp.
+const CLOCK_IS_SET_IN_A_RESTART: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
+            Stage::Wait(9),
+            Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0),
+            Stage::SetClock(0, 5),
+            Stage::Crash(0, Crash::Clean),
+        ]),
+        0,
+    ),
+    read("x", 0),
+    read("x", 1),
+])];
+
+/// Time passes for as long as the lock lasts. Either replica may restart or take over.
+const TIME_PASSES: Environment = failures(1, 1).with_ticks(2).in_order();
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadlines";
     "expiry-is-logged"
         "Does an expired key stay gone if the clock of the next leader is behind?"
@@ -35,6 +66,25 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         reached A_KEY_EXPIRES;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EXPIRED_KEYS_STAY_GONE 19;
+
+    "next-leaders-clock-is-ahead"
+        "Does a lock last for its TTL through a failover and a restart, if the next leader's clock is ahead?"
+        SingleLeader::majority(2), TIME_PASSES, NEXT_CLOCK_IS_AHEAD;
+        reached A_KEY_EXPIRES, A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, KEYS_LAST_THEIR_TTL;
+
+    "lock-expires-early"
+        "Does a lock last for its TTL if the next leader compares its deadline with a clock that is ahead?"
+        without(Safeguard::ExpiryLogged, SingleLeader::majority(2)), TIME_PASSES, NEXT_CLOCK_IS_AHEAD;
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED;
+        violated KEYS_LAST_THEIR_TTL 12;
+
+    "clock-is-set-ahead-in-a-restart"
+        "Does a lock last for its TTL if the leader restarts with a clock that was set ahead?"
+        SingleLeader::majority(2), TIME_PASSES, CLOCK_IS_SET_IN_A_RESTART;
+        reached A_KEY_EXPIRES, A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, KEYS_LAST_THEIR_TTL;
 
     "deadline-is-extended"
         "Does a key stay if its deadline is extended while another client finds it expired?"

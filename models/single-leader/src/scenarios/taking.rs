@@ -71,8 +71,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
 
     "transaction-comes-after-clearing"
         "Does a transaction commit after the clearing of a store whose key it requires unchanged?"
-        ALONE, CALM, &[client(&[CLEAR, UNLESS_WRITTEN, read("y", 0)])];
+        ALONE, CALM, &[client(&[write("x", "1", 0), CLEAR, UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
+
+    "transaction-comes-after-clearing-other-keys"
+        "Does a transaction commit after the clearing of a store that never had the key that it requires unchanged?"
+        ALONE, CALM, &[client(&[write("y", "2", 0), CLEAR, UNLESS_WRITTEN, read("y", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_ARE_WELL_FORMED;
 
     "transaction-comes-after-deleting"
         "Does a transaction commit after the deletion of a key that it requires unchanged?"

@@ -1,15 +1,43 @@
 //! Conditions on absent registers. A store keeps no tombstones, so for it any deletion may have been theirs. The log knows
 //! better while it has the entries in question, and a leader that appends to it can say so in the transaction.
 
+use std::collections::BTreeMap;
+
 use super::StateMachine;
 use crate::vocabulary::{Command, Executed, Key, Log, LogPosition, Operation};
 
 impl StateMachine {
-    /// Relaxes the conditions of a transaction that only deletions of other registers would violate. `log` leads to this
-    /// store, and may go on after it.
+    /// [`Self::discount_deletions`], where a `Clear` always counts.
     pub fn discount_other_deletions(&self, log: &Log, operation: &mut Operation) {
-        let is_spared = |key: &Key, since: LogPosition| {
-            self.deleted > since && self.read(key).is_none() && self.is_untouched(log, key, since)
+        self.discount(log, operation, |_, _| true);
+    }
+
+    /// Relaxes the conditions of a transaction that only deletions of other registers would violate. `log` leads from `snapshot`
+    /// to this store, and may go on after it. A `Clear` does not count for a register that was absent anyway.
+    pub fn discount_deletions(&self, snapshot: &Self, log: &Log, operation: &mut Operation) {
+        let mut earlier = BTreeMap::new();
+        self.discount(log, operation, |key, since| {
+            let replayed = || {
+                let mut store = snapshot.clone();
+                log.iter().take_while(|(at, _)| *at <= since).for_each(|(_, it)| store.apply(it));
+                store
+            };
+            snapshot.applied != log.base()
+                || earlier.entry(since).or_insert_with(replayed).read(key).is_some()
+        });
+    }
+
+    /// `may_have_existed` tells that of a register at a position. It is asked only after a `Clear`.
+    fn discount(
+        &self,
+        log: &Log,
+        operation: &mut Operation,
+        mut may_have_existed: impl FnMut(&Key, LogPosition) -> bool,
+    ) {
+        let mut is_spared = |key: &Key, since: LogPosition| {
+            self.deleted > since
+                && self.read(key).is_none()
+                && self.is_untouched(log, key, since, || may_have_existed(key, since))
         };
         let unchanged = if let Operation::Transact { unchanged, .. } = operation {
             unchanged
@@ -26,10 +54,17 @@ impl StateMachine {
     }
 
     /// Whether `log` has all entries of this store after `since`, and none of them may write `key`.
-    fn is_untouched(&self, log: &Log, key: &Key, since: LogPosition) -> bool {
+    fn is_untouched(
+        &self,
+        log: &Log,
+        key: &Key,
+        since: LogPosition,
+        mut may_have_existed: impl FnMut() -> bool,
+    ) -> bool {
         (since.0 + 1..=self.applied.position.0).all(|position| {
             log.get(LogPosition(position)).is_some_and(|entry| match &entry.command {
                 Command::NewEpoch => true,
+                Command::Update { operation: Operation::Clear, .. } => !may_have_existed(),
                 Command::Update { operation, .. } => !may_write(operation, key),
             })
         })
@@ -66,12 +101,14 @@ mod tests {
 
     /// Whether each kind of condition on `x` since position 1 is met after `operations`.
     fn commits(operations: &[Operation], compacted: u64) -> [bool; 2] {
-        let (mut store, mut log) = (StateMachine::default(), Log::default());
+        let (mut store, mut snapshot, mut log) = <(StateMachine, StateMachine, Log)>::default();
         for operation in operations.iter().cloned() {
             let command = Command::Update { client: ClientId(1), request: RequestId(1), operation };
             let entry = LogEntry { epoch: Epoch(1), command };
             store.apply(&entry);
-            log.append(entry);
+            if log.append(entry) == LogPosition(compacted) {
+                snapshot = store.clone();
+            }
         }
         log.compact_to(LogPosition(compacted));
         let (x, since, (reads, writes)) = (Key::from("x"), LogPosition(1), Default::default());
@@ -79,7 +116,7 @@ mod tests {
         let ((unchanged, writes), outcome) = (Default::default(), Outcome::Done);
         let executed = Executed { snapshot: since, compared: vec![x], unchanged, writes, outcome };
         [watching, Operation::Certify(Box::new(executed))].map(|mut operation| {
-            store.discount_other_deletions(&log, &mut operation);
+            store.discount_deletions(&snapshot, &log, &mut operation);
             !matches!(store.after(&operation).1, Outcome::Refused(_))
         })
     }
@@ -91,9 +128,19 @@ mod tests {
         let (reads, unchanged) = Default::default();
         let deleting =
             Operation::Transact { reads, writes: vec![(Key::from("x"), None)], unchanged };
-        for own in [delete("x"), Operation::Clear, deleting] {
+        for own in [delete("x"), deleting] {
             assert_eq!(commits(&[delete("y"), own.clone(), delete("y")], 0), [false; 2]);
             assert_eq!(commits(&[delete("y"), delete("y"), own], 0), [false; 2]);
+        }
+    }
+
+    #[test]
+    fn clearing_the_store_counts_only_for_a_register_that_it_removes() {
+        let write = |key| Operation::Write { key: Key::from(key), value: "1".into() };
+        for compacted in [0, 1] {
+            assert_eq!(commits(&[write("y"), Operation::Clear], compacted), [true; 2]);
+            assert_eq!(commits(&[write("x"), Operation::Clear], compacted), [false; 2]);
+            assert_eq!(commits(&[write("y"), write("x"), Operation::Clear], compacted), [false; 2]);
         }
     }
 }

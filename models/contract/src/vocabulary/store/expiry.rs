@@ -1,4 +1,4 @@
-//! Deadlines of keys. A deadline is a register of its own, with a reading of the leader's clock as decimal text. It
+//! Deadlines of keys. A deadline is a register of its own, with a [`Deadline`] as decimal text. It
 //! counts while the same log entry wrote it and the value: after a write of the value alone it counts no longer.
 //! So logs, snapshots and messages have the layout of releases without deadlines, whose replicas apply them alike.
 //!
@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 
 use super::StateMachine;
 use crate::vocabulary::{
-    Executed, Key, Only, Operation, Outcome, Timed, Timestamp, Until, Value, decimal,
+    Clocks, Deadline, Executed, Key, Only, Operation, Outcome, Timed, Timestamp, Until, Value,
+    decimal,
 };
 
 /// The beginning of the names of registers that are not for clients.
@@ -19,7 +20,7 @@ const RESERVED: &[u8] = b"\0expires";
 const DEADLINES: &[u8] = b"\0expires:";
 
 /// A name after those of all deadlines.
-const AFTER_DEADLINES: &[u8] = b"\0expires;";
+pub(super) const AFTER_DEADLINES: &[u8] = b"\0expires;";
 
 impl Key {
     /// The register with the deadline of this key.
@@ -42,28 +43,53 @@ impl Key {
 }
 
 impl StateMachine {
-    /// The deadline of `key`, if it has one that counts.
+    /// The deadline of `key` as a reading of its clock, if it has one that counts.
     #[must_use]
     pub fn deadline(&self, key: &Key) -> Option<Timestamp> {
-        let deadline = self.registers.get(&key.deadline())?;
-        let at = u64::try_from(deadline.value.as_number()?).ok()?;
-        let counts = self.registers.get(key)?.written == deadline.written;
-        counts.then_some(Timestamp(at))
+        self.deadline_of(key).map(Deadline::reading)
     }
 
-    /// The registers with deadlines after `name`, of all if there is none, each with whether it is of no more use at
-    /// `now`: its key has expired, or the deadline counts no longer.
+    fn deadline_of(&self, key: &Key) -> Option<Deadline> {
+        let deadline = self.registers.get(&key.deadline())?;
+        let counts = self.registers.get(key)?.written == deadline.written;
+        Deadline::of(&deadline.value).filter(|_| counts)
+    }
+
+    /// Whether `key` has a deadline that has passed.
+    #[must_use]
+    pub fn has_expired(&self, key: &Key, clocks: Clocks) -> bool {
+        self.deadline_of(key).is_some_and(|deadline| clocks.until(deadline) == 0)
+    }
+
+    /// [`Self::deadlines_by`] a wall clock that shows `now`.
     pub fn deadlines_after<'a>(
         &'a self,
         name: Option<&Key>,
         now: Timestamp,
     ) -> impl Iterator<Item = (&'a Key, bool)> + use<'a> {
+        self.deadlines_by(name, Clocks::only_wall(now))
+    }
+
+    /// The registers with deadlines after `name`, of all if there is none. Each comes with whether it is of no more use: its key
+    /// has expired, or the deadline counts no longer.
+    pub fn deadlines_by<'a>(
+        &'a self,
+        name: Option<&Key>,
+        clocks: Clocks,
+    ) -> impl Iterator<Item = (&'a Key, bool)> + use<'a> {
         let first = Key::from(RESERVED);
         let names = self.registers.after(Some(name.unwrap_or(&first)));
-        names.map_while(move |(name, _)| {
-            let key = name.timed()?;
-            Some((name, self.deadline(&key).is_none_or(|at| at <= now)))
+        names.skip_while(|(name, _)| name.as_bytes() < DEADLINES).map_while(move |(name, _)| {
+            let deadline = self.deadline_of(&name.timed()?);
+            Some((name, deadline.is_none_or(|deadline| clocks.until(deadline) == 0)))
         })
+    }
+
+    /// The number of registers that are not for clients.
+    #[must_use]
+    pub fn reserved(&self) -> usize {
+        let names = self.registers.after(Some(&Key::from(RESERVED)));
+        names.take_while(|(name, _)| name.as_bytes() <= AFTER_DEADLINES).count()
     }
 
     /// Registers of clients after `key`, of all if there is none, in the order of their keys.
@@ -76,13 +102,19 @@ impl StateMachine {
         self.registers_after(key).take_while(move |(key, _)| **key < first).chain(rest)
     }
 
+    /// [`Self::settled_by`] a wall clock that shows `now`.
+    #[must_use]
+    pub fn settled(&self, operation: &Operation, now: Timestamp) -> Option<Executed> {
+        self.settled_by(operation, Clocks::only_wall(now))
+    }
+
     /// What the log has to say instead of `operation`, if it concerns a deadline: the deletion of expired keys, and
     /// the result of the operation after that. `None` if it says the operation itself; also for a read.
     ///
     /// The result is that of the next entry. So a leader asks about the store after its whole log. Others may ask if the
-    /// log refuses the result once the keys have changed.
+    /// log refuses the result once the keys have changed. The leader has to [stamp](Operation::stamp) it.
     #[must_use]
-    pub fn settled(&self, operation: &Operation, now: Timestamp) -> Option<Executed> {
+    pub fn settled_by(&self, operation: &Operation, clocks: Clocks) -> Option<Executed> {
         // Most stores have no deadlines, and most requests set none.
         let may_be_limited =
             self.registers.first().is_some_and(|key| key.as_bytes() < AFTER_DEADLINES);
@@ -91,7 +123,7 @@ impl StateMachine {
             return None;
         }
         if let Operation::Read { key } = operation
-            && self.deadline(key).is_none_or(|at| at > now)
+            && !self.has_expired(key, clocks)
         {
             return None;
         }
@@ -106,38 +138,51 @@ impl StateMachine {
         if timed.is_none() && !keys.iter().any(is_limited) {
             return None;
         }
+        let shown = self.shown_to(operation, clocks);
+        shown.as_ref().unwrap_or(self).settle(operation, (timed, &keys), clocks)
+    }
+
+    fn settle(
+        &self,
+        operation: &Operation,
+        (timed, keys): (Option<Timed>, &BTreeMap<Key, bool>),
+        clocks: Clocks,
+    ) -> Option<Executed> {
         let mut after = self.clone();
         after.applied.position = self.applied.position.next();
         let mut is_settled = timed.is_some();
-        for (key, is_named) in &keys {
-            is_settled |= after.expire(key, now, *is_named);
+        for (key, is_named) in keys {
+            is_settled |= after.expire(key, clocks, *is_named);
         }
         let before = after.clone();
         let outcome = match &timed {
-            Some(timed) => after.change(timed, now),
+            Some(timed) => after.change(timed, clocks),
             None => after.update(operation),
         };
         let changes = matches!(operation, Operation::Add { .. } | Operation::CompareAndSet { .. });
+        let mut writes = Vec::new();
         for key in keys.keys() {
-            let kept = before.deadline(key).filter(|_| changes);
-            is_settled |= after.keep_deadline(key, kept, now);
+            let (name, kept) = (key.deadline(), before.deadline_of(key).filter(|_| changes));
+            let ticks = after.duration(key);
+            is_settled |= after.keep_deadline(key, ticks.map(|it| clocks.after(it)).or(kept));
+            let write = |name: &Key| {
+                let is_changed = self.registers.get(name) != after.registers.get(name);
+                is_changed.then(|| (name.clone(), after.read(name).cloned()))
+            };
+            let ticks = ticks.filter(|_| clocks.cluster().is_some());
+            let duration = ticks.map(|ticks| (name.clone(), Some(deadline_in(ticks))));
+            writes.extend([write(key), duration, write(&name)].into_iter().flatten());
         }
-        if !is_settled {
-            return None;
-        }
-        let names = keys.keys().flat_map(|key| [key.clone(), key.deadline()]);
-        let changed = names.filter(|name| self.registers.get(name) != after.registers.get(name));
-        let writes = changed.map(|name| (name.clone(), after.read(&name).cloned())).collect();
         let (snapshot, compared, unchanged) = (self.applied.position, Vec::new(), Vec::new());
-        Some(Executed { snapshot, compared, unchanged, writes, outcome })
+        is_settled.then_some(Executed { snapshot, compared, unchanged, writes, outcome })
     }
 
     /// Deletes `key` if it has expired, and a deadline that no longer counts if the operation names it. Returns whether
     /// anything was deleted.
-    fn expire(&mut self, key: &Key, now: Timestamp, is_named: bool) -> bool {
+    fn expire(&mut self, key: &Key, clocks: Clocks, is_named: bool) -> bool {
         let name = key.deadline();
-        let deadline = self.deadline(key);
-        let is_over = deadline.is_some_and(|at| at <= now);
+        let deadline = self.deadline_of(key);
+        let is_over = deadline.is_some_and(|deadline| clocks.until(deadline) == 0);
         let is_useless = deadline.is_none() && is_named && self.registers.get(&name).is_some();
         if is_over {
             self.put(key, None);
@@ -148,32 +193,38 @@ impl StateMachine {
         is_over || is_useless
     }
 
-    /// Writes the deadline of a key that the last entry has written: `kept`, or the one that the entry gives as a time
-    /// from now. Returns whether there is one.
-    fn keep_deadline(&mut self, key: &Key, kept: Option<Timestamp>, now: Timestamp) -> bool {
+    fn is_just_written(&self, key: &Key) -> bool {
+        self.registers.get(key).is_some_and(|content| content.written == self.applied.position)
+    }
+
+    /// The TTL that the last entry has given `key` as a time from now, if it has.
+    fn duration(&self, key: &Key) -> Option<u64> {
         let name = key.deadline();
-        let position = self.applied.position;
-        let is_written = |name| self.registers.get(name).is_some_and(|of| of.written == position);
-        let ticks = self.read(&name).filter(|_| is_written(&name)).and_then(from_now);
-        let deadline = ticks.map(|ticks| now.plus(ticks)).or(kept).filter(|_| is_written(key));
+        let ticks = self.read(&name).and_then(from_now);
+        ticks.filter(|_| self.is_just_written(&name) && self.is_just_written(key))
+    }
+
+    /// Writes the `deadline` of a key, if the last entry has written that key. Returns whether it did.
+    fn keep_deadline(&mut self, key: &Key, deadline: Option<Deadline>) -> bool {
+        let deadline = deadline.filter(|_| self.is_just_written(key));
         if deadline.is_some() {
-            self.put(&name, deadline.map(moment));
+            self.put(&key.deadline(), deadline.map(Deadline::value));
         }
         deadline.is_some()
     }
 
-    fn change(&mut self, timed: &Timed, now: Timestamp) -> Outcome {
-        let Timed { key, value, until, only, tells } = timed;
+    fn change(&mut self, timed: &Timed, clocks: Clocks) -> Outcome {
+        let Timed { key, value, until: asked, only, tells } = timed;
         let found = self.read(key).cloned();
-        let present = self.deadline(key);
-        let until = match until {
+        let present = self.deadline_of(key);
+        let until = match asked {
             Until::Never => None,
             Until::Kept => present,
-            Until::At(at) => Some(*at),
-            Until::After(ticks) => Some(now.plus(*ticks)),
+            Until::At(at) => Some(clocks.at(*at)),
+            Until::After(ticks) => Some(clocks.after(*ticks)),
         };
         // Without a deadline a key stays for ever.
-        let latest = |at: Option<Timestamp>| at.map_or(u64::MAX, |at| at.0);
+        let latest = |deadline: Option<Deadline>| deadline.map_or(u64::MAX, |it| clocks.until(it));
         let is_met = match only {
             Only::Always => true,
             Only::IfPresent => found.is_some(),
@@ -186,10 +237,14 @@ impl StateMachine {
         };
         let is_met = is_met && (value.is_some() || found.is_some());
         if is_met {
-            let stays = until.is_none_or(|at| at > now);
+            let stays = latest(until) > 0;
             let value = value.clone().or_else(|| found.clone());
             self.put(key, value.filter(|_| stays));
-            let deadline = until.filter(|_| stays).map(moment);
+            let written = |deadline: Deadline| match asked {
+                Until::After(ticks) => deadline_in(*ticks),
+                Until::Never | Until::Kept | Until::At(_) => deadline.value(),
+            };
+            let deadline = until.filter(|_| stays).map(written);
             let name = key.deadline();
             if deadline.is_some() || self.registers.get(&name).is_some() {
                 self.put(&name, deadline);
@@ -199,18 +254,13 @@ impl StateMachine {
     }
 }
 
-/// A reading of the clock as the content of a register.
-fn moment(at: Timestamp) -> Value {
-    Value::from(i64::try_from(at.0).unwrap_or(i64::MAX))
-}
-
 /// A deadline so many ticks from the moment at which the leader gets it, as a transaction writes it.
 #[must_use]
 pub fn deadline_in(ticks: u64) -> Value {
-    Value::from(format!("+{ticks}").as_str())
+    Value::from(format!("+{}", ticks.min(i64::MAX.unsigned_abs())).as_str())
 }
 
-fn from_now(deadline: &Value) -> Option<u64> {
+pub(super) fn from_now(deadline: &Value) -> Option<u64> {
     let ticks = decimal(deadline.as_bytes().strip_prefix(b"+")?)?;
     u64::try_from(ticks).ok()
 }

@@ -193,8 +193,9 @@ impl Duties<'_> {
     /// TTLs decided.
     fn settled(&self, operation: &Operation) -> Operation {
         let (copy, mut operation) = (self.copies[1], operation.clone());
-        copy.exposed.discount_other_deletions(&copy.durable.log, &mut operation);
-        let settled = copy.exposed.settled(&operation, self.step.before.reading());
+        copy.exposed.discount_deletions(&copy.durable.snapshot, &copy.durable.log, &mut operation);
+        let clocks = self.step.protocol.log.clocks(copy, self.step.before.reading());
+        let settled = copy.exposed.settled_by(&operation, clocks);
         settled.map_or(operation, |it| Operation::Certify(Box::new(it)))
     }
 

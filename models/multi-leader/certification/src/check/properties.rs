@@ -9,7 +9,7 @@ use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
 common_properties! { for Certification;
-    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.

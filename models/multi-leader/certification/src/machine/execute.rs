@@ -15,7 +15,8 @@ impl Turn<'_> {
     ///
     /// # Rule 2.3: *Execute*
     /// 1. Execute the operation on a copy of `exposed`, whose position is the snapshot. First relax its conditions and
-    ///    settle TTLs [as a single leader does](single-leader.md#ttls), but on `exposed` and by this replica's clock.
+    ///    settle TTLs [as a single leader does](single-leader.md#ttls), but on `exposed` and by this replica's clocks.
+    ///    The leader takes the last step of that rule, so a new TTL counts from the leader's cluster time.
     /// 2. Answer at once, with the snapshot as the token, if it is a read that finds no expired key, or a condition of
     ///    it has failed with `Conflict`.
     /// 3. Otherwise add it to `pending`, even if it writes nothing. Send `Submit` to the log's `leader`, if one is
@@ -31,12 +32,13 @@ impl Turn<'_> {
     pub(crate) fn execute(&mut self, author: Author, operation: &Operation) {
         let Some(copy) = self.replica.copy() else { return };
         let snapshot = copy.exposed.applied.position;
-        let before = self.shown(copy);
+        let (before, clocks) = (self.shown(copy), self.policy.log.clocks(copy, self.now));
         let operation = &mut operation.clone();
-        copy.exposed.discount_other_deletions(&copy.durable.log, operation);
-        if let Some(settled) = before.settled(operation, self.now) {
+        copy.exposed.discount_deletions(&copy.durable.snapshot, &copy.durable.log, operation);
+        if let Some(settled) = before.settled_by(operation, clocks) {
             return self.submit_settled(author, operation, settled, &before);
         }
+        let before = before.shown_to(operation, clocks).unwrap_or(before);
         let (after, outcome) = before.after(operation);
         if !operation.is_update() || outcome == Outcome::Refused(Refusal::Conflict) {
             // A later write cannot be undone, so the transaction is aborted at once.

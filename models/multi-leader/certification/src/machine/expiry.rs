@@ -1,4 +1,4 @@
-//! Keys with deadlines. Each replica decides by its clock. The log refuses what it decided if the keys have changed since:
+//! Keys with deadlines. Each replica decides by its own clocks. The log refuses what it decided if the keys have changed since:
 //! so a late deletion does not undo the extension of a deadline.
 
 use std::collections::BTreeSet;

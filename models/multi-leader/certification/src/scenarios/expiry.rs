@@ -2,6 +2,7 @@
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};
+use holdfast_cluster::{Custom, Directive, Stage};
 
 /// A value for one tick.
 const SET: Step = call(&Limited { key: "x", value: Some("1"), ticks: 1 }, 0);
@@ -15,12 +16,39 @@ const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), clien
 /// One of the clocks runs ahead.
 const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
 
+/// A lock for two ticks.
+const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
+
+/// The clock of replica 1 is ahead, but its cluster time lags, because it has restarted long after the last timestamp. A client takes
+/// the lock there, and reads it at both replicas.
+const CLOCKS_DIFFER: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::SetClock(1, 5),
+            Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
+            Stage::Wait(3),
+            Stage::Crash(1, holdfast_cluster::Crash::Clean),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    call(&LOCK, 1),
+    read("x", 0),
+    read("x", 1),
+])];
+
 pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadlines";
     "late-deletion-is-certified"
         "Is an extended deadline lost if a replica whose clock is ahead deletes the key unless it has changed?"
         barrier(), ONE_IS_AHEAD, EXTEND_AND_READ;
         reached A_KEY_EXPIRES, A_TRANSACTION_IS_ABORTED;
         holds DECISIONS_AGREE, PARTS_FIT_TOGETHER, EXTENDED_KEYS_STAY;
+
+    "ttl-counts-from-the-leaders-time"
+        "Does a lock last for its TTL at every replica, if the clocks of the replica that takes it differ from the leader's?"
+        barrier(), QUIET.with_ticks(2), CLOCKS_DIFFER;
+        reached A_KEY_EXPIRES, A_READ_FINDS_A_VALUE;
+        holds DECISIONS_AGREE, PARTS_FIT_TOGETHER, KEYS_LAST_THEIR_TTL;
 
     "late-deletion-is-unconditional"
         "Is an extended deadline lost if a replica whose clock is ahead deletes the key in any case?"

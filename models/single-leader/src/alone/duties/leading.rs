@@ -244,10 +244,12 @@ impl Duties<'_> {
                 "refuse a transaction whose condition has failed",
             )?;
         }
-        store.discount_other_deletions(&self.was.durable.log, &mut operation);
-        let settled = store.settled(&operation, self.step.before.reading());
-        let (right, outcome) =
-            store.after(&settled.map_or(operation, |it| Operation::Certify(Box::new(it))));
+        store.discount_deletions(&self.was.durable.snapshot, &self.was.durable.log, &mut operation);
+        let clocks = self.policy.clocks(self.was, self.step.before.reading());
+        let settled = store.settled_by(&operation, clocks);
+        let mut operation = settled.map_or(operation, |it| Operation::Certify(Box::new(it)));
+        operation.stamp(clocks);
+        let (right, outcome) = store.after(&operation);
         demand(
             answered.outcome == outcome && is.tip.registers().eq(right.registers()),
             "append an entry that does what the request asks for",

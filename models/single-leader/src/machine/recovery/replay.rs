@@ -3,29 +3,37 @@
 
 use std::hash::{Hash, Hasher};
 
+use crate::machine::cluster_time::Anchor;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine};
 
-/// The store after some entries of the log, until readers see it. It follows from the log, so two states are equal
-/// whether they have it or not.
+/// What a replica has derived from its log since it started, and does not persist.
 #[derive(Clone, Debug, Default)]
-pub struct Replayed(Option<StateMachine>);
+pub struct Replayed {
+    /// The store after some entries of the log, until readers see it. It follows from the log, so two states are equal whether
+    /// they have it or not.
+    store: Option<StateMachine>,
+    /// When the replica saw the last timestamp in its log.
+    pub(crate) anchor: Option<Anchor>,
+}
 
 impl PartialEq for Replayed {
-    fn eq(&self, _: &Self) -> bool {
-        true
+    fn eq(&self, other: &Self) -> bool {
+        self.anchor == other.anchor
     }
 }
 
 impl Eq for Replayed {}
 
 impl Hash for Replayed {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.anchor.iter().for_each(|anchor| anchor.hash(hasher));
+    }
 }
 
 #[cfg(feature = "model-checking")]
 impl holdfast_contract::renaming::Rename for Replayed {
     fn renamed(&self, _: &holdfast_contract::renaming::Renaming) -> Self {
-        Self::default()
+        Self { store: None, anchor: self.anchor }
     }
 }
 
@@ -37,18 +45,24 @@ impl Replayed {
         }
         let mut store = snapshot.clone();
         apply_to(&mut store, log, log.last_position());
-        Self(Some(store))
+        Self { store: Some(store), anchor: None }
     }
 
     /// The store between `from` and `target`, if it is there.
     pub(crate) fn between(&self, from: LogPosition, target: LogPosition) -> Option<&StateMachine> {
-        let store = self.0.as_ref();
+        let store = self.store.as_ref();
         store.filter(|store| from < store.applied.position && store.applied.position <= target)
     }
 
     /// Entries after `position` are truncated.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
-        self.0.take_if(|store| store.applied.position > position);
+        self.store.take_if(|store| store.applied.position > position);
+        self.anchor.take_if(|anchor| anchor.position > position);
+    }
+
+    /// Readers see the store now.
+    pub(crate) fn drop_store(&mut self) {
+        self.store = None;
     }
 }
 

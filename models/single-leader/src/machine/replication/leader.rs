@@ -6,8 +6,8 @@
 
 use crate::machine::turn::Leading;
 use crate::{
-    Accepting, AckRule, AckTimeout, Election, Message, Notice, PendingUpdate, Progress, Remembered,
-    Safeguard, SingleLeader, Timer, Visibility,
+    Accepting, AckRule, AckTimeout, Durable, Election, Message, Notice, PendingUpdate, Progress,
+    Remembered, Safeguard, SingleLeader, Timer, Visibility,
 };
 use holdfast_contract::protocol::{Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{
@@ -21,22 +21,26 @@ impl Leading<'_> {
     ///
     /// # Rule 5.5: Settle TTLs, at a leader, before each request
     /// 1. Relax each condition in `unchanged` whose key is absent from `tip` and whose position is below `deleted`: if
-    ///    the log still has all entries after that position, and none is a `Clear` or an update of that key, replace
-    ///    the position by the last position. In a `Certify`, also drop such keys from `compared`, judged by its
+    ///    the log still has all entries after that position, and none is an update of that key or a `Clear` that removed
+    ///    it, replace the position by the last position. In a `Certify`, also drop such keys from `compared`, judged by its
     ///    snapshot.
     /// 2. The operation *concerns* the key of a `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update, and every key
     ///    that a `Transact` names, also through the key's TTL register. Steps 3 and 4 work on a copy of `tip`, as the
     ///    next entry would.
-    /// 3. Delete each concerned key whose TTL is at or before the leader's clock, with its TTL register. Delete a TTL
-    ///    register that the operation names and that no longer counts. Then execute the operation.
-    /// 4. If `Add` or `CompareAndSet` has written a key with a TTL, write that TTL again. If `Transact` has written a
-    ///    key, and `+N` to its TTL register, replace that text by the clock + N.
+    /// 3. A TTL register holds a *cluster time* (5.7), or 5 × 10¹⁸ + a reading of the leader's clock. Delete each concerned
+    ///    key whose TTL has come, with its TTL register. Delete a TTL register that the operation names and that no longer
+    ///    counts. Then execute the operation. A `Transact` that reads `\0expires;` finds the cluster time there.
+    /// 4. If `Add` or `CompareAndSet` has written a key with a TTL, write that TTL again. If the operation has written a
+    ///    key with a TTL of N ticks from now, write `+N` to its TTL register, and then the cluster time + N.
     /// 5. If step 3 deleted something before the operation, step 4 wrote a TTL, or the operation is a `Timed` update,
     ///    go on as for an update, also for a read, with `Certify` in place of the operation. It has the position of
     ///    `tip` as its snapshot, no conditions, and the outcome. Its writes are the registers that changed, by
     ///    ascending key, each key before its TTL register.
+    /// 6. In any `Certify` or `Transact`, replace each pair of writes of step 4 by one write of this leader's cluster time + N.
+    ///    If there was such a pair, or a write to `\0expires;`, the last write puts the cluster time there.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
-        self.leader.tip.discount_other_deletions(&self.replica.durable.log, &mut request.operation);
+        let Durable { snapshot, log, .. } = &self.replica.durable;
+        self.leader.tip.discount_deletions(snapshot, log, &mut request.operation);
         if let Some(executed) = self.settled(&request.operation) {
             let is_read = !request.operation.is_update();
             if is_read && !self.policy.has(Safeguard::ExpiryLogged) {
@@ -50,6 +54,7 @@ impl Leading<'_> {
             }
         }
         if request.operation.is_update() {
+            request.operation.stamp(self.clocks());
             self.on_update(client, request);
         } else {
             self.on_read(client, request);
@@ -61,7 +66,7 @@ impl Leading<'_> {
     fn settled(&self, operation: &Operation) -> Option<Executed> {
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
         let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
-        store.settled(operation, self.now)
+        store.settled_by(operation, self.clocks())
     }
 
     /// Handles a client's update: appends it, replicates it, and answers once the acknowledgement rule is

@@ -33,7 +33,7 @@ pub(super) fn of_read(is: Machine<'_>, operation: &Operation, reply: &Reply) -> 
         let absent = unchanged.iter_mut().filter(|(key, _)| store.read(key).is_none());
         absent.for_each(|(_, since)| *since = log.base().position.max(*since));
     }
-    store.discount_other_deletions(log, &mut relaxed);
+    store.discount_deletions(&is.durable.snapshot, log, &mut relaxed);
     let is_right = outcome == reply.outcome || store.after(&relaxed).1 == reply.outcome;
     if is_right { Ok(()) } else { Err(differs(reply, &outcome)) }
 }

@@ -1,0 +1,80 @@
+//! The register in which leaders log the [cluster time](crate::vocabulary::Clocks).
+
+use super::StateMachine;
+use super::expiry::{AFTER_DEADLINES, from_now};
+use crate::vocabulary::{Clocks, Deadline, Key, LogPosition, Operation, Timestamp, Value};
+
+impl Key {
+    /// The register with the last logged cluster time. A transaction that reads it gets the present cluster time instead. One that
+    /// writes it logs the present cluster time, whatever value it gives.
+    #[must_use]
+    pub fn cluster_time() -> Self {
+        Self::from(AFTER_DEADLINES)
+    }
+
+    fn is_cluster_time(&self) -> bool {
+        self.as_bytes() == AFTER_DEADLINES
+    }
+}
+
+impl StateMachine {
+    /// The last logged cluster time with the position of its entry, if there is one.
+    #[must_use]
+    pub fn timestamp(&self) -> Option<(LogPosition, Timestamp)> {
+        // Most stores have no reserved register at all.
+        self.registers.first().filter(|first| first.as_bytes() <= AFTER_DEADLINES)?;
+        let content = self.registers.get(&Key::cluster_time())?;
+        Some((content.written, Deadline::of(&content.value)?.reading()))
+    }
+
+    /// The same store with the present cluster time in its register.
+    #[must_use]
+    pub fn showing(&self, clocks: Clocks) -> Self {
+        let mut store = self.clone();
+        if let Some(now) = clocks.cluster() {
+            let written = self.timestamp().map_or(LogPosition::ZERO, |(written, _)| written);
+            let value = Deadline::Cluster(now).value();
+            store.registers.insert(Key::cluster_time(), super::Content { value, written });
+        }
+        store
+    }
+
+    /// The store on which `operation` is executed, if it reads the cluster time and so that is not this one.
+    #[must_use]
+    pub fn shown_to(&self, operation: &Operation, clocks: Clocks) -> Option<Self> {
+        let Operation::Transact { reads, .. } = operation else { return None };
+        reads.iter().any(Key::is_cluster_time).then(|| self.showing(clocks))
+    }
+}
+
+impl Operation {
+    /// Completes an update that a leader is about to append: each TTL in it counts from the leader's cluster time, and that time is
+    /// logged with it.
+    ///
+    /// A settled TTL is a pair of writes to its register: the duration, and then the deadline by the clock of the replica that has
+    /// settled it. A leader of an earlier release applies both in order, so the key still gets a deadline.
+    pub fn stamp(&mut self, clocks: Clocks) {
+        if let Self::Transact { writes, .. } = self {
+            stamp(writes, clocks);
+        } else if let Self::Certify(executed) = self {
+            stamp(&mut executed.writes, clocks);
+        }
+    }
+}
+
+fn stamp(writes: &mut Vec<(Key, Option<Value>)>, clocks: Clocks) {
+    let Some(now) = clocks.cluster() else { return };
+    let mut is_stamped = false;
+    writes.dedup_by(|(later, _), (key, value)| {
+        let ticks =
+            value.as_ref().and_then(from_now).filter(|_| key == later && key.timed().is_some());
+        if let Some(ticks) = ticks {
+            (*value, is_stamped) = (Some(clocks.after(ticks).value()), true);
+        }
+        ticks.is_some()
+    });
+    is_stamped |= writes.extract_if(.., |(key, _)| key.is_cluster_time()).count() > 0;
+    if is_stamped {
+        writes.push((Key::cluster_time(), Some(Deadline::Cluster(now).value())));
+    }
+}
