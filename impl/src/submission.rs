@@ -100,6 +100,8 @@ struct Shared {
     /// Replicas of an earlier release, whose answers may reach a later start than the one that has asked.
     unbound: RwLock<ReplicaSet>,
     is_stopping: AtomicBool,
+    /// Whether the replica could serve clients at the last report.
+    is_ready: AtomicBool,
     waiting: AtomicUsize,
     waiting_at_most: AtomicUsize,
 }
@@ -147,6 +149,7 @@ impl Submitter {
             status: RwLock::new(status),
             unbound: RwLock::default(),
             is_stopping: AtomicBool::new(false),
+            is_ready: AtomicBool::new(false),
             waiting: AtomicUsize::new(0),
             waiting_at_most: AtomicUsize::new(usize::MAX),
         };
@@ -249,6 +252,15 @@ impl Submitter {
         self.directory().get(usize::from(replica.0)).copied()
     }
 
+    /// Whether the replica can serve clients, as `GET /readyz` says.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.shared.is_ready.load(Ordering::Relaxed) && !self.is_stopping()
+    }
+
+    pub(crate) fn set_ready(&self, is_ready: bool) {
+        self.shared.is_ready.store(is_ready, Ordering::Relaxed);
+    }
+
     fn directory(&self) -> RwLockReadGuard<'_, Vec<Addresses>> {
         self.shared.directory.read().unwrap_or_else(PoisonError::into_inner)
     }
@@ -257,7 +269,13 @@ impl Submitter {
     pub fn relocate(&self, replica: ReplicaId, client: SocketAddr) {
         let mut directory = self.shared.directory.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(addresses) = directory.get_mut(usize::from(replica.0)) {
-            addresses.client = Some(client);
+            let before = addresses.client.replace(client).map(|it| it.ip());
+            // The address for Redis clients usually has the same host name.
+            addresses
+                .resp
+                .iter_mut()
+                .filter(|it| Some(it.ip()) == before)
+                .for_each(|it| it.set_ip(client.ip()));
         }
     }
 

@@ -290,3 +290,72 @@ fn responses_equal_those_of_redis() {
         assert_eq!(ours, theirs, "round {round}, after {asked}");
     }
 }
+
+/// Scripts whose responses show Redis's conversions of values and errors. They run with the key `a` and the argument `7`.
+const SCRIPTS: &[&str] = &[
+    "return {1, 2.9, -2.9, 'text', true, false, {}, {{3}}, nil, 'after nil'}",
+    "return nil",
+    "return {ok = 'FINE'}",
+    "return {err = 'MINE failed'}",
+    "return {redis.status_reply('FINE'), redis.error_reply('no code'), redis.error_reply('MY code')}",
+    "return {KEYS[1], ARGV[1], #KEYS, #ARGV, type(ARGV[1])}",
+    "return {type(redis.call('get', 'none')), redis.call('set', KEYS[1], 1.5), redis.call('get', KEYS[1])}",
+    "redis.call('set', KEYS[1], 10^15) return redis.call('mget', KEYS[1], 'none')",
+    "redis.call('set', KEYS[1], 0.1) return redis.call('get', KEYS[1])",
+    "redis.call('set', KEYS[1], 'text') return redis.pcall('incr', KEYS[1])",
+    "redis.call('set', KEYS[1], 'text') redis.call('incr', KEYS[1]) return 1",
+    "return redis.call('get', KEYS[1])",
+    "local fine, failure = pcall(redis.call, 'incr', KEYS[1]) return {tostring(fine), failure}",
+    "redis.call('set', KEYS[1], 1, 'ex', 100) return {redis.call('incrby', KEYS[1], ARGV[1]), redis.call('ttl', KEYS[1])}",
+    "redis.call('persist', KEYS[1]) return {redis.call('pttl', KEYS[1]), redis.call('del', KEYS[1]), redis.call('pttl', KEYS[1])}",
+    "redis.call()",
+    "redis.call('get')",
+    "redis.call('get', {})",
+    "local many = {} for i = 1, 7999 do many[i] = 'none' end return redis.call('exists', unpack(many))",
+    "return undefined",
+    "defined = 1",
+    "error('mine')",
+    "error({err = 'MINE failed'})",
+    "return (",
+    "return redis.sha1hex('text')",
+    r#"return cjson.encode({1, 2.5, 'a/b\n', {x = true}, {}, cjson.null, 2^53})"#,
+    r#"local it = cjson.decode('{"a": [1, -2e3, "\\u00e4", null]}') return {it.a[1], it.a[2], it.a[3], it.a[4] == cjson.null}"#,
+    "return {string.format('%5.2f %s', 1.5, 'x'), string.find('a.b', '.', 1, true), (string.gsub('abc', '(%w)', '%1%1'))}",
+    "return {string.match('12:ab', '^(%d+):(%a+)$'), table.concat({unpack({1, 2})}, '-'), math.floor(7 / 2)}",
+];
+
+#[test]
+#[ignore = "needs redis-server in the path"]
+fn scripts_get_the_responses_of_redis() {
+    let redis = Redis::start();
+    let mut cluster = Cluster::start(SingleLeader::majority(1));
+    let gateway = cluster.gateway(0, |config| {
+        (config.expiry, config.transacts) = (Expiry::Possible, true);
+    });
+    let (mut ours, mut theirs) = (Wire::to(gateway.resp()), Wire::to(Some(redis.1)));
+    let digest = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
+    let others: [&[&str]; 8] = [
+        &["EVALSHA", digest, "0"],
+        &["SCRIPT", "LOAD", "return 1"],
+        &["EVALSHA_RO", digest, "0"],
+        &["SCRIPT", "EXISTS", digest, "other"],
+        &["SCRIPT", "FLUSH"],
+        &["EVAL_RO", "redis.call('del', 'a')", "0"],
+        &["EVAL", "return 1", "2", "a"],
+        &["EVAL", "return 1", "-1"],
+    ];
+    let scripts = SCRIPTS.iter().map(|script| vec!["EVAL", script, "1", "a", "7"]);
+    let commands: Vec<_> = scripts.chain(others.map(<[_]>::to_vec)).collect();
+    let mut differences = Vec::new();
+    for version in [2, 3] {
+        for wire in [&mut ours, &mut theirs] {
+            answers(wire, format!("HELLO {version}\r\n").as_bytes(), 0);
+        }
+        for words in &commands {
+            let bytes = encode(&words.iter().map(|it| it.as_bytes().to_vec()).collect::<Vec<_>>());
+            let (ours, theirs) = (answers(&mut ours, &bytes, 0), answers(&mut theirs, &bytes, 0));
+            differences.extend((ours != theirs).then(|| format!("{words:?}\n{ours}{theirs}")));
+        }
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+}

@@ -134,7 +134,7 @@ impl Compare {
     }
 }
 
-fn is_installed(program: &str, package: &str) -> Result<(), String> {
+pub(crate) fn is_installed(program: &str, package: &str) -> Result<(), String> {
     match Command::new(program).arg("--version").output() {
         Ok(_) => Ok(()),
         Err(error) => Err(format!(

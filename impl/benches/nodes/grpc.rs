@@ -1,4 +1,4 @@
-//! A client for `Put` of etcd over gRPC, with the parts of HTTP/2 that one request at a time needs (RFC 9113, RFC
+//! A client of etcd over gRPC, with the parts of HTTP/2 that one request at a time needs (RFC 9113, RFC
 //! 7541).
 //!
 //! etcd's own clients use gRPC. Its JSON gateway is slower, and would make the comparison unfair.
@@ -6,7 +6,6 @@
 use crate::speaker::{Heard, Speaker};
 
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-const PATH: &str = "/etcdserverpb.KV/Put";
 
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
@@ -23,6 +22,12 @@ const END_HEADERS: u8 = 4;
 /// The length of a frame's header.
 const FRAME_HEADER: usize = 9;
 
+/// A field of a protobuf message. Fields are numbered from 1, in their order.
+pub(crate) enum Field<'a> {
+    Number(usize),
+    Bytes(&'a [u8]),
+}
+
 /// One connection.
 #[derive(Default)]
 pub(crate) struct Grpc {
@@ -33,32 +38,39 @@ pub(crate) struct Grpc {
     received: Vec<u8>,
 }
 
-impl Speaker for Grpc {
-    fn ask(&mut self, key: &str, value: &[u8], out: &mut Vec<u8>) {
-        let block = if self.stream == 0 {
+impl Grpc {
+    /// Appends a call of the method `path`.
+    pub(crate) fn call(&mut self, path: &str, fields: &[Field<'_>], out: &mut Vec<u8>) {
+        // `:method` and `:scheme` are in the static table, and so is the name of `:path`.
+        let mut block = vec![0x83, 0x86, 0x04];
+        string(path, &mut block);
+        if self.stream == 0 {
             out.extend_from_slice(PREFACE);
             frame(SETTINGS, 0, 0, &[], out);
             // A window for all responses of a run.
             frame(WINDOW_UPDATE, 0, 0, &0x7fff_0000_u32.to_be_bytes(), out);
             self.stream = 1;
-            first_headers()
+            first_headers(&mut block);
         } else {
             self.stream += 2;
-            // `:method`, `:scheme`, and the four headers in the table since the first request.
-            vec![0x83, 0x86, 0xc1, 0xc0, 0xbf, 0xbe]
-        };
+            // The three headers that the first request has added to the table.
+            block.extend([0xc0, 0xbf, 0xbe]);
+        }
         self.has_message = false;
         frame(HEADERS, END_HEADERS, self.stream, &block, out);
-        let mut message = Vec::with_capacity(key.len() + value.len() + 16);
-        for (field, bytes) in [(1_u8, key.as_bytes()), (2, value)] {
-            message.push(field << 3 | 2);
-            varint(bytes.len(), &mut message);
-            message.extend_from_slice(bytes);
-        }
-        let mut body = vec![0];
-        body.extend_from_slice(&(message.len() as u32).to_be_bytes());
-        body.extend_from_slice(&message);
+        let message = encode(fields);
+        let body = [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat();
         frame(DATA, END_STREAM, self.stream, &body, out);
+    }
+}
+
+impl Speaker for Grpc {
+    fn ask(&mut self, key: &str, value: &[u8], out: &mut Vec<u8>) {
+        self.call(
+            "/etcdserverpb.KV/Put",
+            &[Field::Bytes(key.as_bytes()), Field::Bytes(value)],
+            out,
+        );
     }
 
     fn hear(&mut self, bytes: &[u8], out: &mut Vec<u8>) -> Result<Heard, String> {
@@ -77,7 +89,7 @@ impl Speaker for Grpc {
                 HEADERS if flags & END_STREAM != 0 && self.has_message => is_answered = true,
                 HEADERS if flags & END_STREAM != 0 => {
                     let said = String::from_utf8_lossy(payload);
-                    return Err(format!("etcd refuses to put: {said:?}"));
+                    return Err(format!("etcd refuses a call: {said:?}"));
                 }
                 SETTINGS if flags & ACKNOWLEDGED == 0 => frame(SETTINGS, ACKNOWLEDGED, 0, &[], out),
                 PING if flags & ACKNOWLEDGED == 0 => frame(PING, ACKNOWLEDGED, 0, payload, out),
@@ -92,18 +104,30 @@ impl Speaker for Grpc {
     }
 }
 
-/// The headers of the first request. Four of them are added to the connection's table.
-fn first_headers() -> Vec<u8> {
-    let mut block = vec![0x83, 0x86];
-    // `:path`, `:authority` and `content-type` have their names in the static table.
-    for (name, value) in [(4, PATH), (1, "localhost"), (31, "application/grpc")] {
+/// Appends the headers that the first request adds to the connection's table.
+fn first_headers(block: &mut Vec<u8>) {
+    // `:authority` and `content-type` have their names in the static table.
+    for (name, value) in [(1, "localhost"), (31, "application/grpc")] {
         block.push(0x40 | name);
-        string(value, &mut block);
+        string(value, block);
     }
     block.push(0x40);
-    string("te", &mut block);
-    string("trailers", &mut block);
-    block
+    string("te", block);
+    string("trailers", block);
+}
+
+fn encode(fields: &[Field<'_>]) -> Vec<u8> {
+    let mut message = Vec::new();
+    for (number, field) in (1_u8..).zip(fields) {
+        let (kind, first, rest) = match field {
+            Field::Number(value) => (0, *value, &[][..]),
+            Field::Bytes(bytes) => (2, bytes.len(), *bytes),
+        };
+        message.push(number << 3 | kind);
+        varint(first, &mut message);
+        message.extend_from_slice(rest);
+    }
+    message
 }
 
 fn string(text: &str, block: &mut Vec<u8>) {

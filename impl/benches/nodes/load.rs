@@ -11,6 +11,7 @@ use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token};
 
 use crate::grpc::Grpc;
+use crate::lockers::{EtcdLocker, RedisLocker};
 use crate::resp::{Command, Resp};
 use crate::speaker::{Heard, Speaker};
 
@@ -21,6 +22,10 @@ pub(crate) enum Spoken {
     Resp(Command),
     /// gRPC, for etcd.
     Grpc,
+    /// A lock of the Redis protocol.
+    RedisLock,
+    /// A lock of etcd.
+    EtcdLock,
 }
 
 /// The parameters of a load.
@@ -171,6 +176,8 @@ fn connect(
     let speaker: Box<dyn Speaker> = match spoken {
         Spoken::Resp(command) => Box::new(Resp::new(command)),
         Spoken::Grpc => Box::new(Grpc::default()),
+        Spoken::RedisLock => Box::new(RedisLocker::new(number)),
+        Spoken::EtcdLock => Box::new(EtcdLocker::new(number)),
     };
     Ok(Client { stream, speaker, asked: Instant::now() })
 }

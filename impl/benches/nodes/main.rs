@@ -1,5 +1,5 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or `architectures`,
-//! `alone`, `memory`, `restart`, `staleness`.
+//! `alone`, `locks`, `memory`, `restart`, `staleness`.
 //!
 //! `--write` puts the table into its document, and the counts of stale reads into `checks/recorded/staleness.json`.
 
@@ -8,6 +8,8 @@ mod architectures;
 mod compare;
 mod grpc;
 mod load;
+mod lockers;
+mod locks;
 mod memory;
 mod report;
 mod resp;
@@ -42,6 +44,8 @@ enum Measure {
     Architectures(architectures::Architectures),
     /// Measures how long only one node has an acknowledged write.
     Alone(alone::Alone),
+    /// Compares how many locks a second clients can take and release, with etcd.
+    Locks(locks::Locks),
     /// Measures resident memory during a long load.
     Memory(memory::Memory),
     /// Measures the time from a crash of all replicas to the next acknowledged write.
@@ -63,6 +67,7 @@ fn main() -> ExitCode {
         Measure::Compare(compare) => told("testing.md", "compare", compare.run(&folder)),
         Measure::Architectures(all) => told("choosing.md", "architectures", all.run(&folder)),
         Measure::Alone(alone) => told("choosing.md", "alone", alone.run(&folder)),
+        Measure::Locks(locks) => told("redis-locks.md", "locks", locks.run(&folder)),
         Measure::Memory(memory) => told("testing.md", "memory", memory.run(&folder)),
         Measure::Restart(restart) => told("testing.md", "restart", restart.run(&folder)),
         Measure::Staleness(staleness) => staleness.run().and_then(|counts| {

@@ -29,17 +29,7 @@ impl Speaker for Resp {
             Command::Set => &[b"SET", key.as_bytes(), value],
             Command::Get => &[b"GET", key.as_bytes()],
         };
-        let line = |out: &mut Vec<u8>, mark: u8, number: usize| {
-            out.push(mark);
-            out.extend_from_slice(number.to_string().as_bytes());
-            out.extend_from_slice(b"\r\n");
-        };
-        line(out, b'*', words.len());
-        for word in words {
-            line(out, b'$', word.len());
-            out.extend_from_slice(word);
-            out.extend_from_slice(b"\r\n");
-        }
+        encode(words, out);
     }
 
     fn hear(&mut self, bytes: &[u8], _: &mut Vec<u8>) -> Result<Heard, String> {
@@ -63,5 +53,20 @@ impl Speaker for Resp {
             return Ok(Heard::Nothing);
         }
         Err(format!("{:?} was answered {:?}", self.command, String::from_utf8_lossy(&answer)))
+    }
+}
+
+/// Appends a command.
+pub(crate) fn encode(words: &[&[u8]], out: &mut Vec<u8>) {
+    let line = |out: &mut Vec<u8>, mark: u8, number: usize| {
+        out.push(mark);
+        out.extend_from_slice(number.to_string().as_bytes());
+        out.extend_from_slice(b"\r\n");
+    };
+    line(out, b'*', words.len());
+    for word in words {
+        line(out, b'$', word.len());
+        out.extend_from_slice(word);
+        out.extend_from_slice(b"\r\n");
     }
 }

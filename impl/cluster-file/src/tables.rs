@@ -75,6 +75,7 @@ pub struct ClientTable {
     pub users: Option<PathBuf>,
     pub key: Option<PathBuf>,
     pub access: Option<Spanned<String>>,
+    pub deadline: Option<Spanned<String>>,
 }
 
 /// The files for TLS.

@@ -4,6 +4,7 @@
 
 mod canonical;
 mod chosen;
+pub(crate) mod deadline;
 mod file;
 mod keys;
 mod members;
@@ -325,6 +326,7 @@ fn clients(source: &Source<'_>, table: &ClientTable) -> Result<Clients, ConfigEr
         let problem = "the file also names users: remove one of the two";
         return Err(source.wrong(said.span(), "clients.access", problem));
     }
+    deadline::of(table, source)?;
     let within = |file: &Option<PathBuf>| file.as_ref().map(|file| folder.join(file));
     let (users, key) = (within(&table.users), within(&table.key));
     Ok(Clients { users, key, are_all_welcome: table.access.is_some() })

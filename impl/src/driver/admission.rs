@@ -4,6 +4,7 @@ use holdfast_models::protocol::Input;
 use holdfast_models::vocabulary::{ClientId, Operation, Outcome, Refusal, Reply, Request};
 
 use super::Driver;
+use super::clock::timestamp;
 use super::observing::is_outside;
 use crate::disk::Disk;
 use crate::hosted::Hosted;
@@ -55,7 +56,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     pub fn inspect(&self, inspection: Inspection) {
         let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
         if self.caught_up.is_sure() && !self.machine.is_in_doubt() && is_member() {
-            inspection(self.machine.contents());
+            inspection(self.machine.contents_at(timestamp(self.fired_at, &self.settings.timers)));
         }
     }
 }

@@ -68,6 +68,10 @@ impl<P: Hosted> Machine<P> {
         P::contents(&self.replica)
     }
 
+    pub(super) fn contents_at(&self, now: Timestamp) -> Contents {
+        self.protocol.contents_at(&self.replica, now)
+    }
+
     pub(super) fn durable(&self) -> Option<P::Durable> {
         self.protocol.durable(&self.replica)
     }

@@ -86,6 +86,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         submitter.set_unbound(self.wire.unbound());
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);
+        submitter.set_ready(hindrance.is_none());
         let stored = Stored { bytes: self.store.size(), limit: self.settings.limits.store };
         Report { status, work, messages, counters, unsent, stored, hindrance, at }
     }

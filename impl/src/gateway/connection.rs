@@ -1,14 +1,14 @@
 //! One Redis connection: requests in, responses out.
 
 use std::io::{ErrorKind, Read, Write};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use super::Config;
 use super::pipeline::{Pipeline, Place};
 use crate::config::Users;
 use crate::native::Failure;
-use crate::redis::commands::{Access, Ending, Plan, Planner, Session, failed};
+use crate::redis::commands::{Access, Ending, Plan, Planner, Scripts, Session, failed};
 use crate::redis::resp::{Decoder, Limits, Output, Response};
 use crate::tls::Stream;
 
@@ -21,6 +21,8 @@ const TURN: usize = 64 << 10;
 pub(super) struct Connection<S> {
     pub(super) stream: Stream<S>,
     pub(super) session: Session,
+    /// The address of this machine to which the client has connected.
+    pub(super) asked: Option<IpAddr>,
     access: Access,
     planner: Planner,
     pub(super) pipeline: Pipeline,
@@ -77,18 +79,20 @@ impl<S: Read + Write> Connection<S> {
     pub(super) fn new(
         id: u64,
         stream: Stream<S>,
-        peer: SocketAddr,
-        config: &Config,
+        (peer, asked): (SocketAddr, Option<IpAddr>),
+        (config, scripts): (&Config, &Scripts),
         now: Instant,
     ) -> Self {
         let limits = config.limits;
         Self {
             stream,
             session: Session::new(id, peer),
+            asked,
             access: Access::new(config.users.as_ref()),
             planner: Planner::new(config.transacts)
                 .expiring(config.expiry)
-                .limited(config.longest_value),
+                .limited(config.longest_value)
+                .scripting(scripts.clone()),
             pipeline: Pipeline::default(),
             is_active: false,
             is_readable: true,
@@ -124,6 +128,7 @@ impl<S: Read + Write> Connection<S> {
                     );
                 }
                 Ok(Some(mut arguments)) => {
+                    self.planner.may_write = self.access.may_write();
                     let plan = match self.access.judge(&mut arguments, users) {
                         Ok(()) => self.planner.plan(arguments),
                         Err(Response::Error(text)) => self.planner.refuse(Response::Error(text)),

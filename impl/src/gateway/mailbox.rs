@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use holdfast_models::vocabulary::{ClientId, Reply};
 
-use super::pipeline::Place;
+use super::lanes::{LaneId, Ran};
+use super::looks::Looking;
 use crate::hosted::Contents;
-use crate::redis::commands::Look;
 use crate::submission::{Announcer, Submitter};
 
 /// A message from the driver's thread to the gateway's.
@@ -19,27 +19,9 @@ pub(super) enum Letter {
     /// The reply of this node's replica to a client that did not ask it.
     Stray(ClientId, Reply),
     /// The local store, for a command that reads it; nothing while a restarted replica catches up.
-    Store(u64, Place, Look, Option<Contents>),
-}
-
-/// A command that waits for the local store. It gets a letter in any case.
-pub(super) struct Looking {
-    pub(super) mailbox: Arc<Mailbox>,
-    pub(super) command: Option<(u64, Place, Look)>,
-}
-
-impl Looking {
-    pub(super) fn answer(&mut self, store: Option<Contents>) {
-        if let Some((connection, place, look)) = self.command.take() {
-            self.mailbox.put(Letter::Store(connection, place, look, store));
-        }
-    }
-}
-
-impl Drop for Looking {
-    fn drop(&mut self) {
-        self.answer(None);
-    }
+    Store(Looking, Option<Contents>),
+    /// The result of a script's thread.
+    Ran(LaneId, Box<Ran>),
 }
 
 /// A queue that wakes the gateway. The driver's limits bound its length.
@@ -79,8 +61,14 @@ impl Mailbox {
         }
     }
 
+    /// The same from another thread than the driver's, which may not announce anything soon.
+    pub(super) fn put_now(&self, letter: Letter) {
+        self.inside().letters.push(letter);
+        self.announce();
+    }
+
     /// Wakes the gateway if there are new messages.
-    fn announce(&self) {
+    pub(super) fn announce(&self) {
         let mut inside = self.inside();
         if !inside.letters.is_empty() && !std::mem::replace(&mut inside.is_announced, true) {
             drop(inside);

@@ -10,7 +10,9 @@
 mod clients;
 mod connection;
 mod counters;
+mod lanes;
 mod latencies;
+mod looks;
 mod mailbox;
 mod native;
 mod overdue;
@@ -34,9 +36,10 @@ use std::time::Duration;
 use mio::Waker;
 
 use crate::bounds::MAX_VALUE;
-use crate::config::Users;
+use crate::config::{Users, deadline};
 use crate::hosted::Service;
 use crate::redis::commands::Expiry;
+use crate::redis::lua::STACK;
 use crate::redis::resp::Limits;
 use crate::submission::Submitter;
 use crate::tls::Certificates;
@@ -74,7 +77,7 @@ pub struct Config {
     pub is_guarded: bool,
     /// Whether native clients are served. Other replicas always are.
     pub takes_native_clients: bool,
-    /// The deadline of an operation of a connection.
+    /// The time within which a command of a connection is answered.
     pub deadline: Duration,
     /// The greatest number of connections.
     pub connections: usize,
@@ -105,7 +108,7 @@ impl Config {
             certificates: None,
             is_guarded: false,
             takes_native_clients: true,
-            deadline: Duration::from_secs(5),
+            deadline: deadline::DEFAULT,
             connections: 10_000,
             // Closes connections of clients that have vanished.
             idle: Some(Duration::from_secs(3600)),
@@ -195,7 +198,7 @@ impl Gateway {
         let shared = (Arc::clone(&counters), Arc::clone(&is_stopping));
         let polling = polling::Polling::new(sockets, config, submitter, shared)?;
         let waker = Arc::clone(&polling.waker);
-        let thread = std::thread::Builder::new().name("gateway".to_owned());
+        let thread = std::thread::Builder::new().name("gateway".to_owned()).stack_size(STACK);
         let thread = thread.spawn(move || polling.run()).map_err(io("start its thread"))?;
         Ok(Self { resp, client, counters, is_stopping, waker, thread: Some(thread) })
     }

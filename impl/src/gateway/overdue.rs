@@ -1,13 +1,16 @@
 //! Expired keys that no client asks for. The gateway of the leader's node looks for them in turn and reads them: a leader
 //! deletes an expired key that is read.
+//!
+//! While any key has a deadline, it also lets the leader log the cluster time now and then. A replica that restarts continues from the
+//! last logged time, so without that a long TTL could begin again.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::{Key, Operation, Timestamp};
+use holdfast_models::vocabulary::{Key, Operation, Value};
 
 use crate::hosted::Contents;
-use crate::redis::commands::present_time;
+use crate::redis::commands::clocks;
 use crate::submission::Submitter;
 
 /// The number of deadlines that one look compares. Requests wait meanwhile.
@@ -20,7 +23,11 @@ const MOST_AT_ONCE: usize = 512;
 const PAUSES: [Duration; 3] =
     [Duration::from_secs(1), Duration::from_millis(100), Duration::from_millis(10)];
 
+/// The interval at which the cluster time is logged.
+const STAMPED_EVERY: Duration = Duration::from_secs(10);
+
 pub(super) struct Overdue {
+    stamp_due: Instant,
     due: Instant,
     seen: Arc<Mutex<Seen>>,
 }
@@ -34,18 +41,19 @@ struct Seen {
     looked_at: usize,
     /// Deadlines of expired keys, and those of no more use.
     found: Vec<Key>,
+    cluster_time: Option<Value>,
 }
 
 impl Overdue {
     pub(super) fn new(now: Instant) -> Self {
-        Self { due: now, seen: Arc::default() }
+        Self { stamp_due: now, due: now, seen: Arc::default() }
     }
 
     pub(super) const fn due(&self) -> Instant {
         self.due
     }
 
-    /// Starts the next look if it is due. Returns a read of the keys that the last one has found.
+    /// Starts the next look if it is due. Returns a transaction that reads the keys that the last one has found, or logs the time.
     pub(super) fn look(&mut self, submitter: &Submitter, now: Instant) -> Option<Operation> {
         if now < self.due {
             return None;
@@ -53,24 +61,29 @@ impl Overdue {
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         let reads = std::mem::take(&mut seen.found);
         let pause = usize::from(seen.looked_at > 0) + usize::from(reads.len() == MOST_AT_ONCE);
+        let mut writes = Vec::new();
+        if seen.looked_at > 0 && now >= self.stamp_due {
+            self.stamp_due = now + STAMPED_EVERY;
+            writes.push((Key::cluster_time(), seen.cluster_time.clone()));
+        }
         drop(seen);
         self.due = now + PAUSES[pause];
         let seen = Arc::clone(&self.seen);
-        let look = move |store| {
-            seen.lock().unwrap_or_else(PoisonError::into_inner).go_on(&store, present_time());
-        };
+        let look = move |store| seen.lock().unwrap_or_else(PoisonError::into_inner).go_on(&store);
         // If the node is busy, the next look comes later.
         let _ = submitter.inspect(Box::new(look));
-        let (writes, unchanged) = (Vec::new(), Vec::new());
-        (!reads.is_empty()).then_some(Operation::Transact { reads, writes, unchanged })
+        let is_needed = !reads.is_empty() || !writes.is_empty();
+        is_needed.then_some(Operation::Transact { reads, writes, unchanged: Vec::new() })
     }
 }
 
 impl Seen {
-    fn go_on(&mut self, store: &Contents, now: Timestamp) {
+    fn go_on(&mut self, store: &Contents) {
         let Contents::Log(store) = store else { return };
+        self.cluster_time = store.read(&Key::cluster_time()).cloned();
+        let clocks = clocks(self.cluster_time.as_ref());
         let (after, mut looked_at, mut found) = (self.last.take(), 0, Vec::new());
-        for (name, is_useless) in store.deadlines_after(after.as_ref(), now) {
+        for (name, is_useless) in store.deadlines_by(after.as_ref(), clocks) {
             looked_at += 1;
             if is_useless {
                 found.push(name.clone());
@@ -86,7 +99,7 @@ impl Seen {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{StateMachine, Value};
+    use holdfast_models::vocabulary::{Clocks, StateMachine, Timestamp};
 
     use super::*;
 
@@ -101,15 +114,16 @@ mod tests {
         let (writes, reads, unchanged) = (writes.collect(), Vec::new(), Vec::new());
         let writing = Operation::Transact { reads, writes, unchanged };
         let (store, _) = StateMachine::default().after(&writing);
-        let (store, mut seen, mut found) = (Contents::Log(store), Seen::default(), 0);
+        let at = |time| Contents::Log(store.showing(Clocks::new(Timestamp(0), Timestamp(time))));
+        let (mut seen, mut found) = (Seen::default(), 0);
         for _ in 0..2 {
-            seen.go_on(&store, Timestamp(7));
+            seen.go_on(&at(7));
             found += seen.found.len();
         }
         assert_eq!(found, keys / 16);
-        seen.go_on(&store, Timestamp(10));
+        seen.go_on(&at(10));
         assert_eq!((seen.looked_at, seen.found.len()), (0, 0), "the end was reached");
-        seen.go_on(&store, Timestamp(10));
+        seen.go_on(&at(10));
         assert_eq!(seen.found.len(), MOST_AT_ONCE);
     }
 }

@@ -13,7 +13,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{Context, LogPosition, Operation};
 
 use crate::redis::commands::{
-    Answered, Command, Ending, Look, Meaning, Plan, Step, Task, Wait, Watched,
+    Answered, Command, Ending, Look, Meaning, Plan, Scripted, Step, Task, Wait, Watched,
 };
 use crate::redis::resp::{Arguments, Response};
 
@@ -61,6 +61,8 @@ enum Stage {
     /// In execution.
     Running(Running),
     Looking,
+    /// In a lane of scripts.
+    Scripting,
     Waiting(Wait, Option<Instant>),
     /// Answered, but not sent.
     Answered(Response, Ending),
@@ -73,6 +75,8 @@ struct Running {
     missing: usize,
     /// The length of the values in its response, in bytes, once all answers are there.
     weight: usize,
+    /// When it began, or when it last had to wait for something else than the cluster.
+    since: Instant,
 }
 
 /// The work for a command that starts.
@@ -83,6 +87,8 @@ pub(super) enum Start {
     Connection(Place, &'static Command, Arguments),
     /// Read the local store.
     Look(Place, Look),
+    /// Execute a transaction with scripts.
+    Scripted(Place, Box<Scripted>),
     /// Nothing: the command is answered.
     Answered,
 }
@@ -135,15 +141,9 @@ impl Pipeline {
         let (next, start) = match std::mem::replace(stage, Stage::Looking) {
             Stage::Task(mut task) => {
                 task.take_watched(&mut self.watched);
-                match task.begin() {
-                    Step::Ask(operations) => {
-                        let running = Running::new(task, operations.len());
-                        (Stage::Running(running), Some(Start::Ask(place, operations)))
-                    }
-                    Step::Answer(response) => {
-                        let answered = Stage::Answered(response, Ending::Open);
-                        (answered, Some(Start::Answered))
-                    }
+                match task.into_scripted() {
+                    Ok(scripted) => (Stage::Scripting, Some(Start::Scripted(place, scripted))),
+                    Err(task) => begun(*task, place, now),
                 }
             }
             Stage::Connection(command, arguments) => {
@@ -158,6 +158,7 @@ impl Pipeline {
             }
             other @ (Stage::Running(_)
             | Stage::Looking
+            | Stage::Scripting
             | Stage::Waiting(..)
             | Stage::Answered(..)) => (other, None),
         };
@@ -168,11 +169,17 @@ impl Pipeline {
     fn next_start(&self) -> Option<usize> {
         let is_new = |entry: &Entry| match entry.stage {
             Stage::Task(_) | Stage::Connection(..) | Stage::Look(_) | Stage::Wait(_) => true,
-            Stage::Running(_) | Stage::Looking | Stage::Waiting(..) | Stage::Answered(..) => false,
+            Stage::Running(_)
+            | Stage::Looking
+            | Stage::Scripting
+            | Stage::Waiting(..)
+            | Stage::Answered(..) => false,
         };
         let at = self.entries.iter().position(is_new)?;
         let may_start = self.entries.iter().take(at).all(|earlier| {
             match (&earlier.stage, &self.entries[at].stage) {
+                // The length of its response is unknown, so it starts only once there was room for all earlier ones.
+                (_, Stage::Task(task)) if task.is_scripted() => false,
                 (Stage::Answered(_, ending), Stage::Task(_)) => *ending == Ending::Open,
                 (Stage::Running(earlier), Stage::Task(task)) => task.may_overlap(&earlier.task),
                 (_, _) => false,
@@ -238,6 +245,16 @@ impl Pipeline {
         }
     }
 
+    /// The time from which the deadline of a command's next operations counts. It begins anew with each round of a command that has
+    /// very many keys, and if the command `has_waited` for its client to read.
+    pub(super) fn since(&mut self, place: Place, has_waited: bool, now: Instant) -> Instant {
+        let Some(Stage::Running(running)) = self.stage(place) else { return now };
+        if has_waited || running.task.keys() > MOST_COMMANDS {
+            running.since = now;
+        }
+        running.since
+    }
+
     /// The causal context that a command names, if it does.
     pub(super) fn known(&mut self, place: Place) -> Option<&Context> {
         match self.stage(place)? {
@@ -247,6 +264,7 @@ impl Pipeline {
             | Stage::Look(_)
             | Stage::Wait(_)
             | Stage::Looking
+            | Stage::Scripting
             | Stage::Waiting(..)
             | Stage::Answered(..) => None,
         }
@@ -284,6 +302,7 @@ impl Pipeline {
                 | Stage::Wait(_)
                 | Stage::Running(_)
                 | Stage::Looking
+                | Stage::Scripting
                 | Stage::Answered(..),
             )
             | None => None,
@@ -307,7 +326,7 @@ impl Pipeline {
                 | Stage::Waiting(..) => {
                     entry.stage = Stage::Answered(response.clone(), Ending::Open);
                 }
-                Stage::Running(_) | Stage::Answered(..) => {}
+                Stage::Running(_) | Stage::Scripting | Stage::Answered(..) => {}
             }
         }
     }
@@ -322,9 +341,15 @@ impl Pipeline {
     }
 }
 
-impl Running {
-    fn new(task: Task, operations: usize) -> Self {
-        Self { task, answers: vec![None; operations], missing: operations, weight: 0 }
+/// The stage of a task after its first step, and the work for it.
+fn begun(mut task: Task, place: Place, since: Instant) -> (Stage, Option<Start>) {
+    match task.begin() {
+        Step::Ask(operations) => {
+            let (answers, missing) = (vec![None; operations.len()], operations.len());
+            let running = Running { task, answers, missing, weight: 0, since };
+            (Stage::Running(running), Some(Start::Ask(place, operations)))
+        }
+        Step::Answer(response) => (Stage::Answered(response, Ending::Open), Some(Start::Answered)),
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{
-    Context, Epoch, Key, Operation, ReplicaId, Reply, Request, RequestId, Terms, Token,
+    Context, Epoch, Key, Operation, ReplicaId, Reply, Request, RequestId, Token,
 };
 
 use super::clients::ClientIds;
@@ -22,6 +22,9 @@ use crate::time;
 
 /// The greatest number of operations that wait for a client id.
 const MOST_WAITING: usize = 65_536;
+
+/// An operation needs a twentieth of its command's time at least. A later update would often end with an unknown outcome.
+const LEAST_SHARE: u32 = 20;
 
 /// The longest outcome that may stay in the replicas' table of clients, in bytes.
 const KEPT: usize = 64;
@@ -147,12 +150,15 @@ impl Requests {
 
     /// Starts an operation, as soon as a client id is free.
     pub(super) fn ask(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) {
+        let deadline = wanted.deadline.unwrap_or(now + self.deadline);
         if !fits_within(&wanted.operation, self.longest_value) {
             self.fail(wanted.owner, Failure::TooLong);
+        } else if deadline < now + self.deadline / LEAST_SHARE {
+            self.fail(wanted.owner, Failure::Unanswered);
         } else if let Some(at) = self.free_slot(ids) {
-            self.begin(at, wanted, now + self.deadline, native, now);
+            self.begin(at, wanted, deadline, native, now);
         } else if self.waiting.len() < MOST_WAITING {
-            self.waiting.push_back((wanted, now + self.deadline));
+            self.waiting.push_back((wanted, deadline));
         } else {
             self.fail(wanted.owner, Failure::Busy);
         }
@@ -190,7 +196,7 @@ impl Requests {
         native: &Native,
         now: Instant,
     ) {
-        let Wanted { owner, operation, seen, terms } = wanted;
+        let Wanted { owner, operation, seen, terms, .. } = wanted;
         let id = self.slots[at].numbers.take().expect("a free place has a number left");
         let is_update = operation.is_update();
         let attempts = Attempts::new(is_update, self.coordination, self.me, now, deadline);
@@ -400,9 +406,7 @@ impl Requests {
         }
         for at in idle {
             let key = format!("{NO_KEY}{}-{at}", self.me.0);
-            let (operation, terms) =
-                (Operation::Delete { key: Key::from(&*key) }, Terms::default());
-            let wanted = Wanted { owner: Owner::NONE, operation, seen: Token::default(), terms };
+            let wanted = Wanted::by_no_client(Operation::Delete { key: Key::from(&*key) });
             self.begin(at, wanted, now + self.deadline, native, now);
         }
     }

@@ -18,6 +18,7 @@ use super::requests::Requests;
 use super::work::Work;
 use super::{Config, GatewayError, is_near};
 use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
+use crate::redis::commands::Ending;
 use crate::submission::{Announcer, Submitter};
 use crate::time;
 use crate::tls::Stream;
@@ -216,7 +217,13 @@ impl<S: Read + Write> Server<S> {
         let certificates = self.work.config.certificates.as_deref();
         let Ok(stream) = Stream::accept(stream, certificates) else { return };
         self.work.counters.count(Counter::Connections);
-        let connection = Connection::new(id, stream, peer, &self.work.config, now);
+        let connection = Connection::new(
+            id,
+            stream,
+            (peer, asked),
+            (&self.work.config, &self.work.scripts),
+            now,
+        );
         self.connections.insert(id, connection);
         self.activate(id);
     }
@@ -238,12 +245,17 @@ impl<S: Read + Write> Server<S> {
                     self.work.native.answer(to, client, reply, is_update);
                 }
                 Letter::Stray(client, reply) => self.work.on_stray(client, reply, now),
-                Letter::Store(id, place, look, store) => {
-                    if let Some(connection) = self.connections.get_mut(&id) {
-                        self.work.on_store(connection, place, &look, store.as_ref());
+                Letter::Store(looking, store) => {
+                    let (id, place) = (looking.connection, looking.place);
+                    if let Some(connection) = self.connections.get_mut(&id)
+                        && let Some(response) =
+                            self.work.looks.on_store(looking, store.as_ref(), now)
+                    {
+                        connection.pipeline.respond(place, response, Ending::Open);
                         self.activate(id);
                     }
                 }
+                Letter::Ran(lane, ran) => self.work.lanes.on_ran(lane, *ran, now),
             }
         }
     }
@@ -283,13 +295,23 @@ impl<S: Read + Write> Server<S> {
     /// Gives finished operations to their connections.
     fn deliver(&mut self, now: Instant) {
         loop {
+            self.work.ask_for_lanes(now);
+            for done in self.work.lanes.take_done() {
+                let id = done.connection;
+                if let Some(connection) = self.connections.get_mut(&id) {
+                    self.work.on_done(connection, done);
+                    self.activate(id);
+                }
+            }
             let finished = self.work.requests.finished();
             if finished.is_empty() {
                 return;
             }
             for finished in finished {
                 let id = finished.owner.connection;
-                if let Some(connection) = self.connections.get_mut(&id) {
+                if finished.owner.is_lane() {
+                    self.work.lanes.on_finished(finished, now);
+                } else if let Some(connection) = self.connections.get_mut(&id) {
                     self.work.on_finished(connection, finished, now);
                     self.activate(id);
                 }

@@ -1,5 +1,7 @@
 //! Operations of connections, and their results.
 
+use std::time::Instant;
+
 use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token};
 
 use super::pipeline::Place;
@@ -16,6 +18,15 @@ pub(super) struct Owner {
 impl Owner {
     /// No connection has this number. The result is dropped.
     pub(super) const NONE: Self = Self { connection: 0, place: Place::NONE, index: 0 };
+
+    /// The owner of the operations of a [lane](super::lanes). No connection has this number either.
+    pub(super) const fn of_lane(index: usize) -> Self {
+        Self { connection: u64::MAX, place: Place::NONE, index }
+    }
+
+    pub(super) const fn is_lane(self) -> bool {
+        self.connection == u64::MAX
+    }
 }
 
 /// A finished operation.
@@ -38,6 +49,16 @@ pub(super) struct Wanted {
     pub(super) seen: Token,
     /// Its quorums and causal context.
     pub(super) terms: Terms,
+    /// The deadline of its command, unless that begins now.
+    pub(super) deadline: Option<Instant>,
+}
+
+impl Wanted {
+    /// An operation of the gateway itself, whose result is dropped.
+    pub(super) fn by_no_client(operation: Operation) -> Self {
+        let (seen, terms) = Default::default();
+        Self { owner: Owner::NONE, operation, seen, terms, deadline: None }
+    }
 }
 
 /// Whether an update with this outcome has changed the store.

@@ -1,26 +1,29 @@
 //! Execution of commands for all connections.
 
 use std::io::{Read, Write};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Operation, Refusal, Reply, Terms, Token};
+use holdfast_models::vocabulary::{ClientId, Operation, ReplicaId, ReplicaSet, Reply, Token};
 
 use super::clients::ClientIds;
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Looking, Mailbox};
+use super::lanes::{Done, Job, Lanes};
+use super::looks::{Looking, Looks};
+use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
 use super::overdue::Overdue;
 use super::pipeline::{Place, Start};
 use super::requests::Requests;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
-use crate::hosted::Contents;
-use crate::native::Failure;
-use crate::redis::commands::{Cursors, Ending, Expiry, Facts, Look, Wait, failed};
+use crate::redis::commands::{
+    Cursors, Ending, Expiry, Facts, Scripts, Session, Topology, Updated, Wait,
+};
 use crate::redis::resp::Response;
-use crate::submission::{Status, Submitter};
+use crate::submission::{Addresses, Status, Submitter};
 use crate::time;
 
 pub(super) struct Work {
@@ -30,9 +33,13 @@ pub(super) struct Work {
     pub(super) native: Native,
     pub(super) ids: ClientIds,
     pub(super) requests: Requests,
+    pub(super) scripts: Scripts,
+    pub(super) lanes: Lanes,
+    pub(super) looks: Looks,
     submitter: Submitter,
     status: Status,
-    cursors: Cursors,
+    /// The position of the latest update that this node has acknowledged in the present epoch.
+    acknowledged: Token,
     overdue: Overdue,
     settings: Vec<(&'static str, String)>,
     port: u16,
@@ -63,7 +70,12 @@ impl Work {
                 letters.put(Letter::Stray(client, reply));
             }
         }));
+        let claimant = (config.expiry == Expiry::Possible).then_some(status.replica);
         Ok(Self {
+            scripts: Scripts::default(),
+            lanes: Lanes::new(claimant, Arc::clone(&mailbox)),
+            looks: Looks::new(Arc::clone(&mailbox), submitter.clone(), Cursors::new(first)),
+            acknowledged: Token::default(),
             config,
             counters,
             mailbox,
@@ -72,7 +84,6 @@ impl Work {
             requests,
             submitter,
             status,
-            cursors: Cursors::new(first),
             overdue: Overdue::new(started),
             settings,
             port,
@@ -94,22 +105,27 @@ impl Work {
             self.ids = ids.started_at(time::of_day().as_secs());
             self.requests.drop_numbers();
         }
+        if self.status.facts().epoch() != before.facts().epoch() {
+            // Under some policies, the new leader lacks acknowledged updates.
+            self.acknowledged = Token::default();
+        }
         self.requests.set_epoch(self.status.facts().epoch());
     }
 
     pub(super) fn next_due(&self) -> Option<Instant> {
         let overdue = self.deletes_expired().then(|| self.overdue.due());
-        self.requests.next_due().into_iter().chain(self.native.next_due()).chain(overdue).min()
+        let due =
+            [self.requests.next_due(), self.native.next_due(), self.looks.next_due(), overdue];
+        due.into_iter().flatten().min()
     }
 
     pub(super) fn on_time(&mut self, now: Instant) {
         if self.deletes_expired()
             && let Some(operation) = self.overdue.look(&self.submitter, now)
         {
-            let (owner, seen, terms) = (Owner::NONE, Token::default(), Terms::default());
-            let wanted = Wanted { owner, operation, seen, terms };
-            self.requests.ask(wanted, &self.ids, &self.native, now);
+            self.requests.ask(Wanted::by_no_client(operation), &self.ids, &self.native, now);
         }
+        self.looks.on_time(now);
         self.requests.on_time(&self.ids, &self.native, now);
     }
 
@@ -149,6 +165,7 @@ impl Work {
         if let Some(place) = connection.reserve() {
             begun = true;
             if let Some(operations) = connection.pipeline.resume(place) {
+                connection.pipeline.since(place, true, now);
                 self.ask(connection, place, operations, now);
             }
         }
@@ -158,6 +175,10 @@ impl Work {
                 Start::Ask(place, operations) => self.ask(connection, place, operations, now),
                 // The command is complete, and may allow others to start.
                 Start::Answered => {}
+                Start::Connection(place, command, arguments) if command.is_sentinel() => {
+                    let response = self.topology(connection.asked).answer(&arguments[1..]);
+                    connection.pipeline.respond(place, response, Ending::Open);
+                }
                 Start::Connection(place, command, arguments) => {
                     let facts = Facts {
                         status: &self.status,
@@ -171,16 +192,69 @@ impl Work {
                     connection.pipeline.respond(place, response, ending);
                 }
                 Start::Look(place, look) => {
-                    let (id, mailbox) = (connection.session.id, Arc::clone(&self.mailbox));
-                    let mut looking = Looking { mailbox, command: Some((id, place, look)) };
-                    let take = move |store| looking.answer(Some(store));
-                    if self.submitter.inspect(Box::new(take)).is_err() {
-                        connection.pipeline.respond(place, failed(Failure::Busy), Ending::Open);
-                    }
+                    let Session { id, seen, .. } = connection.session;
+                    let (needed, deadline) =
+                        (seen.max(self.acknowledged).0, now + self.config.deadline);
+                    self.looks.ask(Looking { connection: id, place, look, needed, deadline });
+                }
+                Start::Scripted(place, scripted) => {
+                    let (Session { id, seen, .. }, scripted) = (&connection.session, *scripted);
+                    let deadline = now + self.config.deadline;
+                    self.lanes.submit(
+                        Job { connection: *id, place, scripted, seen: *seen, deadline },
+                        now,
+                    );
                 }
             }
         }
         begun
+    }
+
+    /// The nodes as a client finds them that has connected to the address `asked`. It is sent to the leader, which saves a hop.
+    fn topology(&self, asked: Option<IpAddr>) -> Topology<'_> {
+        let address = |Addresses { client, resp }| {
+            // A node may listen on all its addresses. Then the one for other nodes is the best guess.
+            let mut known = resp.into_iter().chain(client).map(|it| it.ip());
+            Some(SocketAddr::new(known.find(|ip| !ip.is_unspecified())?, resp?.port()))
+        };
+        let me = self.status.replica;
+        let other = |id| self.submitter.redirect(id).filter(|_| id != me).and_then(address);
+        let own = self.submitter.redirect(me).and_then(address).filter(|it| it.port() != 0);
+        let own = own.unwrap_or_else(|| {
+            SocketAddr::new(asked.unwrap_or(Ipv4Addr::LOCALHOST.into()), self.port)
+        });
+        Topology {
+            name: &self.status.cluster,
+            master: self.status.facts().leader().and_then(other).unwrap_or(own),
+            is_ready: self.submitter.is_ready(),
+            others: (0..ReplicaSet::CAPACITY).map(ReplicaId).filter_map(other).collect(),
+        }
+    }
+
+    /// Starts the operations that lanes of scripts need.
+    pub(super) fn ask_for_lanes(&mut self, now: Instant) {
+        while let Some(wanted) = self.lanes.take_wanted() {
+            self.requests.ask(wanted, &self.ids, &self.native, now);
+        }
+    }
+
+    /// Handles the end of a transaction with scripts.
+    pub(super) fn on_done(&mut self, connection: &mut Connection<impl Read + Write>, done: Done) {
+        self.note(&mut connection.session, done.seen, done.updated);
+        connection.pipeline.respond(done.place, done.response, Ending::Open);
+    }
+
+    /// Notes what a connection has seen, and its last update.
+    fn note(&mut self, session: &mut Session, seen: Token, updated: Option<Updated>) {
+        session.seen = session.seen.max(seen);
+        if let Some(updated) = updated {
+            self.acknowledged = self.acknowledged.max(Token(updated.position));
+        }
+        session.updated = match (session.updated, updated) {
+            // The later log position counts: a follower that has it has the earlier one.
+            (Some(before), Some(updated)) if before.position > updated.position => Some(before),
+            (before, updated) => updated.or(before),
+        };
     }
 
     fn ask(
@@ -193,10 +267,11 @@ impl Work {
         let seen = connection.session.seen;
         let coordination = self.config.service.coordination;
         let known = connection.pipeline.known(place).cloned();
+        let deadline = Some(connection.pipeline.since(place, false, now) + self.config.deadline);
         for (index, operation) in operations.into_iter().enumerate() {
             let owner = Owner { connection: connection.session.id, place, index };
             let terms = connection.session.terms(&operation, known.as_ref(), coordination);
-            let wanted = Wanted { owner, operation, seen, terms };
+            let wanted = Wanted { owner, operation, seen, terms, deadline };
             self.requests.ask(wanted, &self.ids, &self.native, now);
         }
     }
@@ -210,12 +285,7 @@ impl Work {
     ) {
         let Finished { owner, answered, seen, shown, updated } = finished;
         let session = &mut connection.session;
-        session.seen = session.seen.max(seen);
-        session.updated = match (session.updated, updated) {
-            // The later log position counts: a follower that has it has the earlier one.
-            (Some(before), Some(updated)) if before.position > updated.position => Some(before),
-            (before, updated) => updated.or(before),
-        };
+        self.note(session, seen, updated);
         if let Some((key, context)) = shown {
             connection.pipeline.show(owner.place, &context);
             session.shown.note(key, context);
@@ -225,21 +295,6 @@ impl Work {
         if let Some(operations) = next {
             self.ask(connection, owner.place, operations, now);
         }
-    }
-
-    /// Handles the local store for a command that reads it.
-    pub(super) fn on_store(
-        &mut self,
-        connection: &mut Connection<impl Read + Write>,
-        place: Place,
-        look: &Look,
-        store: Option<&Contents>,
-    ) {
-        let response = match store {
-            Some(store) => look.answer(store, &mut self.cursors),
-            None => failed(Failure::Refused(Refusal::Behind)),
-        };
-        connection.pipeline.respond(place, response, Ending::Open);
     }
 
     /// Answers a connection that waits for followers, if they have caught up or the deadline has passed. Returns

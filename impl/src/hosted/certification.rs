@@ -4,7 +4,7 @@ use holdfast_models::multi_leader::certification::{Certification, Message, Repli
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{
-    ClientId, Executed, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
+    ClientId, Executed, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Timestamp,
 };
 
 use super::single_leader::LONGEST_LOG;
@@ -157,6 +157,10 @@ impl Hosted for Certification {
 
     fn contents(replica: &Replica) -> Contents {
         SingleLeader::contents(&replica.log)
+    }
+
+    fn contents_at(&self, replica: &Replica, now: Timestamp) -> Contents {
+        self.log.contents_at(&replica.log, now)
     }
 }
 

@@ -3,9 +3,7 @@
 use holdfast_models::leaderless::Register;
 use holdfast_models::multi_leader::home_region::Record;
 use holdfast_models::multi_leader::{convergent, locking};
-use holdfast_models::vocabulary::{
-    Epoch, Key, LogPosition, Map, ReplicaId, StateMachine, Timestamp,
-};
+use holdfast_models::vocabulary::{Epoch, Key, LogPosition, Map, ReplicaId, StateMachine};
 use serde::Serialize;
 
 use super::Printed;
@@ -220,7 +218,7 @@ pub enum Contents {
     Regions(Map<Key, Record>),
     /// Keys that are locked at all replicas before they change.
     Locked(Map<Key, locking::Cell>),
-    /// The store of a protocol from outside, whose keys are unknown.
+    /// A store whose keys are unknown: that of a protocol from outside, or of a replica that keeps no data.
     Own,
 }
 
@@ -235,7 +233,7 @@ impl Contents {
                     (least, Some(most)) if least == most => least,
                     _ => registers.count(),
                 };
-                registers - store.deadlines_after(None, Timestamp::default()).count()
+                registers - store.reserved()
             }
             Self::Registers(registers) => {
                 registers.iter().filter(|(_, register)| holds_something(register)).count()

@@ -21,7 +21,7 @@ mod layout;
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request,
-    RequestId, Sequence, StateMachine,
+    RequestId, Sequence, StateMachine, Timestamp,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -319,6 +319,11 @@ pub trait Hosted:
 
     /// The store of a replica, as its readers see it.
     fn contents(replica: &Self::Replica) -> Contents;
+
+    /// The same for clients of this node, whose clock shows `now`. The store of a log has the present cluster time in its register.
+    fn contents_at(&self, replica: &Self::Replica, _now: Timestamp) -> Contents {
+        Self::contents(replica)
+    }
 }
 
 /// What clients can rely on at any node of a cluster.

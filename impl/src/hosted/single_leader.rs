@@ -10,7 +10,7 @@ use holdfast_models::single_leader::{
     SingleLeader, Timer,
 };
 use holdfast_models::vocabulary::{
-    ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine,
+    ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine, Timestamp,
 };
 
 pub(super) use plausible::LONGEST_LOG;
@@ -243,6 +243,12 @@ impl Hosted for SingleLeader {
             }
             Participant::Controller(_) | Participant::Monitor(_) => StateMachine::default(),
         })
+    }
+
+    fn contents_at(&self, participant: &Participant, now: Timestamp) -> Contents {
+        // The others keep no data, and their empty store would be a wrong answer.
+        let Participant::Replica(replica) = participant else { return Contents::Own };
+        Contents::Log(replica.exposed.showing(self.clocks(replica, now)))
     }
 }
 

@@ -7,7 +7,9 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::StartError;
-use crate::config::{ANYBODY, Chosen, Clients, Cluster, ConfigError, Keys, Member, Secret, Users};
+use crate::config::{
+    ANYBODY, Chosen, Clients, Cluster, ConfigError, Keys, Member, Secret, Users, deadline,
+};
 use crate::disk::Label;
 use crate::gateway::{Config, Gateway, Seals, Sockets};
 use crate::hosted::Hosted;
@@ -30,11 +32,16 @@ pub(super) struct Welcome {
     are_certified: bool,
     are_all: bool,
     is_guarded: bool,
+    /// The deadline of commands, if the cluster file sets one.
+    deadline: Option<Duration>,
 }
 
 impl Welcome {
     /// Reads the access settings of the cluster file, and the files that it names.
-    pub(super) fn load<F>(cluster: &Cluster<F>) -> Result<Self, ConfigError> {
+    pub(super) fn load<F>(
+        cluster: &Cluster<F>,
+        deadline: Option<Duration>,
+    ) -> Result<Self, ConfigError> {
         let Clients { users, key, are_all_welcome } = &cluster.clients;
         let users = users.as_deref().map(Users::load).transpose()?;
         let secret = key.as_deref().map(Keys::load_one).transpose()?;
@@ -48,6 +55,7 @@ impl Welcome {
             are_certified: cluster.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
             are_all: *are_all_welcome,
             is_guarded: false,
+            deadline,
         })
     }
 
@@ -88,7 +96,9 @@ pub fn gateway_config<P: Hosted>(
         (false, _) => Expiry::NoLog,
     };
     let usual = Config::new(seals(cluster, keys, me), protocol.service());
-    Config { transacts: P::TRANSACTS, expiry, longest_value: cluster.longest_value(), ..usual }
+    let (longest_value, deadline) =
+        (cluster.longest_value(), deadline::by_default(&cluster.timers));
+    Config { transacts: P::TRANSACTS, expiry, longest_value, deadline, ..usual }
 }
 
 pub(super) fn serve_clients(
@@ -106,7 +116,8 @@ pub(super) fn serve_clients(
     let client = own(member.client).map(|at| UdpSocket::bind(at).map_err(bound("client", at)));
     client.iter().flatten().for_each(make_room);
     let sockets = Sockets { resp: resp.transpose()?, client: client.transpose()? };
-    let Welcome { users, secret, certificates, are_certified, is_guarded, .. } = welcome;
+    let Welcome { users, secret, certificates, are_certified, is_guarded, deadline, .. } = welcome;
+    config.deadline = deadline.unwrap_or(config.deadline);
     config.seals.clients = client_key(cluster, secret.as_ref());
     config.is_guarded = is_guarded;
     // Otherwise a client could avoid its password or certificate by using the native protocol.

@@ -66,14 +66,31 @@ pub struct Node {
 /// The main loop, independent of the protocol's type.
 type Drive = Box<dyn FnOnce(&Submitter, &Board, &AtomicBool) -> Result<(), NodeError> + Send>;
 
+/// What a start may need beside the [`Options`].
+#[derive(Default)]
+pub(crate) struct Further {
+    /// The names of the timers to fire, if they are held.
+    pub(crate) names: Option<Receiver<String>>,
+    /// The deadline of clients' commands, if the cluster file sets one.
+    pub(crate) deadline: Option<Duration>,
+}
+
 impl Node {
     /// Opens the disk, the sockets and the trace of a replica, and starts its state machine.
     ///
     /// # Errors
     /// If one of them cannot be opened. Then no message of the protocol was sent.
     pub fn open(cluster: &Cluster, options: &Options) -> Result<Self, StartError> {
+        Self::open_with(cluster, options, Further::default())
+    }
+
+    pub(crate) fn open_with(
+        cluster: &Cluster,
+        options: &Options,
+        further: Further,
+    ) -> Result<Self, StartError> {
         let cluster = &members::as_begun(cluster, options)?;
-        with_protocol!(cluster.family, protocol => Self::host(protocol, cluster, options, None))
+        with_protocol!(cluster.family, protocol => Self::host(protocol, cluster, options, further))
     }
 
     /// The same with held timers: see [`Driver::hold_timers`]. Like the networks of the model, its wire binds no message to a start.
@@ -85,10 +102,7 @@ impl Node {
         options: &Options,
         names: Receiver<String>,
     ) -> Result<Self, StartError> {
-        let cluster = &members::as_begun(cluster, options)?;
-        with_protocol!(cluster.family, protocol => {
-            Self::host(protocol, cluster, options, Some(names))
-        })
+        Self::open_with(cluster, options, Further { names: Some(names), deadline: None })
     }
 
     /// The same for a protocol from outside, with held timers if there are `names`.
@@ -100,15 +114,23 @@ impl Node {
         options: &Options,
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
+        Self::open_own_with(cluster, options, Further { names, deadline: None })
+    }
+
+    pub(crate) fn open_own_with<P: Hosted + Chosen>(
+        cluster: &Cluster<P>,
+        options: &Options,
+        further: Further,
+    ) -> Result<Self, StartError> {
         let cluster = &members::as_begun(cluster, options)?;
-        Self::host(cluster.family.clone(), cluster, options, names)
+        Self::host(cluster.family.clone(), cluster, options, further)
     }
 
     fn host<P: Hosted>(
         protocol: P,
         cluster: &Cluster<impl Chosen>,
         options: &Options,
-        names: Option<Receiver<String>>,
+        Further { names, deadline }: Further,
     ) -> Result<Self, StartError> {
         let me = options.me;
         let count = cluster.members.len();
@@ -117,7 +139,7 @@ impl Node {
             return Err(StartError::Unfound { me, what });
         }
         let keys = Keys::load(&cluster.key_file, me, count)?;
-        let welcome = clients::Welcome::load(cluster)?;
+        let welcome = clients::Welcome::load(cluster, deadline)?;
         let certificates = cluster.tls.as_ref();
         let certificates = certificates.map(|files| Certificates::load(files, tls::Clients::Any));
         let certificates = certificates.transpose()?;

@@ -21,6 +21,9 @@ pub(crate) const CONTENDED: &str = "shared-value";
 /// A time to live that ends during a run, in milliseconds.
 pub(crate) const SOON: &str = "30";
 
+/// A script that does what the transactions of [`request`] do. It has no colon, which marks keys.
+const SCRIPT: &str = "return {redis.call('append', KEYS[1], ARGV[1]), redis.call('incr', KEYS[2]), redis.call('get', KEYS[3])}";
+
 /// What a client does.
 #[derive(Clone)]
 pub(crate) struct Habits {
@@ -91,6 +94,9 @@ pub(crate) fn request(
     let [key, other, number, set] = [first, 1 - first, 2, 3].map(|at| &keys.names[at]);
     let (name, member) = (command.name, random.below(4));
     let transaction = format!("multi\nappend {key} {value}\nincr {number}\nget {other}");
+    if let Some(request) = scripted(name, [key, number, other], value, random) {
+        return vec![request];
+    }
     let arguments = match command.meaning {
         Meaning::Get | Meaning::Set if random.per_mille(100) => {
             if name == "get" {
@@ -148,6 +154,22 @@ pub(crate) fn request(
     lines(&format!("{name} {arguments}"))
 }
 
+/// The request for a command that shares its [`Meaning`] with another one.
+fn scripted(name: &str, keys: [&String; 3], value: &str, random: &mut Random) -> Option<Words> {
+    let [key, number, other] = keys.map(String::as_str);
+    let words: &[&str] = match name {
+        "eval" | "evalsha" if random.per_mille(500) => {
+            &["eval", "return redis.call('incr', KEYS[1])", "1", COUNTER]
+        }
+        "eval" | "evalsha" => &["eval", SCRIPT, "3", key, number, other, value],
+        "eval_ro" | "evalsha_ro" => &["eval_ro", "return redis.call('get', KEYS[1])", "1", key],
+        "script" => &["script", "flush"],
+        "sentinel" => &["sentinel", "masters"],
+        _ => return None,
+    };
+    Some(words.iter().map(|word| (*word).to_owned()).collect())
+}
+
 fn lines(text: &str) -> Vec<Words> {
     text.lines().map(words).collect()
 }
@@ -156,7 +178,7 @@ fn lines(text: &str) -> Vec<Words> {
 fn time(form: TimeForm, random: &mut Random) -> &'static str {
     match form {
         TimeForm::Milliseconds if random.per_mille(500) => SOON,
-        TimeForm::Seconds | TimeForm::Milliseconds => "900000000",
+        TimeForm::Seconds | TimeForm::Milliseconds => "90000000",
         TimeForm::AtSecond => "4000000000",
         TimeForm::AtMillisecond => "4000000000000",
     }

@@ -219,6 +219,14 @@ fn apply(store: &mut Store, words: &[String]) -> Response {
         Response::Integer(values.iter().filter(|value| **value != Response::Nil).count() as i64)
     };
     match words[..] {
+        ["eval_ro", _, _, key] => each("get", &[key]).remove(0),
+        ["eval", _, _, key, number, other, value] => {
+            let commands = [&["append", key, value][..], &["incr", number], &["get", other]];
+            let run = |words: &[&str]| {
+                apply(store, &words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>())
+            };
+            Response::Array(commands.map(run).into())
+        }
         ["mget", ref keys @ ..] => Response::Array(each("get", keys)),
         ["exists" | "touch", ref keys @ ..] => found(each("get", keys)),
         ["del" | "unlink", ref keys @ ..] => found(each("getdel", keys)),

@@ -161,9 +161,9 @@ pub fn run<P: OwnNode>(program: &'static str, words: &[OsString]) -> Result<(), 
             start::<P>(&protocol, port, dir, play)
         }
         Command::Node(One { tool: Some(tool), .. }) => tool.run::<P>(),
-        Command::Node(One { serve: Some(said), .. }) => serve::run(&said, |options, names| {
+        Command::Node(One { serve: Some(said), .. }) => serve::run(&said, |options, further| {
             let cluster = load::<P>(&said.cluster).map_err(Failure::of)?;
-            Node::open_own(&cluster, options, names).map_err(Failure::of)
+            Node::open_own_with(&cluster, options, further).map_err(Failure::of)
         }),
         Command::Node(One { tool: None, serve: None }) => Err(Failure(
             "--cluster FILE --replica N --data DIR, or a command; see --help".to_owned(),
@@ -182,7 +182,8 @@ impl Tool {
                 let policies = cluster.family.policies().into_iter();
                 let line = |(name, value)| format!("{name} = {}\n", toml::Value::String(value));
                 let policies: String = policies.map(line).collect();
-                files::say(&cluster.written_with(&format!("[policies]\n{policies}")))
+                let written = cluster.written_with(&format!("[policies]\n{policies}"));
+                files::say(&files::with_deadline(&written, &file, &cluster.timers)?)
             }
             Self::Keygen { path } => files::keygen(&path, None),
             Self::Inspect { dir } => files::inspect(&dir),

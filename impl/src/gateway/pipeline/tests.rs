@@ -13,7 +13,10 @@ fn started(pipeline: &mut Pipeline) -> Vec<Place> {
     let mut places = Vec::new();
     while let Some(start) = pipeline.start(Instant::now()) {
         places.push(match start {
-            Start::Ask(place, _) | Start::Connection(place, ..) | Start::Look(place, _) => place,
+            Start::Ask(place, _)
+            | Start::Connection(place, ..)
+            | Start::Look(place, _)
+            | Start::Scripted(place, ..) => place,
             Start::Answered => continue,
         });
     }

@@ -10,6 +10,9 @@ use crate::hosted::Coordination;
 /// The first timeout after which a request is repeated. It doubles each time.
 const FIRST_PATIENCE: Duration = Duration::from_millis(100);
 
+/// The timeout of the last attempts before the deadline.
+const LAST_PATIENCE: Duration = Duration::from_millis(250);
+
 /// The number of doublings.
 const MOST_DOUBLINGS: u32 = 4;
 
@@ -114,7 +117,9 @@ impl Attempts {
     pub fn on_asked(&mut self, way: Way, now: Instant) {
         let doublings = self.asked.min(MOST_DOUBLINGS);
         self.asked += 1;
-        self.due = now + FIRST_PATIENCE * (1 << doublings);
+        // A new leader may be elected late, so the last waits before the deadline get shorter again.
+        let half_of_rest = self.deadline.saturating_duration_since(now) / 2;
+        self.due = now + (FIRST_PATIENCE * (1 << doublings)).min(half_of_rest.max(LAST_PATIENCE));
         match way {
             Way::Within => self.unanswered += 1,
             Way::Network => self.exposed = true,

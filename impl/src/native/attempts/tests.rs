@@ -74,20 +74,6 @@ fn given_up(attempts: &Attempts, now: Instant) -> Failure {
 }
 
 #[test]
-fn timeouts_double_with_each_retry() {
-    let (mut attempts, mut now) = attempts(false);
-    let mut waits = Vec::new();
-    for _ in 0..3 {
-        assert_eq!(attempts.on_time(now), Next::Ask);
-        attempts.on_asked(Way::Network, now);
-        assert_eq!(attempts.on_time(now), Next::Wait);
-        waits.push((attempts.due() - now).as_millis());
-        now = attempts.due();
-    }
-    assert_eq!(waits, [100, 200, 400]);
-}
-
-#[test]
 fn redirections_are_followed_at_once_unless_they_form_a_cycle() {
     let (mut attempts, now) = attempts(true);
     for (whom, to) in [(ZERO, ONE), (ONE, TWO), (TWO, ONE)] {
@@ -174,4 +160,17 @@ fn a_refusal_by_the_log_is_final() {
     attempts.on_asked(Way::Network, now);
     let next = attempts.on_answer(ZERO, Outcome::Refused(Refusal::NotANumber), now);
     assert_eq!(next, Next::Finish(Err(Failure::Refused(Refusal::NotANumber))));
+}
+
+#[test]
+fn timeouts_double_and_get_shorter_again_before_the_deadline() {
+    let began = Instant::now();
+    let deadline = began + Duration::from_millis(2_500);
+    let mut attempts = Attempts::new(true, Coordination::Leader, ReplicaId(0), began, deadline);
+    let mut sent = Vec::new();
+    while attempts.on_time(attempts.due()) == Next::Ask {
+        sent.push((attempts.due() - began).as_millis());
+        attempts.on_asked(Way::Network, attempts.due());
+    }
+    assert_eq!(sent, [0, 100, 300, 700, 1_500, 2_000, 2_250]);
 }

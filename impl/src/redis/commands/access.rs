@@ -25,6 +25,11 @@ impl Access {
         self.rights.is_some()
     }
 
+    /// Whether the connection may write. A script is checked command by command.
+    pub(crate) fn may_write(&self) -> bool {
+        self.rights == Some(Rights::Write)
+    }
+
     /// The response to a connection that has to authenticate first.
     #[must_use]
     pub fn unknown() -> Response {
@@ -59,15 +64,17 @@ impl Access {
                 *self = Self::new(users);
                 Ok(())
             }
-            other => match (self.rights, find(other).map(|command| command.kind)) {
-                (None, _) => Err(Self::unknown()),
-                (Some(Rights::Read), Some(Kind::Update)) => {
-                    let name = String::from_utf8_lossy(other).to_ascii_lowercase();
-                    let text = format!("NOPERM this user may read only, and not run '{name}'");
-                    Err(Response::Error(text))
+            other => {
+                match (self.rights, find(other).filter(|it| !it.runs_script()).map(|it| it.kind)) {
+                    (None, _) => Err(Self::unknown()),
+                    (Some(Rights::Read), Some(Kind::Update)) => {
+                        let name = String::from_utf8_lossy(other).to_ascii_lowercase();
+                        let text = format!("NOPERM this user may read only, and not run '{name}'");
+                        Err(Response::Error(text))
+                    }
+                    (Some(Rights::Read | Rights::Write), _) => Ok(()),
                 }
-                (Some(Rights::Read | Rights::Write), _) => Ok(()),
-            },
+            }
         }
     }
 

@@ -56,6 +56,9 @@ impl Session {
             Meaning::Client => self.client(&arguments[1..]),
             Meaning::Quorum => self.quorum(&arguments[1..]),
             Meaning::Select => select(&arguments[1]),
+            Meaning::Role if command.is_sentinel() => {
+                Response::error("only a node knows the others")
+            }
             Meaning::Role => describe::role(facts),
             Meaning::Time => time(),
             Meaning::Reset => {
@@ -209,7 +212,7 @@ pub(super) fn pong(arguments: &[Vec<u8>]) -> Response {
 }
 
 /// `TIME`: seconds and microseconds since 1970, by this machine's clock.
-fn time() -> Response {
+pub(super) fn time() -> Response {
     let since = time::of_day();
     let parts = [since.as_secs(), since.subsec_micros().into()];
     Response::Array(parts.map(|part| Response::bulk(part.to_string())).into())
@@ -220,7 +223,7 @@ pub(super) fn no_such_database() -> Response {
     Response::error("DB index is out of range: there is one database, SELECT 0")
 }
 
-fn select(database: &[u8]) -> Response {
+pub(super) fn select(database: &[u8]) -> Response {
     match decimal(database) {
         Some(0) => Response::OK,
         Some(_) => no_such_database(),

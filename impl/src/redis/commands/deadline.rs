@@ -1,6 +1,6 @@
 //! Deadlines of keys: where there are any, and how clients give them.
 
-use holdfast_models::vocabulary::{Timestamp, Until, Value, decimal};
+use holdfast_models::vocabulary::{Clocks, Deadline, Timestamp, Until, Value, decimal};
 
 use crate::redis::resp::Response;
 use crate::time;
@@ -84,20 +84,29 @@ impl TimeForm {
     }
 
     /// The response for a value and its deadline.
-    pub(super) fn answer(self, value: Option<&Value>, deadline: Option<&Value>) -> Response {
-        let now = i64::try_from(present_time().0).unwrap_or(i64::MAX);
-        Response::Integer(match (value, deadline.and_then(Value::as_number)) {
-            (None, _) => -2,
-            (Some(_), None) => -1,
-            // This node's clock may be ahead of the leader's.
-            (Some(_), Some(at)) => match self {
-                Self::Seconds => ((at - now).max(0) + 500) / 1_000,
-                Self::Milliseconds => (at - now).max(0),
-                Self::AtSecond => at / 1_000,
-                Self::AtMillisecond => at,
-            },
-        })
+    pub(super) fn answer(
+        self,
+        value: Option<&Value>,
+        deadline: Option<&Value>,
+        clocks: Clocks,
+    ) -> Response {
+        let Some(deadline) = deadline.and_then(Deadline::of).filter(|_| value.is_some()) else {
+            return Response::Integer(if value.is_some() { -1 } else { -2 });
+        };
+        let number = match self {
+            Self::Seconds => clocks.until(deadline).saturating_add(500) / 1_000,
+            Self::Milliseconds => clocks.until(deadline),
+            Self::AtSecond => clocks.time_of(deadline).0 / 1_000,
+            Self::AtMillisecond => clocks.time_of(deadline).0,
+        };
+        Response::Integer(i64::try_from(number).unwrap_or(i64::MAX))
     }
+}
+
+/// This node's time of day, and the cluster time that was read from its register. A leader of an earlier release has none.
+pub(crate) fn clocks(cluster_time: Option<&Value>) -> Clocks {
+    let wall = present_time();
+    Clocks::new(wall, cluster_time.and_then(Deadline::of).map_or(wall, Deadline::reading))
 }
 
 /// The time of this node, in milliseconds since 1970.

@@ -1,5 +1,6 @@
 //! Descriptions of a node and its commands, in the formats of Redis.
 
+use super::glob::matches;
 use super::session::{Facts, Session};
 use super::table::{COMMANDS, Command, Kind, find, wrong_number};
 use crate::hosted::{Facts as Kept, LogFacts};
@@ -157,32 +158,6 @@ pub(super) fn config(arguments: &[Vec<u8>], facts: &Facts<'_>) -> Response {
     }
 }
 
-/// Whether `name` matches a pattern with `*` and `?`.
-pub(super) fn matches(pattern: &[u8], name: &[u8]) -> bool {
-    // Where to resume if the text after the last star does not match here.
-    let (mut at, mut of, mut retry) = (0, 0, None);
-    while of < name.len() {
-        match pattern.get(at) {
-            Some(b'*') => {
-                retry = Some((at, of + 1));
-                at += 1;
-            }
-            Some(byte) if *byte == b'?' || *byte == name[of] => {
-                at += 1;
-                of += 1;
-            }
-            Some(_) | None => match retry {
-                Some((star, next)) => {
-                    (at, of) = (star + 1, next);
-                    retry = Some((star, next + 1));
-                }
-                None => return false,
-            },
-        }
-    }
-    pattern[at..].iter().all(|byte| *byte == b'*')
-}
-
 /// `COMMAND [COUNT | LIST | INFO name ... | DOCS name ...]`
 pub(super) fn commands(arguments: &[Vec<u8>]) -> Response {
     let Some((subcommand, names)) = arguments.split_first() else {
@@ -240,27 +215,4 @@ fn document(command: &Command) -> Response {
     let pairs = [("summary", command.summary), ("since", "1.0.0"), ("group", group)];
     let pairs = pairs.map(|(name, value)| (Response::bulk(name), Response::bulk(value)));
     Response::Map(pairs.into())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::matches;
-
-    #[test]
-    fn patterns_match_as_in_a_shell() {
-        for (pattern, name, expected) in [
-            ("save", "save", true),
-            ("save", "saved", false),
-            ("*", "", true),
-            ("s*e", "save", true),
-            ("s*e", "saved", false),
-            ("*a*a*", "appendonlyappend", true),
-            ("?ave", "save", true),
-            ("a*b*c", "aXbYbZ", false),
-            ("", "x", false),
-        ] {
-            let found = matches(pattern.as_bytes(), name.as_bytes());
-            assert_eq!(found, expected, "{pattern} {name}");
-        }
-    }
 }

@@ -63,6 +63,11 @@ pub fn failed(failure: Failure) -> Response {
     })
 }
 
+/// The error for a transaction that does not fit into one update.
+pub(crate) fn too_much_named() -> Response {
+    Response::error(format!("all that a transaction names has at most {MAX_VALUE} bytes"))
+}
+
 /// The error of a command on several keys, of which only `changed` were changed.
 pub(super) fn partly_failed(changed: usize, keys: usize, failure: Failure) -> Response {
     let Response::Error(text) = failed(failure) else { return failed(failure) };

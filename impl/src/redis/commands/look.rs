@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use holdfast_models::vocabulary::{Key, decimal};
 
-use super::describe::matches;
+use super::deadline::clocks;
+use super::glob::matches;
 use crate::hosted::Contents;
 use crate::redis::resp::Response;
 
@@ -65,7 +66,7 @@ impl Look {
     /// The response, given the local store.
     pub fn answer(&self, held: &Contents, cursors: &mut Cursors) -> Response {
         if *held == Contents::Own {
-            let text = "NOTSUPPORTED this protocol does not tell which keys it has";
+            let text = "NOTSUPPORTED this node keeps no data, or its protocol does not tell which keys it has";
             return Response::Error(text.to_owned());
         }
         match self {
@@ -107,6 +108,9 @@ impl Scan {
                 return Response::error(text);
             }
         };
+        let store = if let Contents::Log(store) = held { Some(store) } else { None };
+        let clocks = clocks(store.and_then(|store| store.read(&Key::cluster_time())));
+        let has_expired = |key| store.is_some_and(|store| store.has_expired(key, clocks));
         let mut keys = held.keys_after(after.as_ref());
         let (mut found, mut last) = (Vec::new(), None);
         for (key, kind) in keys.by_ref().take(self.count) {
@@ -114,7 +118,7 @@ impl Scan {
             let is_matched =
                 self.pattern.as_ref().is_none_or(|pattern| matches(pattern, key.as_bytes()));
             let is_of_kind = self.kind.as_ref().is_none_or(|wanted| wanted == kind.as_bytes());
-            if is_matched && is_of_kind {
+            if is_matched && is_of_kind && !has_expired(key) {
                 found.push(Response::bulk(key.as_bytes()));
             }
         }

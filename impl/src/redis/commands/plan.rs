@@ -47,6 +47,8 @@ pub(super) enum Planned {
     Watch(Vec<Key>),
     /// `UNWATCH`: drops all watched keys.
     Unwatch,
+    /// `EVAL` or a relative, or `SCRIPT`. They need the node's cache of scripts.
+    Script(&'static Command, Arguments),
 }
 
 /// Plans one command. Its first argument is its name.
@@ -56,6 +58,9 @@ pub(super) fn plan_alone(arguments: Arguments, expiry: Expiry) -> Planned {
     };
     if !command.takes(arguments.len()) {
         return Planned::Plan(Plan::Answer(wrong_number(command.name)));
+    }
+    if command.is_about_scripts() {
+        return Planned::Script(command, arguments);
     }
     planned(command, arguments, expiry)
         .unwrap_or_else(|response| Planned::Plan(Plan::Answer(response)))
@@ -261,6 +266,6 @@ fn unknown(arguments: &[Vec<u8>]) -> Response {
     Response::error(text)
 }
 
-fn shorten(argument: &[u8]) -> String {
+pub(super) fn shorten(argument: &[u8]) -> String {
     String::from_utf8_lossy(&argument[..argument.len().min(128)]).into_owned()
 }

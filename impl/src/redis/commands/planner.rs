@@ -6,7 +6,8 @@ use super::connection::{no_such_database, pong};
 use super::deadline::Expiry;
 use super::failure::failed;
 use super::plan::{Plan, Planned, plan_alone};
-use super::table::Meaning;
+use super::scripts::{Invocation, Scripted, Scripts, manage};
+use super::table::{Command, Meaning};
 use super::task::Queued;
 use super::task::Task;
 use crate::native::{Failure, MAX_VALUE};
@@ -31,6 +32,10 @@ pub struct Planner {
     queue: Option<Queue>,
     /// Whether a database other than 0 is selected: commands about keys are refused then.
     is_elsewhere: bool,
+    /// The node's cache. Without one, there are no scripts.
+    scripts: Option<Scripts>,
+    /// Whether the connection's scripts may write.
+    pub(crate) may_write: bool,
 }
 
 /// The commands since `MULTI`.
@@ -59,6 +64,8 @@ impl Planner {
             longest: MAX_VALUE,
             queue: None,
             is_elsewhere: false,
+            scripts: None,
+            may_write: true,
         }
     }
 
@@ -71,6 +78,11 @@ impl Planner {
     /// The same for a store whose values are at most so long.
     pub(crate) fn limited(self, longest: usize) -> Self {
         Self { longest, ..self }
+    }
+
+    /// The same for a node that runs scripts.
+    pub(crate) fn scripting(self, scripts: Scripts) -> Self {
+        Self { scripts: Some(scripts), ..self }
     }
 
     /// Answers an invalid command. An open transaction fails, too.
@@ -98,17 +110,12 @@ impl Planner {
         } else if self.is_elsewhere && concerns_keys(&planned) {
             planned = Planned::Plan(Plan::Answer(no_such_database()));
         }
-        if self.expiry == Expiry::Possible && names_reserved(&planned) {
-            planned = Planned::Plan(Plan::Answer(Response::error(RESERVED)));
-        }
-        // Before any of its operations is executed.
-        if matches!(&planned, Planned::Plan(Plan::Task(task)) if !task.fits(self.longest)) {
-            planned = Planned::Plan(Plan::Answer(failed(Failure::TooLong)));
-        }
+        let planned = checked(planned, self.expiry, self.longest);
         if !self.transacts {
             return alone(planned);
         }
         match (planned, &mut self.queue) {
+            (Planned::Script(command, arguments), _) => self.plan_script(command, arguments, bytes),
             (Planned::Multi, queue @ None) => {
                 *queue = Some(Queue::default());
                 Plan::Answer(Response::OK)
@@ -117,7 +124,7 @@ impl Planner {
             (Planned::Exec, None) => refused("EXEC without MULTI"),
             (Planned::Discard, None) => refused("DISCARD without MULTI"),
             (Planned::Exec, Some(queue)) => {
-                let task = queue.exec(self.expiry);
+                let task = queue.exec((self.expiry, self.longest));
                 self.queue = None;
                 Plan::Task(task)
             }
@@ -139,6 +146,39 @@ impl Planner {
             (Planned::Plan(plan), Some(queue)) => queue.take(plan, bytes),
         }
     }
+
+    /// The cache is used at once, also within `MULTI`. So the commands of a pipeline find the scripts that earlier ones have loaded.
+    fn plan_script(&mut self, command: &Command, arguments: Arguments, bytes: usize) -> Plan {
+        let Some(cache) = &self.scripts else {
+            return self
+                .refuse(Response::Error("NOTSUPPORTED only a node runs scripts".to_owned()));
+        };
+        let queued = if command.runs_script() {
+            Invocation::of(command, arguments, cache, self.may_write)
+                .map_or_else(Queued::Answer, Queued::Script)
+        } else {
+            Queued::Answer(manage(&arguments, cache, self.may_write))
+        };
+        match (queued, &mut self.queue) {
+            (queued, Some(queue)) => queue.keep(queued, bytes),
+            (Queued::Answer(response), None) => Plan::Answer(response),
+            (script, None) => {
+                let store = (self.expiry, self.longest);
+                Plan::Task(Task::scripted(Scripted::new(vec![script], false, store)))
+            }
+        }
+    }
+}
+
+/// Refuses a command with a reserved name, or with a key or value that is too long, before any of its operations is executed.
+pub(super) fn checked(planned: Planned, expiry: Expiry, longest: usize) -> Planned {
+    if expiry == Expiry::Possible && names_reserved(&planned) {
+        Planned::Plan(Plan::Answer(Response::error(RESERVED)))
+    } else if matches!(&planned, Planned::Plan(Plan::Task(task)) if !task.fits(longest)) {
+        Planned::Plan(Plan::Answer(failed(Failure::TooLong)))
+    } else {
+        planned
+    }
 }
 
 /// Whether the command depends on the selected database.
@@ -149,7 +189,8 @@ const fn concerns_keys(planned: &Planned) -> bool {
         | Planned::Exec
         | Planned::Discard
         | Planned::Watch(_)
-        | Planned::Unwatch => true,
+        | Planned::Unwatch
+        | Planned::Script(..) => true,
         Planned::Plan(Plan::Answer(_) | Plan::Connection(..) | Plan::Wait(_)) => false,
     }
 }
@@ -166,7 +207,8 @@ fn names_reserved(planned: &Planned) -> bool {
         | Planned::Multi
         | Planned::Exec
         | Planned::Discard
-        | Planned::Unwatch => false,
+        | Planned::Unwatch
+        | Planned::Script(..) => false,
     }
 }
 
@@ -187,7 +229,9 @@ fn alone(planned: Planned) -> Plan {
         Planned::Discard => "DISCARD",
         Planned::Watch(_) => "WATCH",
         Planned::Unwatch => "UNWATCH",
+        Planned::Script(command, _) => command.name,
     };
+    let name = name.to_ascii_uppercase();
     let text = format!("NOTSUPPORTED {name}: under this protocol each key changes on its own");
     Plan::Answer(Response::Error(text))
 }
@@ -235,11 +279,15 @@ impl Queue {
         Plan::Answer(response)
     }
 
-    fn exec(&mut self, expiry: Expiry) -> Task {
+    fn exec(&mut self, store: (Expiry, usize)) -> Task {
         if self.is_refused {
             let text = "EXECABORT Transaction discarded because of previous errors.";
             return Task::unwatch(Response::Error(text.to_owned()));
         }
-        Task::exec(std::mem::take(&mut self.commands), expiry)
+        let commands = std::mem::take(&mut self.commands);
+        if commands.iter().any(|command| matches!(command, Queued::Script(_))) {
+            return Task::scripted(Scripted::new(commands, true, store));
+        }
+        Task::exec(commands, store.0)
     }
 }

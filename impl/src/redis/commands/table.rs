@@ -14,7 +14,8 @@ pub enum Kind {
     Update,
 }
 
-/// The identity of a command.
+/// The identity of a command. This type is released and cannot grow, so later commands share the meaning of their closest relative:
+/// `EVAL` that of `EXEC`, `SCRIPT` that of `COMMAND`, and `SENTINEL` that of `ROLE`. Their names tell them apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names of the commands, which the table explains")]
 pub enum Meaning {
@@ -95,6 +96,19 @@ pub struct Command {
 }
 
 impl Command {
+    /// Whether it runs a script.
+    pub(super) fn runs_script(&self) -> bool {
+        self.name.starts_with("eval")
+    }
+
+    pub(super) fn is_about_scripts(&self) -> bool {
+        self.runs_script() || self.name == "script"
+    }
+
+    pub(crate) fn is_sentinel(&self) -> bool {
+        self.name == "sentinel"
+    }
+
     /// Whether it accepts this number of arguments, its name included.
     #[must_use]
     pub fn takes(&self, arguments: usize) -> bool {
@@ -144,7 +158,7 @@ pub const COMMANDS: &[Command] = {
         command("config", M::Config, (-2, Connection, NONE), "GET pattern ...",
             "Returns settings. Only the cluster file sets them."),
         command("dbsize", M::DbSize, (1, Connection, NONE), "",
-            "Counts the keys at this node, which may lag."),
+            "Counts the keys at this node."),
         command("decr", M::Decr, (2, Update, ONE), "key",
             "Subtracts one, atomically, and returns the number."),
         command("decrby", M::DecrBy, (3, Update, ONE), "key amount",
@@ -155,6 +169,14 @@ pub const COMMANDS: &[Command] = {
             "Drops the commands since `MULTI`, and all watched keys."),
         command("echo", M::Echo, (2, Connection, NONE), "text",
             "Returns the text."),
+        command("eval", M::Exec, (-3, Update, NONE), "script numkeys key ... argument ...",
+            "Runs a Lua script as one transaction."),
+        command("eval_ro", M::Exec, (-3, Read, NONE), "script numkeys key ... argument ...",
+            "Same as `EVAL`, but the script cannot write."),
+        command("evalsha", M::Exec, (-3, Update, NONE), "sha1 numkeys key ... argument ...",
+            "Runs a script that this node has cached."),
+        command("evalsha_ro", M::Exec, (-3, Read, NONE), "sha1 numkeys key ... argument ...",
+            "Same as `EVALSHA`, but the script cannot write."),
         command("exec", M::Exec, (1, Connection, NONE), "",
             "Executes the commands since `MULTI` as one transaction; nil if a watched key has changed."),
         command("exists", M::Exists, (-2, Read, ALL), "key ...",
@@ -218,11 +240,15 @@ pub const COMMANDS: &[Command] = {
         command("sadd", M::SAdd, (-3, Update, ONE), "key member ...",
             "Adds members to the set, each separately, and counts the new ones."),
         command("scan", M::Scan, (-2, Connection, NONE), "cursor [MATCH pattern] [COUNT count] [TYPE type]",
-            "Returns some of the keys at this node, which may lag, and a cursor for the next ones."),
+            "Returns some of the keys at this node, and a cursor for the next ones."),
         command("scard", M::SCard, (2, Read, ONE), "key",
             "Counts the members of the set."),
+        command("script", M::Command, (-2, Connection, NONE), "LOAD script | EXISTS sha1 ... | FLUSH",
+            "Manages this node's cache of scripts."),
         command("select", M::Select, (2, Connection, NONE), "0",
             "Accepts only 0: there is one database."),
+        command("sentinel", M::Role, (-2, Connection, NONE), "GET-MASTER-ADDR-BY-NAME name | MASTERS | MASTER name | REPLICAS name | SENTINELS name",
+            "Tells client libraries which node to use, as Redis Sentinel does."),
         command("set", M::Set, (-3, Update, ONE), "key value [NX | XX] [GET] [expiry | KEEPTTL]",
             "Writes a value, atomically, also conditionally and with a time to live; with `GET`, returns the old one."),
         command("setex", M::SetEx(Seconds), (4, Update, ONE), "key seconds value",

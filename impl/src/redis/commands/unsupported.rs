@@ -6,7 +6,7 @@ const UNSUPPORTED: &[(&[&str], &str)] = &[
     (&["msetnx", "rename", "renamenx", "copy"], "no operation of the store concerns two keys"),
     (&["keys", "randomkey"], "no operation of the store enumerates keys; SCAN does, of one node"),
     (&["acl"], "users are those of the file that the cluster file names"),
-    (&["eval", "evalsha", "script", "function", "fcall"], "there are no scripts"),
+    (&["function", "fcall", "fcall_ro"], "there are no libraries of functions; EVAL runs scripts"),
     (
         &["subscribe", "unsubscribe", "psubscribe", "punsubscribe", "publish", "monitor"],
         "there are no notifications",

@@ -1,31 +1,56 @@
 //! The view of a transaction: the values that it has read, and its own writes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use holdfast_models::vocabulary::{
-    Executed, Key, Operation, Outcome, Refusal, StateMachine, Timed, Timestamp, Until, Value,
+    Clocks, Deadline, Executed, Key, Operation, Outcome, Refusal, StateMachine, Timed, Value,
     added, deadline_in,
 };
 
-use super::deadline::present_time;
+use super::deadline::clocks;
 use super::step::Answered;
 use crate::native::Failure;
 
 /// Read values, and writes of the transaction over them. Deadlines are registers, too.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct View {
-    found: BTreeMap<Key, Option<Value>>,
+    found: Arc<BTreeMap<Key, Option<Value>>>,
     written: BTreeMap<Key, Option<Value>>,
-    /// Deadlines that a command gives as a moment, and not as a time from now.
-    moments: BTreeSet<Key>,
-    now: Timestamp,
+    /// The length of the written values.
+    written_bytes: usize,
+    /// The deadlines that a command has given as a time from now.
+    durations: BTreeSet<Key>,
+    /// The time stands still during a transaction.
+    clocks: Clocks,
 }
 
 impl View {
     /// A view of these values. Other keys do not exist in it.
     pub(super) fn of(found: impl Iterator<Item = (Key, Option<Value>)>) -> Self {
-        let (written, moments) = Default::default();
-        Self { found: found.collect(), written, moments, now: present_time() }
+        let mut found: BTreeMap<_, _> = found.collect();
+        let time = found.entry(Key::cluster_time()).or_default();
+        let clocks = clocks(time.as_ref());
+        *time = Some(clocks.after(0).value());
+        let (written, durations) = Default::default();
+        Self { found: Arc::new(found), written, written_bytes: 0, durations, clocks }
+    }
+
+    pub(super) fn has_found(&self, key: &Key) -> bool {
+        self.found.contains_key(key)
+    }
+
+    pub(super) fn has_written(&self, key: &Key) -> bool {
+        self.written.contains_key(key)
+    }
+
+    /// The number of written registers.
+    pub(super) fn written(&self) -> usize {
+        self.written.len()
+    }
+
+    pub(super) const fn written_bytes(&self) -> usize {
+        self.written_bytes
     }
 
     /// The value at `key`.
@@ -34,7 +59,9 @@ impl View {
     }
 
     fn put(&mut self, key: &Key, value: Option<Value>) {
-        self.written.insert(key.clone(), value);
+        let length = |value: &Option<Value>| value.as_ref().map_or(0, |it| it.as_bytes().len());
+        self.written_bytes += length(&value);
+        self.written_bytes -= length(&self.written.insert(key.clone(), value).flatten());
     }
 
     /// Replaces the value, or deletes it. Its deadline ends.
@@ -46,15 +73,15 @@ impl View {
         }
     }
 
-    /// All writes. The leader's clock decides about deadlines that are given as a time from now.
+    /// All writes. A deadline that was given as a time from now stays one, so that it counts from the leader's time.
     pub(super) fn into_written(self) -> Vec<(Key, Option<Value>)> {
-        let Self { found, written, moments, now } = self;
-        let write = |(key, value): (Key, Option<Value>)| {
-            let is_kept = found.get(&key) == Some(&value) || moments.contains(&key);
-            let deadline = value.as_ref().filter(|_| !is_kept && key.timed().is_some());
-            let at = deadline.and_then(Value::as_number).and_then(|at| u64::try_from(at).ok());
-            let value = at.map(|at| deadline_in(at.saturating_sub(now.0))).or(value);
-            (key, value)
+        let Self { written, durations, clocks, .. } = self;
+        let write = |(key, value): (Key, Option<Value>)| match value.as_ref().and_then(Deadline::of)
+        {
+            Some(deadline @ Deadline::Cluster(_)) if durations.contains(&key) => {
+                (key, Some(deadline_in(clocks.until(deadline))))
+            }
+            Some(_) | None => (key, value),
         };
         written.into_iter().map(write).collect()
     }
@@ -74,21 +101,15 @@ impl View {
         let (reads, writes, unchanged) = (Vec::new(), names.map(held).into(), Vec::new());
         let found = Operation::Transact { reads, writes, unchanged };
         let (store, _) = StateMachine::default().after(&found);
-        store.settled(operation, self.now)
+        store.settled_by(operation, self.clocks)
     }
 
     /// Executes an operation on the view.
     pub(super) fn apply(&mut self, operation: &Operation) -> Answered {
-        match Timed::of(operation) {
-            Some(Timed { key, until: Until::At(_), .. }) => {
-                self.moments.insert(key.deadline());
-            }
-            Some(Timed { key, until: Until::After(_), .. }) => {
-                self.moments.remove(&key.deadline());
-            }
-            Some(_) | None => {}
-        }
         if let Some(Executed { writes, outcome, .. }) = self.settled(operation) {
+            // A time from now is written twice: see `Operation::stamp`.
+            let twice = writes.windows(2).filter(|pair| pair[0].0 == pair[1].0);
+            self.durations.extend(twice.map(|pair| pair[0].0.clone()));
             writes.into_iter().for_each(|(key, value)| self.put(&key, value));
             return match outcome {
                 Outcome::Refused(refusal) => Err(Failure::Refused(refusal)),

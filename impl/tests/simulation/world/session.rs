@@ -16,7 +16,7 @@ use crate::simulation::reference::{is_invalid, is_open, is_refusal, keys_in};
 use crate::simulation::sockets::Connection;
 use crate::simulation::subject::Subject;
 
-/// The time limit for a response. A command has several rounds of operations, each with a deadline of 5 s.
+/// The time limit for a response. A command has several rounds of operations, each with a deadline.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(600);
 
 pub(crate) struct Session {

@@ -61,7 +61,7 @@ pub(super) fn expire(
 
 /// `TTL key`
 pub(super) fn look(form: TimeForm, key: Key) -> Task {
-    let reads = vec![key.clone(), key.deadline()];
+    let reads = vec![key.clone(), key.deadline(), Key::cluster_time()];
     let look = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
     Task::about(key, look, Gather::Deadline(form))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_models::vocabulary::{Context, Key, Outcome, Refusal, Value};
 
-use super::deadline::TimeForm;
+use super::deadline::{TimeForm, clocks};
 use super::edit::length;
 use super::failure::{failed, partly_failed};
 use super::step::Answered;
@@ -175,7 +175,9 @@ impl Gather {
                 value(Outcome::Found(found.into_iter().next().flatten()))
             }
             (Self::Deadline(form), Outcome::Transacted(found)) => match &found[..] {
-                [value, deadline] => form.answer(value.as_ref(), deadline.as_ref()),
+                [value, deadline, time] => {
+                    form.answer(value.as_ref(), deadline.as_ref(), clocks(time.as_ref()))
+                }
                 [..] => unexpected(),
             },
             (Self::Swapped(yes, no), Outcome::Swapped(swapped)) => {

@@ -23,6 +23,7 @@ use super::edit::{Edit, Edited, length};
 use super::gather::{
     Gather, MAX_RESPONSE, all, lengths, longest_in, members, unexpected, value, weight,
 };
+use super::scripts::Scripted;
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
 use crate::native::{Failure, MAX_KEY, fits, fits_within};
@@ -65,6 +66,8 @@ enum Form {
     Unwatch(Response),
     /// A transaction.
     Exec(Box<Exec>),
+    /// A transaction with scripts. It has no steps here: the gateway executes it together with those of other connections.
+    Scripted(Box<Scripted>),
 }
 
 impl Task {
@@ -160,7 +163,8 @@ impl Task {
                 | Form::Change { .. }
                 | Form::Watch { .. }
                 | Form::Unwatch(_)
-                | Form::Exec(_) => true,
+                | Form::Exec(_)
+                | Form::Scripted(_) => true,
             }
     }
 
@@ -176,7 +180,7 @@ impl Task {
             }
             Form::Exec(exec) => exec.weight(outcomes),
             Form::Change { pending, .. } => found() + pending.as_ref().map_or(0, weight),
-            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => 0,
+            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Scripted(_) => 0,
         };
         weight.min(MAX_RESPONSE)
     }
@@ -186,7 +190,7 @@ impl Task {
         match &self.form {
             Form::Each(each) => each.gather.returns_values(),
             Form::Together(together) => together.each.gather.returns_values(),
-            Form::Change { .. } | Form::Exec(_) => true,
+            Form::Change { .. } | Form::Exec(_) | Form::Scripted(_) => true,
             Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => false,
         }
     }
@@ -201,6 +205,7 @@ impl Task {
             Form::Watch { .. } => Step::Ask(vec![self.look()]),
             Form::Unwatch(response) => Step::Answer(response.clone()),
             Form::Exec(exec) => exec.begin(),
+            Form::Scripted(_) => Step::Answer(unexpected()),
         }
     }
 
@@ -233,9 +238,11 @@ impl Task {
             Form::Change { pending: Some(_), .. } if is_refused => {
                 vec![Ok(Outcome::Swapped(false))]
             }
-            Form::Include { .. } | Form::Change { .. } | Form::Watch { .. } | Form::Unwatch(_) => {
-                answers
-            }
+            Form::Include { .. }
+            | Form::Change { .. }
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Scripted(_) => answers,
         };
         let outcomes = match all(answers, self.is_update) {
             Ok(outcomes) => outcomes,
@@ -248,7 +255,9 @@ impl Task {
             Form::Include { included: Some(count), .. } => Step::Answer(Response::Integer(*count)),
             Form::Include { .. } => self.include_others(outcomes),
             Form::Watch { .. } => Step::Answer(Response::OK),
-            Form::Together(_) | Form::Unwatch(_) | Form::Exec(_) => Step::Answer(unexpected()),
+            Form::Together(_) | Form::Unwatch(_) | Form::Exec(_) | Form::Scripted(_) => {
+                Step::Answer(unexpected())
+            }
             Form::Change { pending: Some(response), .. }
                 if matches!(outcomes[..], [Outcome::Swapped(true) | Outcome::Transacted(_)]) =>
             {

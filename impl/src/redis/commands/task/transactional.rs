@@ -9,6 +9,7 @@ use crate::redis::commands::each::Each;
 use crate::redis::commands::edit::Edited;
 use crate::redis::commands::failure::failed;
 use crate::redis::commands::gather::{Gather, all, unexpected};
+use crate::redis::commands::scripts::Scripted;
 use crate::redis::commands::view::View;
 use crate::redis::resp::Response;
 
@@ -31,10 +32,25 @@ impl Task {
         Self { is_update: true, ..Self::of(Form::Exec(Box::new(Exec::new(commands, expiry)))) }
     }
 
+    /// A transaction with scripts. It uses the watched keys if it is an `EXEC`.
+    pub(in crate::redis::commands) fn scripted(scripted: Scripted) -> Self {
+        Self { is_update: true, ..Self::of(Form::Scripted(Box::new(scripted))) }
+    }
+
+    pub(crate) const fn is_scripted(&self) -> bool {
+        matches!(self.form, Form::Scripted(_))
+    }
+
+    /// Its transaction with scripts, or else itself.
+    pub(crate) fn into_scripted(self) -> Result<Box<Scripted>, Box<Self>> {
+        if let Form::Scripted(scripted) = self.form { Ok(scripted) } else { Err(Box::new(self)) }
+    }
+
     /// Moves the watched keys into the task if it is `EXEC`, and drops them if it ends watching.
     pub fn take_watched(&mut self, watched: &mut Watched) {
         match &mut self.form {
             Form::Exec(exec) => exec.watch(std::mem::take(watched)),
+            Form::Scripted(scripted) => scripted.take_watched(watched),
             Form::Unwatch(_) => watched.clear(),
             Form::Each(_)
             | Form::Together(_)
@@ -66,7 +82,8 @@ impl Task {
             | Form::Together(_)
             | Form::Include { .. }
             | Form::Change { .. }
-            | Form::Unwatch(_) => {}
+            | Form::Unwatch(_)
+            | Form::Scripted(_) => {}
         }
     }
 
@@ -97,7 +114,8 @@ impl Task {
             | Form::Include { .. }
             | Form::Watch { .. }
             | Form::Unwatch(_)
-            | Form::Exec(_) => false,
+            | Form::Exec(_)
+            | Form::Scripted(_) => false,
         }
     }
 
@@ -114,7 +132,7 @@ impl Task {
             Form::Each(_) | Form::Together(_) | Form::Include { .. } | Form::Change { .. } => {
                 &self.keys
             }
-            Form::Watch { .. } | Form::Unwatch(_) | Form::Exec(_) => &[],
+            Form::Watch { .. } | Form::Unwatch(_) | Form::Exec(_) | Form::Scripted(_) => &[],
         }
     }
 
@@ -147,7 +165,8 @@ impl Task {
                 | Form::Include { .. }
                 | Form::Watch { .. }
                 | Form::Unwatch(_)
-                | Form::Exec(_),
+                | Form::Exec(_)
+                | Form::Scripted(_),
                 _,
             ) => unexpected(),
         }

@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_models::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal};
 
 use super::Task;
-use crate::native::{Failure, MAX_VALUE, fits_answer};
+use crate::native::{Failure, fits_answer};
 use crate::redis::commands::deadline::Expiry;
-use crate::redis::commands::failure::failed;
+use crate::redis::commands::failure::{failed, too_much_named};
 use crate::redis::commands::gather::{MAX_RESPONSE, lengths, too_long, unexpected, weight};
+use crate::redis::commands::scripts::Invocation;
 use crate::redis::commands::step::{Answered, MOST_OVERTAKEN, Step};
 use crate::redis::commands::view::View;
 use crate::redis::resp::Response;
@@ -24,14 +25,26 @@ pub(in crate::redis::commands) enum Queued {
     Answer(Response),
     /// A command about keys.
     Task(Task),
+    /// A script. A transaction with one is [`Scripted`](crate::redis::commands::Scripted).
+    Script(Invocation),
 }
 
 impl Queued {
     /// The number of its keys.
-    pub(in crate::redis::commands) const fn keys(&self) -> usize {
+    pub(in crate::redis::commands) fn keys(&self) -> usize {
         match self {
             Self::Answer(_) => 0,
             Self::Task(task) => task.keys(),
+            Self::Script(invocation) => invocation.keys().len(),
+        }
+    }
+
+    /// The keys whose values it needs, as far as that is known before it runs.
+    pub(in crate::redis::commands) fn reads(&self) -> Vec<Key> {
+        match self {
+            Self::Answer(_) => Vec::new(),
+            Self::Task(task) => task.reads().to_vec(),
+            Self::Script(invocation) => invocation.keys().collect(),
         }
     }
 }
@@ -46,7 +59,7 @@ pub(super) struct Exec {
     watched: Watched,
     /// The keys to read.
     reads: Vec<Key>,
-    /// Their deadlines, where keys can have some.
+    /// Their deadlines and the cluster time, where keys can have some.
     deadlines: Vec<Key>,
     /// The log position of the reads.
     read_at: LogPosition,
@@ -64,22 +77,20 @@ impl Exec {
         let lengths = lengths(self.named(), outcomes);
         let returned = self.commands.iter().flat_map(|command| match command {
             Queued::Task(task) if task.returns_values() => task.names(),
-            Queued::Task(_) | Queued::Answer(_) => &[],
+            Queued::Task(_) | Queued::Answer(_) | Queued::Script(_) => &[],
         });
         returned.filter_map(|key| lengths.get(key)).sum()
     }
 
     pub(super) fn new(commands: Vec<Queued>, expiry: Expiry) -> Self {
-        let tasks = commands.iter().filter_map(|command| match command {
-            Queued::Task(task) => Some(task),
-            Queued::Answer(_) => None,
-        });
-        let reads: BTreeSet<Key> = tasks.flat_map(Task::reads).cloned().collect();
+        let reads: BTreeSet<Key> = commands.iter().flat_map(Queued::reads).collect();
         let limited = reads.iter().filter(|_| expiry == Expiry::Possible);
+        let mut deadlines: Vec<_> = limited.map(Key::deadline).collect();
+        deadlines.extend((!deadlines.is_empty()).then(Key::cluster_time));
         Self {
             commands,
             watched: Watched::new(),
-            deadlines: limited.map(Key::deadline).collect(),
+            deadlines,
             reads: reads.into_iter().collect(),
             read_at: LogPosition::ZERO,
             responses: None,
@@ -132,10 +143,7 @@ impl Exec {
                 self.tries += 1;
                 self.begin()
             }
-            (Some(Err(Failure::TooLong)), _) => {
-                let text = format!("all that a transaction names has at most {MAX_VALUE} bytes");
-                Step::Answer(Response::error(text))
-            }
+            (Some(Err(Failure::TooLong)), _) => Step::Answer(too_much_named()),
             (Some(Err(failure)), _) => Step::Answer(failed(failure)),
             (Some(Ok(_)) | None, _) => Step::Answer(unexpected()),
         }
@@ -148,6 +156,7 @@ impl Exec {
             let response = match command {
                 Queued::Answer(response) => response.clone(),
                 Queued::Task(task) => task.on(&mut view),
+                Queued::Script(_) => unexpected(),
             };
             length += weight(&response);
             if length > MAX_RESPONSE {

@@ -1,0 +1,43 @@
+//! `deadline` under `[clients]`: the time within which a node answers a Redis command.
+//!
+//! The released types of a configuration have no room for it, so it is read beside the [`Cluster`](super::Cluster).
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use holdfast_cluster_file::{ClientTable, ClusterFile, ConfigError, Source};
+
+use super::Timers;
+
+/// The default. It outlasts an election, and ends before go-redis (3 s) and redis-py (5 s) send the command again.
+pub(crate) const DEFAULT: Duration = Duration::from_millis(2_500);
+
+const LEAST: Duration = Duration::from_millis(100);
+
+/// The deadline of a cluster whose file sets none. It grows with the timers of far replicas, up to the 5 s of earlier releases.
+pub(crate) fn by_default(timers: &Timers) -> Duration {
+    (timers.suspect_at_most.max(timers.deadline) * 5 / 2).clamp(DEFAULT, DEFAULT * 2)
+}
+
+/// The deadline that a cluster file sets, if it sets one.
+pub(crate) fn load(path: &Path) -> Result<Option<Duration>, ConfigError> {
+    let text = Source::load(path)?;
+    let source = Source::new(path, &text);
+    let file: ClusterFile<BTreeMap<String, toml::Value>> = source.parse()?;
+    of(&file.clients, &source)
+}
+
+pub(super) fn of(
+    table: &ClientTable,
+    source: &Source<'_>,
+) -> Result<Option<Duration>, ConfigError> {
+    let Some(said) = &table.deadline else { return Ok(None) };
+    let wrong = |problem| source.wrong(said.span(), "clients.deadline", problem);
+    match super::timers::duration(said.get_ref()).map_err(wrong)? {
+        deadline if deadline < LEAST => {
+            Err(wrong(format!("less than {LEAST:?}: few writes would be synced in time")))
+        }
+        deadline => Ok(Some(deadline)),
+    }
+}

@@ -1,0 +1,99 @@
+//! Commands that read the local store: `SCAN` and `DBSIZE`.
+//!
+//! A follower applies a write a moment after the leader has acknowledged it. So these commands wait until the store has every write
+//! that this node has acknowledged. That includes those of other connections, since a client library's pool picks any of them.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use holdfast_models::vocabulary::{LogPosition, Refusal};
+
+use super::mailbox::{Letter, Mailbox};
+use super::pipeline::Place;
+use crate::hosted::Contents;
+use crate::native::Failure;
+use crate::redis::commands::{Cursors, Look, failed};
+use crate::redis::resp::Response;
+use crate::submission::Submitter;
+
+/// The pause before a store that lags is read again.
+const PAUSE: Duration = Duration::from_millis(5);
+
+/// A command that waits for the local store.
+pub(super) struct Looking {
+    pub(super) connection: u64,
+    pub(super) place: Place,
+    pub(super) look: Look,
+    /// The position that the store must have applied, if there is a log.
+    pub(super) needed: LogPosition,
+    pub(super) deadline: Instant,
+}
+
+/// A command on its way to the driver. It gets a letter in any case.
+struct Asking(Arc<Mailbox>, Option<Looking>);
+
+impl Asking {
+    fn answer(&mut self, store: Option<Contents>) {
+        if let Some(looking) = self.1.take() {
+            self.0.put(Letter::Store(looking, store));
+        }
+    }
+}
+
+impl Drop for Asking {
+    fn drop(&mut self) {
+        self.answer(None);
+    }
+}
+
+pub(super) struct Looks {
+    mailbox: Arc<Mailbox>,
+    submitter: Submitter,
+    cursors: Cursors,
+    /// The commands that found the store behind, each with the time of its next attempt.
+    paused: VecDeque<(Instant, Looking)>,
+}
+
+impl Looks {
+    pub(super) const fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
+        Self { mailbox, submitter, cursors, paused: VecDeque::new() }
+    }
+
+    /// Asks the driver for the store.
+    pub(super) fn ask(&self, looking: Looking) {
+        let mut asking = Asking(Arc::clone(&self.mailbox), Some(looking));
+        // A driver that is busy drops the question, which answers it.
+        if self.submitter.inspect(Box::new(move |store| asking.answer(Some(store)))).is_err() {
+            self.mailbox.announce();
+        }
+    }
+
+    /// The response to a command, unless it has to wait for a later store.
+    pub(super) fn on_store(
+        &mut self,
+        looking: Looking,
+        store: Option<&Contents>,
+        now: Instant,
+    ) -> Option<Response> {
+        let lags = matches!(store, Some(Contents::Log(it)) if it.applied.position < looking.needed);
+        if lags && now + PAUSE < looking.deadline {
+            self.paused.push_back((now + PAUSE, looking));
+            return None;
+        }
+        Some(match store.filter(|_| !lags) {
+            Some(store) => looking.look.answer(store, &mut self.cursors),
+            None => failed(Failure::Refused(Refusal::Behind)),
+        })
+    }
+
+    pub(super) fn next_due(&self) -> Option<Instant> {
+        self.paused.front().map(|(due, _)| *due)
+    }
+
+    pub(super) fn on_time(&mut self, now: Instant) {
+        while let Some((_, looking)) = self.paused.pop_front_if(|(due, _)| *due <= now) {
+            self.ask(looking);
+        }
+    }
+}

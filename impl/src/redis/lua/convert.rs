@@ -1,0 +1,161 @@
+//! Conversions between Lua's values and the Redis protocol, by the rules in the manual of `EVAL`.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use mlua::{Lua, Table, Value};
+
+use super::no_memory;
+use crate::redis::resp::{Arguments, Response};
+
+/// The deepest nesting of a reply, or of JSON. A table may contain itself.
+pub(super) const DEEPEST: usize = 128;
+
+/// The longest reply, in bytes. Each of its values counts as at least one `Response`.
+const LONGEST_REPLY: usize = 16 << 20;
+
+/// The number in a value, or NaN.
+pub(super) fn number(value: &Value) -> f64 {
+    value.as_integer().map_or_else(|| value.as_number().unwrap_or(f64::NAN), |it| it as f64)
+}
+
+/// A number as C's `printf` writes it with `%.{digits}g`.
+pub(super) fn printed(number: f64, digits: usize) -> String {
+    let scientific = format!("{number:.*e}", digits - 1);
+    let Some((mantissa, exponent)) = scientific.split_once('e') else {
+        return scientific.to_lowercase();
+    };
+    let exponent: isize = exponent.parse().expect("Rust prints a number there");
+    let trimmed = |text: &str| {
+        let is_fraction = text.contains('.');
+        if is_fraction { text.trim_end_matches('0').trim_end_matches('.') } else { text }.to_owned()
+    };
+    if exponent < -4 || exponent >= digits.cast_signed() {
+        format!("{}e{exponent:+03}", trimmed(mantissa))
+    } else {
+        trimmed(&format!("{number:.*}", (digits - 1).saturating_sub_signed(exponent)))
+    }
+}
+
+/// A value in an error message.
+pub(super) fn text_of(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.to_string_lossy(),
+        Value::Integer(_) | Value::Number(_) => printed(number(value), 14),
+        other => other.type_name().to_owned(),
+    }
+}
+
+/// The `count` arguments of `redis.call`, or what is wrong with them. Together they may take `room` bytes.
+pub(super) fn to_arguments(
+    words: &Table,
+    count: &Value,
+    mut room: usize,
+) -> mlua::Result<Result<Arguments, &'static str>> {
+    let mut arguments = Vec::new();
+    for index in 1..=number(count) as usize {
+        let argument = match words.raw_get(index)? {
+            Value::String(text) => text.as_bytes().to_vec(),
+            value @ (Value::Integer(_) | Value::Number(_)) => printed(number(&value), 17).into(),
+            _ => return Ok(Err("Lua redis lib command arguments must be strings or integers")),
+        };
+        room = room.checked_sub(argument.len()).ok_or_else(no_memory)?;
+        arguments.push(argument);
+    }
+    if arguments.is_empty() {
+        return Ok(Err("Please specify at least one argument for this redis lib call"));
+    }
+    Ok(Ok(arguments))
+}
+
+/// The reply of a command, for the script.
+pub(super) fn to_lua(lua: &Lua, response: &Response) -> mlua::Result<Value> {
+    let list = |items: &mut dyn Iterator<Item = &Response>| {
+        let table = lua.create_table()?;
+        for item in items {
+            table.raw_push(to_lua(lua, item)?)?;
+        }
+        Ok(Value::Table(table))
+    };
+    match response {
+        Response::Simple(text) => lua.create_table_from([("ok", *text)]).map(Value::Table),
+        Response::Error(text) => lua.create_table_from([("err", &**text)]).map(Value::Table),
+        Response::Integer(number) => Ok(Value::Number(*number as f64)),
+        Response::Bulk(bytes) => lua.create_string(bytes).map(Value::String),
+        Response::Text(text) => lua.create_string(text).map(Value::String),
+        Response::Nil | Response::NoArray => Ok(Value::Boolean(false)),
+        Response::Array(items) => list(&mut items.iter()),
+        Response::Map(pairs) => list(&mut pairs.iter().flat_map(|(name, value)| [name, value])),
+    }
+}
+
+/// The result of a script, for its client. It may take `room` bytes.
+pub(super) fn to_response(value: Value, room: usize) -> mlua::Result<Response> {
+    Reply { room: room.min(LONGEST_REPLY) }.of(value, 0)
+}
+
+struct Reply {
+    room: usize,
+}
+
+impl Reply {
+    fn of(&mut self, value: Value, depth: usize) -> mlua::Result<Response> {
+        self.take(size_of::<Response>())?;
+        Ok(match value {
+            Value::String(text) => {
+                self.take(text.as_bytes().len())?;
+                Response::bulk(text.as_bytes())
+            }
+            Value::Integer(_) | Value::Number(_) => Response::Integer(number(&value) as i64),
+            Value::Boolean(true) => Response::Integer(1),
+            Value::Table(_) if depth == DEEPEST => Response::error("reached lua stack limit"),
+            Value::Table(table) => self.of_table(&table, depth + 1)?,
+            _ => Response::Nil,
+        })
+    }
+
+    fn take(&mut self, bytes: usize) -> mlua::Result<()> {
+        self.room = self.room.checked_sub(bytes).ok_or_else(no_memory)?;
+        Ok(())
+    }
+
+    fn of_table(&mut self, table: &Table, depth: usize) -> mlua::Result<Response> {
+        for field in ["err", "ok"] {
+            if let Value::String(text) = table.raw_get(field)? {
+                self.take(text.as_bytes().len())?;
+                let text = text.to_string_lossy().replace(['\r', '\n'], " ");
+                return Ok(if field == "ok" { status(text) } else { Response::Error(text) });
+            }
+        }
+        if let double @ (Value::Integer(_) | Value::Number(_)) = table.raw_get("double")? {
+            return Ok(Response::bulk(printed(number(&double), 17)));
+        }
+        if let Value::Table(map) = table.raw_get("map")? {
+            let pair = |pair: mlua::Result<(Value, Value)>| {
+                pair.and_then(|(name, value)| Ok((self.of(name, depth)?, self.of(value, depth)?)))
+            };
+            return map.pairs().map(pair).collect::<Result<_, _>>().map(Response::Map);
+        }
+        if let Value::Table(set) = table.raw_get("set")? {
+            let members = set.pairs::<Value, Value>().map(|pair| self.of(pair?.0, depth));
+            return members.collect::<Result<_, _>>().map(Response::Array);
+        }
+        let items = table.sequence_values().map(|item| self.of(item?, depth));
+        items.collect::<Result<_, _>>().map(Response::Array)
+    }
+}
+
+/// A simple string. The released type of responses has only static ones, so the process keeps each text for good. Beyond 64 KiB of
+/// different texts, they are sent as bulk strings, which client libraries return alike.
+fn status(text: String) -> Response {
+    static KEPT: Mutex<(BTreeSet<&'static str>, usize)> = Mutex::new((BTreeSet::new(), 0));
+    if text == "OK" {
+        return Response::OK;
+    }
+    let (texts, length) = &mut *KEPT.lock().unwrap_or_else(PoisonError::into_inner);
+    if !texts.contains(&*text) && *length + text.len() < 64 << 10 {
+        *length += text.len();
+        texts.insert(text.clone().leak());
+    }
+    texts.get(&*text).map_or_else(|| Response::bulk(&text), |kept| Response::Simple(kept))
+}

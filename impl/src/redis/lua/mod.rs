@@ -1,0 +1,267 @@
+//! The sandbox for Lua scripts. It knows no keys: `redis.call` goes to a function of the caller.
+//!
+//! Each run has a new Lua state, so no script can see what another one has left. `prelude.lua` removes every function that reaches
+//! beyond that state, and guards those that could run for long without the interpreter noticing.
+
+mod convert;
+mod json;
+mod patterns;
+
+#[cfg(test)]
+mod tests;
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+use mlua::chunk::ChunkMode;
+use mlua::debug::HookTriggers;
+use mlua::{Function, Lua, LuaOptions, LuaString, StdLib, Table, Value, VmState};
+use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
+use rustix::time::{ClockId, clock_gettime};
+
+use super::resp::{Arguments, Response};
+use crate::random::Random;
+
+/// The stack that a thread needs to run scripts. Lua allows 200 nested calls through C, some with buffers of 8 KiB.
+pub(crate) const STACK: usize = 8 << 20;
+
+/// The name of every script in error messages, as in Redis.
+const SCRIPT: &str = "@user_script";
+
+/// The number of instructions between two looks at the clock.
+const CHECKED_EVERY: u32 = 100;
+
+/// The message of Lua's own error for a failed allocation.
+const NO_MEMORY: &[u8] = b"not enough memory";
+
+static PRELUDE: LazyLock<Vec<u8>> = LazyLock::new(|| {
+    bytecode(include_bytes!("prelude.lua"), "@prelude").expect("the tests compile the prelude")
+});
+
+/// A compiled script.
+#[derive(Debug)]
+pub(crate) struct Program {
+    /// The SHA-1 of its source, in hexadecimal.
+    pub(crate) sha: String,
+    bytecode: Vec<u8>,
+}
+
+/// What one run may use.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Limits {
+    pub(crate) time: Time,
+    /// The bytes of Lua's heap. The reply has the same limit.
+    pub(crate) memory: usize,
+}
+
+/// A limit on time.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Time {
+    /// Processor time of this thread, so that a busy machine does not count against the script.
+    Processor(Duration),
+    Until(Instant),
+}
+
+/// Why a run was ended. No script can catch that.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Stop {
+    Time,
+    Memory,
+    /// The caller's function has ended it, with this error for the client.
+    Refused(Response),
+}
+
+/// The caller's side of `redis.call`.
+pub(crate) type Call<'a> = &'a mut dyn FnMut(Arguments) -> Result<Response, Stop>;
+
+pub(crate) fn sha1(bytes: &[u8]) -> String {
+    let digest = digest(&SHA1_FOR_LEGACY_USE_ONLY, bytes);
+    digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+impl Program {
+    /// Compiles `code`, which is text and never bytecode. The error is Lua's message.
+    pub(crate) fn compile(code: &[u8], sha: String) -> Result<Self, String> {
+        let bytecode = bytecode(code, SCRIPT).map_err(|error| match error {
+            mlua::Error::SyntaxError { message, .. } => message,
+            other => other.to_string(),
+        })?;
+        Ok(Self { sha, bytecode })
+    }
+
+    /// The bytes that it takes in memory.
+    pub(crate) const fn size(&self) -> usize {
+        self.bytecode.len()
+    }
+
+    /// Runs it with `KEYS` and `ARGV`. An error of the script is a response, too.
+    pub(crate) fn run(
+        &self,
+        (keys, arguments): (&[Vec<u8>], &[Vec<u8>]),
+        limits: Limits,
+        call: Call<'_>,
+    ) -> Result<Response, Stop> {
+        let run = Rc::new(Run::new(limits));
+        let result = self.run_in(&run, (keys, arguments), call);
+        match (run.stop.take(), result) {
+            (Some(stop), _) => Err(stop),
+            (None, Ok(response)) => Ok(response),
+            // Functions of the sandbox report other failures to the script, as values.
+            (None, Err(_)) => Err(Stop::Memory),
+        }
+    }
+
+    fn run_in(
+        &self,
+        run: &Rc<Run>,
+        (keys, arguments): (&[Vec<u8>], &[Vec<u8>]),
+        call: Call<'_>,
+    ) -> mlua::Result<Response> {
+        let libraries = StdLib::TABLE | StdLib::STRING | StdLib::MATH;
+        let lua = Lua::new_with(libraries, LuaOptions::default())?;
+        lua.set_memory_limit(run.limits.memory)?;
+        let load = |code: &[u8]| lua.load(code).set_mode(ChunkMode::Binary).into_function();
+        let call = RefCell::new(call);
+        lua.scope(|scope| {
+            let host = scope.create_function(|lua, (service, first, second)| {
+                run.serve(lua, service, (first, second), &mut *call.borrow_mut())
+            })?;
+            let (keys, arguments) = (strings(&lua, keys)?, strings(&lua, arguments)?);
+            let script = load(&self.bytecode)?;
+            let start: Function = load(&PRELUDE)?.call((host, Value::NULL, keys, arguments))?;
+            let (triggers, watched) = (HookTriggers::new(), Rc::clone(run));
+            lua.set_hook(triggers.every_nth_instruction(CHECKED_EVERY), move |_, _| {
+                watched.check_time().map(|()| VmState::Continue)
+            })?;
+            match start.call(script)? {
+                (true, value) => convert::to_response(value, run.limits.memory),
+                (false, failure) => self.failure(failure, run.line.get()),
+            }
+        })
+    }
+
+    /// The response to an error that the script has not caught, in the words of Redis 7.
+    fn failure(&self, failure: Value, line: Option<usize>) -> mlua::Result<Response> {
+        let text = match failure {
+            Value::Table(table) => match table.raw_get::<Option<LuaString>>("err") {
+                Ok(Some(text)) => text.to_string_lossy(),
+                Ok(None) | Err(_) => "ERR unknown error".to_owned(),
+            },
+            Value::String(text) if text.as_bytes() == NO_MEMORY => return Err(no_memory()),
+            Value::Error(error) => return Err(*error),
+            other => format!("ERR {}", convert::text_of(&other)),
+        };
+        // After a tail call, as in `return redis.call(...)`, Lua no longer knows the line.
+        let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+        Ok(Response::Error(format!("{text} script: {}, on {SCRIPT}{line}.", self.sha)))
+    }
+}
+
+fn bytecode(code: &[u8], name: &str) -> mlua::Result<Vec<u8>> {
+    let lua = Lua::new_with(StdLib::NONE, LuaOptions::default())?;
+    // The parser of Lua 5.1.5 does not protect the chunk's name from the garbage collector (CVE-2025-49844).
+    lua.gc_stop();
+    Ok(lua.load(code).set_name(name).set_mode(ChunkMode::Text).into_function()?.dump(false))
+}
+
+fn strings(lua: &Lua, strings: &[Vec<u8>]) -> mlua::Result<Table> {
+    let table = lua.create_table_with_capacity(strings.len(), 0)?;
+    strings.iter().try_for_each(|bytes| table.raw_push(lua.create_string(bytes)?))?;
+    Ok(table)
+}
+
+fn no_memory() -> mlua::Error {
+    mlua::Error::MemoryError(String::new())
+}
+
+/// The state of a run outside Lua.
+struct Run {
+    limits: Limits,
+    /// The thread's processor time at the first look at the clock. Most scripts end before that.
+    began: Cell<Option<Duration>>,
+    stop: Cell<Option<Stop>>,
+    /// The line of the script at which it has failed.
+    line: Cell<Option<usize>>,
+    /// The generator behind `math.random`. That of the C library would be shared between scripts.
+    random: RefCell<Option<Random>>,
+}
+
+impl Run {
+    fn new(limits: Limits) -> Self {
+        let (began, stop, line, random) = Default::default();
+        Self { limits, began, stop, line, random }
+    }
+
+    fn end(&self, stop: Stop) -> mlua::Error {
+        self.stop.set(Some(stop));
+        mlua::Error::runtime("the script was stopped")
+    }
+
+    fn check_time(&self) -> mlua::Result<()> {
+        let is_over = match self.limits.time {
+            Time::Until(deadline) => Instant::now() >= deadline,
+            Time::Processor(most) => {
+                let now = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime));
+                let now = now.unwrap_or_default();
+                let began = self.began.get().unwrap_or(now);
+                self.began.set(Some(began));
+                now > began + most
+            }
+        };
+        if is_over { Err(self.end(Stop::Time)) } else { Ok(()) }
+    }
+
+    /// Executes a function of the prelude that is written in Rust. Returns its result, and the message of an ordinary error.
+    fn serve(
+        &self,
+        lua: &Lua,
+        service: LuaString,
+        (first, second): (Value, Value),
+        call: Call<'_>,
+    ) -> mlua::Result<(Value, Option<String>)> {
+        let check = || self.check_time();
+        let result = match (&*service.as_bytes(), first) {
+            (b"call", Value::Table(words)) => {
+                match convert::to_arguments(&words, &second, self.limits.memory)? {
+                    Ok(words) => {
+                        let response = call(words).map_err(|stop| self.end(stop))?;
+                        Ok(convert::to_lua(lua, &response)?)
+                    }
+                    Err(problem) => Ok(convert::to_lua(lua, &Response::error(problem))?),
+                }
+            }
+            (b"match", Value::Table(search)) => patterns::try_out(&search, &check)?,
+            (b"encode", value) => json::encode(lua, &value, self.limits.memory, &check)?,
+            (b"decode", Value::String(text)) => json::decode(lua, &text.as_bytes())?,
+            (b"sha1", Value::String(text)) => Ok(lua.pack(sha1(&text.as_bytes()))?),
+            (b"seed", seed) => {
+                self.random.replace(Some(Random::new(convert::number(&seed).to_bits())));
+                Ok(Value::Nil)
+            }
+            (b"random", _) => {
+                let mut random = self.random.borrow_mut();
+                let seed = || Random::new(crate::time::of_day().as_nanos() as u64);
+                let bits = random.get_or_insert_with(seed).next() >> 11;
+                Ok(Value::Number(bits as f64 / (1_u64 << 53) as f64))
+            }
+            (b"note line", _) => {
+                self.line.set(script_line(lua));
+                Ok(Value::Nil)
+            }
+            (_, _) => Err("bad argument".to_owned()),
+        };
+        Ok(result.map_or_else(|problem| (Value::Nil, Some(problem)), |value| (value, None)))
+    }
+}
+
+/// The line that the innermost function of the script is executing.
+fn script_line(lua: &Lua) -> Option<usize> {
+    let line = |level| {
+        lua.inspect_stack(level, |frame| {
+            frame.current_line().filter(|_| frame.source().source.as_deref() == Some(SCRIPT))
+        })
+    };
+    (0..).map_while(line).flatten().next()
+}

@@ -1,0 +1,161 @@
+-- Builds the sandbox in a new Lua state. Returns the function that runs a script in it.
+--
+-- `host(service, a, b)` is written in Rust: see `Run::serve`. It returns a result, or nil and a message.
+local host, null, keys, arguments = ...
+
+local error, select, setfenv, tonumber, tostring, type = error, select, setfenv, tonumber, tostring, type
+local raw_pcall, raw_xpcall, raw_unpack, floor = pcall, xpcall, unpack, math.floor
+
+-- These reach files, bytecode or other functions' environments. Finalisers (newproxy) and coroutines would escape the time limit.
+coroutine, dofile, getfenv, load, loadfile, loadstring, newproxy, print, _G.setfenv = nil
+string.dump, string.gfind, table.foreach, table.foreachi = nil
+
+local function served(service, a, b)
+  local result, problem = host(service, a, b)
+  if problem then error(problem, 3) end
+  return result
+end
+
+-- No script may catch the error of a limit. Errors from Rust are userdata.
+local function caught(succeeded, failure, ...)
+  if succeeded then return true, failure, ... end
+  if type(failure) == "userdata" or failure == "not enough memory" then error(failure, 0) end
+  if type(failure) == "table" and type(failure.err) == "string" then return false, failure.err end
+  return false, failure
+end
+
+local function safe_pcall(...) return caught(raw_pcall(...)) end
+pcall = safe_pcall
+
+-- The real xpcall would run the handler inside the hook that checks the time, where no further hook can stop it.
+function xpcall(body, handler)
+  local function handled(succeeded, ...)
+    if succeeded then return true, ... end
+    return false, (select(2, safe_pcall(handler, ...)))
+  end
+  return handled(safe_pcall(body))
+end
+
+-- The time is checked only between instructions, so no function in C may run for long.
+local find, match, gmatch, gsub, rep = string.find, string.match, string.gmatch, string.gsub, string.rep
+function string.find(s, pattern, from, plain)
+  served("match", { s, pattern, from = from, plain = not not plain, may_be_plain = true })
+  return find(s, pattern, from, plain)
+end
+function string.match(s, pattern, from)
+  served("match", { s, pattern, from = from })
+  return match(s, pattern, from)
+end
+function string.gmatch(s, pattern)
+  served("match", { s, pattern, all = true, is_unanchored = true })
+  return gmatch(s, pattern)
+end
+function string.gsub(s, pattern, replacement, most)
+  served("match", { s, pattern, all = true, replacement = replacement })
+  return gsub(s, pattern, replacement, most)
+end
+function string.rep(s, times)
+  if s == "" then return s end
+  return rep(s, times)
+end
+
+-- `#t` can be a billion in a table with thirty elements.
+local LONGEST = 2 ^ 23
+local function within(t, position)
+  position = tonumber(position) or 0
+  if not (position > -LONGEST and position < LONGEST) or type(t) == "table" and #t > LONGEST then
+    error("position out of bounds", 3)
+  end
+end
+
+local insert, remove, sort = table.insert, table.remove, table.sort
+function table.insert(t, ...)
+  if select("#", ...) == 2 then within(t, (...)) end
+  return insert(t, ...)
+end
+function table.remove(t, position)
+  within(t, position)
+  return remove(t, position)
+end
+function table.sort(t, is_less)
+  return sort(t, function(a, b)
+    if is_less then return is_less(a, b) end
+    return a < b
+  end)
+end
+function unpack(t, ...)
+  local first, last = ...
+  within(t, first)
+  within(t, last)
+  return raw_unpack(t, ...)
+end
+
+function math.randomseed(seed) host("seed", tonumber(seed)) end
+function math.random(first, last)
+  local fraction = host("random")
+  if first == nil then return fraction end
+  if last == nil then first, last = 1, first end
+  first, last = floor(first), floor(last)
+  if first > last then error("bad argument to 'random' (interval is empty)", 2) end
+  return first + floor(fraction * (last - first + 1))
+end
+
+cjson = { null = null }
+function cjson.encode(value) return (served("encode", value)) end
+function cjson.decode(text) return (served("decode", type(text) == "number" and tostring(text) or text)) end
+
+local function nothing() end
+redis = {
+  REDIS_VERSION = "7.0.0", REDIS_VERSION_NUM = 0x070000,
+  LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3, log = nothing,
+  REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
+}
+function redis.pcall(...) return (host("call", { ... }, select("#", ...))) end
+function redis.call(...)
+  local reply = host("call", { ... }, select("#", ...))
+  if type(reply) == "table" and reply.err then error(reply) end
+  return reply
+end
+function redis.status_reply(text)
+  if type(text) ~= "string" then return { err = "ERR wrong number or type of arguments" } end
+  return { ok = text }
+end
+function redis.error_reply(text)
+  if type(text) ~= "string" then return { err = "ERR wrong number or type of arguments" } end
+  text = gsub(text, "^%-", "")
+  return { err = find(text, " ", 1, true) and text or "ERR " .. text }
+end
+function redis.sha1hex(...)
+  if select("#", ...) ~= 1 then error({ err = "ERR wrong number of arguments" }) end
+  local text = ...
+  return (served("sha1", (type(text) == "string" or type(text) == "number") and tostring(text) or ""))
+end
+function redis.replicate_commands() return true end
+function redis.set_repl(mode)
+  if mode ~= 3 then error({ err = "NOTSUPPORTED redis.set_repl: every write is replicated" }) end
+end
+function redis.setresp(version)
+  if version ~= 2 then error({ err = "NOTSUPPORTED redis.setresp: scripts get replies in RESP2" }) end
+end
+KEYS, ARGV = keys, arguments
+
+local globals = setmetatable(_G, {
+  __index = function(_, name)
+    error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+  end,
+})
+local environment = setmetatable({}, {
+  __index = globals,
+  __newindex = function() error("Attempt to modify a readonly table", 2) end,
+  __metatable = false,
+})
+globals._G = environment
+
+return function(script)
+  setfenv(script, environment)
+  local succeeded, result = raw_xpcall(script, function(failure)
+    host("note line")
+    return failure
+  end)
+  return succeeded, result
+end

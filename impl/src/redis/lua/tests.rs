@@ -1,0 +1,120 @@
+use super::*;
+
+const LIMITS: Limits = Limits { time: Time::Processor(Duration::from_millis(50)), memory: 4 << 20 };
+
+/// Runs a script whose `redis.call` returns its arguments, on a thread with the stack of a node.
+fn run(code: &str) -> Result<Response, Stop> {
+    let program = Program::compile(code.as_bytes(), "sha".to_owned()).expect("it is Lua");
+    let run = move || {
+        let echo =
+            &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));
+        program.run((&[b"key".to_vec()], &[]), LIMITS, echo)
+    };
+    let thread = std::thread::Builder::new().stack_size(STACK).spawn(run);
+    thread.expect("a thread can be started").join().expect("no script makes it panic")
+}
+
+fn error_of(code: &str) -> String {
+    match run(code) {
+        Ok(Response::Error(text)) => text,
+        other => panic!("{code}: {other:?}"),
+    }
+}
+
+#[test]
+fn a_script_reaches_no_file_no_bytecode_and_no_other_environment() {
+    let names = "io os debug package require module dofile loadfile load loadstring getfenv setfenv newproxy coroutine print";
+    for name in names.split(' ') {
+        let error = error_of(&format!("return {name}"));
+        assert!(error.contains(&format!("nonexistent global variable '{name}'")), "{error}");
+    }
+    assert_eq!(run("return string.dump"), Ok(Response::Nil));
+    let bytecode = bytecode(b"return 1", SCRIPT).expect("it is Lua");
+    assert!(Program::compile(&bytecode, String::new()).is_err());
+}
+
+#[test]
+fn a_script_leaves_nothing_for_the_next() {
+    let leaving = "rawset(_G, 'x', 1); string.x = 1; getmetatable('').x = 1; math.randomseed(7)";
+    assert_eq!(run(leaving), Ok(Response::Nil));
+    assert_eq!(run("return rawget(_G, 'x') or string.x or getmetatable('').x"), Ok(Response::Nil));
+    let draw = "return math.random(1e15)";
+    assert_ne!(run(draw), run(&format!("math.randomseed(7); {draw}")));
+}
+
+#[test]
+fn no_script_outlasts_its_time() {
+    for code in [
+        "while true do end",
+        "while true do pcall(function() while true do end end) end",
+        "xpcall(function() while true do end end, function() while true do end end)",
+        "xpcall(error, function() while true do end end)",
+        "return string.find(('a'):rep(40), ('a-'):rep(20) .. 'b')",
+        "for _ in (('a'):rep(40)):gmatch(('a*'):rep(20) .. 'b') do end",
+        "return ('a'):rep(5e5):find(('a'):rep(25e4) .. 'b', 1, true)",
+        "return ('a'):rep(2e5):gsub('(b?)', ('%1'):rep(1e5))",
+        "local t = {} for i = 1, 3e4 do t[i] = -i end while true do table.sort(t) end",
+        "while true do string.rep('', 2e9) end",
+    ] {
+        assert_eq!(run(code), Err(Stop::Time), "{code}");
+    }
+}
+
+#[test]
+fn no_script_exceeds_its_memory_or_catches_that() {
+    let doubled = "local t = {('x'):rep(1e4)} for _ = 1, 60 do t = {t, t} end";
+    for code in [
+        "return ('x'):rep(1e8)",
+        "pcall(string.rep, 'x', 1e8) return 1",
+        "local s = ('x'):rep(1e6) return redis.pcall('set', s, s, s, s, s)",
+        &format!("{doubled} return t"),
+        &format!("{doubled} pcall(cjson.encode, t) return 1"),
+        "pcall(cjson.decode, '[' .. ('[],'):rep(2e5) .. '1]') return 1",
+    ] {
+        let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+        let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
+        let stopped = program.run((&[], &[]), limits, &mut |_| Ok(Response::OK));
+        assert_eq!(stopped, Err(Stop::Memory), "{code}");
+    }
+}
+
+#[test]
+fn deep_recursion_and_huge_positions_are_errors() {
+    for (code, problem) in [
+        ("local function f(s) return (s:gsub('.', f)) end return f('a')", "C stack overflow"),
+        ("return ('a'):rep(3e5):find(('a?'):rep(3e5))", "pattern too complex"),
+        ("local t = {} t[1] = t return cjson.encode(t)", "excessive nesting"),
+        ("return cjson.decode(('['):rep(1e5))", "recursion limit"),
+        ("return unpack({}, -2^31, 2^31 - 1)", "position out of bounds"),
+        ("table.insert({}, -2^31, 1)", "position out of bounds"),
+    ] {
+        assert!(error_of(code).contains(problem), "{code}: {}", error_of(code));
+    }
+}
+
+#[test]
+fn a_command_may_have_thousands_of_arguments() {
+    let code =
+        "local t = {} for i = 1, 7000 do t[i] = 'k' end return #redis.call('del', unpack(t))";
+    let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+    let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
+    let echo =
+        &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));
+    assert_eq!(program.run((&[], &[]), limits, echo), Ok(Response::Integer(7_001)));
+}
+
+#[test]
+fn numbers_are_printed_as_in_c() {
+    for (number, digits, expected) in [
+        (3.0, 17, "3"),
+        (0.1, 17, "0.10000000000000001"),
+        (-1.5, 14, "-1.5"),
+        (1e14, 14, "1e+14"),
+        (1_234_567_890_123_456.0, 17, "1234567890123456"),
+        (0.0001, 14, "0.0001"),
+        (0.000_012_5, 14, "1.25e-05"),
+        (f64::INFINITY, 17, "inf"),
+    ] {
+        assert_eq!(convert::printed(number, digits), expected);
+    }
+}
