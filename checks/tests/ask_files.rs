@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use holdfast_products::Chosen;
 use proptest::prop_assert;
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
@@ -38,29 +39,28 @@ fn ask(folder: &Path, words: &[String]) -> Answer {
     const KEPT: &str = "no-acknowledged-update-is-lost";
     let mut ask = command(&["ask"]);
     ask.args(words).args(["--no-advice", "--threads", "1", "--memory", "2G"]).current_dir(folder);
-    // Galera has another name for it, and is asked all usual questions.
-    if words[0] != "galera" && !words.iter().any(|word| word == KEPT) {
+    // These products have another name for it, and are asked all usual questions.
+    if !["galera", "group-replication"].contains(&&*words[0])
+        && !words.iter().any(|word| word == KEPT)
+    {
         ask.args(["--property", KEPT]);
     }
     let told = ran(&mut ask);
     let again = told.out.lines().last().and_then(|line| line.strip_prefix("  check ask "));
+    let again = again.map(split);
+    let text = (told.out + &told.err).split_whitespace().collect::<Vec<_>>().join(" ");
     let word = match told.code {
-        1 if told.out.contains("every acknowledged") => "yes",
+        1 if text.contains("every acknowledged") => "yes",
         code => ["yes", "no", "refused", "open"][code as usize],
     };
-    let again = again.map(split);
-    Answer {
-        word,
-        again,
-        text: (told.out + &told.err).split_whitespace().collect::<Vec<_>>().join(" "),
-    }
+    Answer { word, text, again }
 }
 
 fn split(line: &str) -> Vec<String> {
     shlex::split(line).expect(line)
 }
 
-/// The rows of `answers.tsv`: the first answer, the one to its command, and the arguments.
+/// The rows of `answers.tsv`: the first answer, the answer once the placeholders have usual values, and the arguments.
 fn samples() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {
     let rows = include_str!("configurations/answers.tsv").lines().skip(1);
     rows.map(|row| match row.split('\t').collect::<Vec<_>>()[..] {
@@ -70,13 +70,23 @@ fn samples() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> 
 }
 
 #[test]
-fn a_file_loses_writes_or_leads_to_a_question_with_all_facts() {
+fn a_file_loses_writes_or_leads_to_a_command_that_is_refused_until_it_is_filled_in() {
     for (first, second, words) in some(samples(), USUALLY_ASKED) {
         let answer = ask(Path::new(SAMPLES), &words);
         assert!(answer.word == first && first != "yes", "{words:?}: {}", answer.text);
         let causes = ["Because of ", "No line of the files prevents it"];
         assert_eq!(causes.iter().any(|it| answer.text.contains(it)), first == "no", "{words:?}");
-        let again = answer.again.map(|words| ask(Path::new(SAMPLES), &words));
+        if let Some(printed) = &answer.again {
+            let pasted = ask(Path::new(SAMPLES), printed);
+            assert!(
+                pasted.word == "refused" && pasted.text.contains("placeholder"),
+                "{printed:?}: {}",
+                pasted.text
+            );
+            let named = |words: &[String]| words.iter().filter(|it| *it == "--config").count();
+            assert_eq!(named(printed), named(&words), "{printed:?}");
+        }
+        let again = answer.again.map(|words| ask(Path::new(SAMPLES), &filled_in(&words)));
         assert_eq!(again.as_ref().map_or("-", |it| it.word), second, "{words:?}: {}", answer.text);
         if let Some(Answer { text, .. }) = again.filter(|it| it.word == "yes") {
             let design = text.split(" keep").next().unwrap_or_default();
@@ -86,6 +96,26 @@ fn a_file_loses_writes_or_leads_to_a_question_with_all_facts() {
             );
         }
     }
+}
+
+/// A favourable value for a fact.
+fn usual(product: &str, fact: &str) -> String {
+    let chosen = Chosen::new(holdfast_products::find(product).expect(product), []);
+    match fact {
+        "release" => chosen.covered_releases().expect("it has releases").1.to_owned(),
+        "synchronous-standby-names" => "s1".to_owned(),
+        _ => chosen.get(fact).to_owned(),
+    }
+}
+
+/// A printed command with the usual value for each placeholder. It accepts nothing.
+fn filled_in(words: &[String]) -> Vec<String> {
+    let fill = |pair: &[String]| match &*pair[1] {
+        "--accept-unknown=<names>" => None,
+        word if word.starts_with('<') => Some(usual(&words[0], &pair[0][2..])),
+        word => Some(word.to_owned()),
+    };
+    [words[0].clone()].into_iter().chain(words.windows(2).filter_map(fill)).collect()
 }
 
 /// Something that can be left out of a question.
@@ -105,6 +135,9 @@ fn leaving_something_out_gives_no_yes() {
     for (_, _, mut words) in some(samples(), USUALLY_ASKED) {
         words.extend(missing_facts(&words));
         let before = ask(Path::new(SAMPLES), &words);
+        if before.text.contains(" contradicts ") {
+            continue;
+        }
         let is_harmless =
             |file: &Path, line| before.word == "yes" || is_named(&before.text, file, line);
         let may_give_yes = |part: &Part| match part {
@@ -136,7 +169,8 @@ fn missing_facts(words: &[String]) -> Vec<String> {
             .expect("JSON");
     let facts = answer["rests_on"]["missing_facts"].as_object().into_iter().flatten();
     let flags = facts.flat_map(|(name, value)| {
-        [format!("--{name}"), value.as_str().expect("a text").replace("ephemeral", "lasting")]
+        let shown = value.as_str().filter(|value| !value.starts_with('<'));
+        [format!("--{name}"), shown.map_or_else(|| usual(&words[0], name), str::to_owned)]
     });
     flags.collect()
 }
@@ -321,4 +355,98 @@ fn a_safe_file_or_connection_does_not_hide_a_weak_one() {
     assert!(word == "no" && text.contains("connection in line 1 of a.env"), "{text}");
     let urls = br#"["mongodb://a/b?w=1", "mongodb://a/b?w=majority"]"#;
     assert_eq!(with_files("mongodb", &[("a.json", urls)], "").word, "no");
+}
+
+#[test]
+fn what_was_skipped_prevents_a_yes_until_it_is_accepted_by_name() {
+    let compose = b"services:\n  a:\n    image: etcd:3.6\n    env_file: a.env\n    command: etcd --frobnicate";
+    let ask =
+        |more| with_files("etcd-3.6", &[("a.yml", compose)], &format!("{SOUND} {THREE} {more}"));
+    let Answer { word, text, .. } = ask("--accept-unknown");
+    assert!(word == "open" && text.contains("env_file (a.yml:4), frobnicate (a.yml:5)"), "{text}");
+    assert_eq!(ask("--accept-unknown=a.yml,env_file").word, "open");
+    assert_eq!(ask("--accept-unknown=a.yml,env_file --accept-unknown=frobnicate").word, "yes");
+    assert_eq!(ask("--accept-unknown=other").word, "refused");
+    let files = [("a.conf", &b"synchronous_standby_names = 'a'\ninclude '/etc/site.conf'"[..])];
+    let ask = |more| with_files("pg", &files, &format!("{SOUND} {PAIR} {more}")).word;
+    assert_eq!(
+        [ask(""), ask("--accept-unknown"), ask("--accept-unknown=/etc/site.conf")],
+        ["open", "open", "yes"]
+    );
+}
+
+#[test]
+fn a_fact_that_contradicts_the_input_is_refused_with_both() {
+    for (product, file, flags, quoted) in [
+        ("mongodb", "mongodb-rsconf-arbiter.txt", "--arbiter false", "arbiter: true"),
+        ("mongodb", "mongodb-rsconf-localhost.txt", "--members 2", "members: 1"),
+        ("mongodb", "mongodb-rsconf-before-5.txt", "--release 8", "slaveDelay"),
+        (
+            "mongodb",
+            "mongod-standalone.conf",
+            "--replication on",
+            "without replication.replSetName",
+        ),
+        ("kafka", "kafka-describe-factor-1.txt", "--replication-factor 3", "factor=1"),
+        ("kafka", "kafka-zookeeper.properties", "--release 4.1", "zookeeper.connect"),
+        ("etcd", "etcd-no-volume.yaml", "--release 2.3", "3.6.9"),
+        ("postgresql", "postgresql-two-named.conf", "--standbys 1", "(s1, s2)"),
+        ("postgresql", "postgresql-star-three-slots.conf", "--standbys 1", "s1,s2,s3"),
+        ("postgresql", "postgresql-stat-sync.txt", "--replication off", "replication: on"),
+        ("zookeeper", "zookeeper-tmp.cfg", "--disks lasting", "/tmp"),
+        ("drbd", "drbd-three-nodes.res", "--members 2", "a, b, c"),
+    ] {
+        let words = split(&format!("{product} --config {file} --overrides none {flags}"));
+        let Answer { word, text, .. } = ask(Path::new(SAMPLES), &words);
+        let has_both = text.contains(&format!("{flags} contradicts ")) && text.contains(quoted);
+        assert!(word == "refused" && has_both, "{file}: {text}");
+    }
+}
+
+#[test]
+fn a_flag_may_replace_a_setting_and_the_answer_begins_with_that() {
+    let words =
+        format!("pg --config postgresql-commit-off.conf --synchronous-commit on {SOUND} {PAIR}");
+    let Answer { word, text, .. } = ask(Path::new(SAMPLES), &split(&words));
+    let (first, _) = text.split_once(":1).").expect(&text);
+    let replaced = "synchronous_commit = on replaces synchronous_commit = off";
+    assert!(
+        word == "yes" && first.starts_with("This answer") && first.contains(replaced),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_report_proves_only_what_it_shows() {
+    let pg = "--release 15 'fsync = on' 'synchronous_commit = on'";
+    let table = |rows| format!(" application_name | state | sync_state\n---+---+---\n{rows}");
+    let mariadb = "--release 10.11 --replication on --master-use-gtid no --failover any-standby --reads primary \
+                   --old-source-rejoins rewound";
+    let topic = "Topic: t\tPartitionCount: 2\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n\
+                 \tTopic: t\tPartition: 0\tReplicas: 1,2,3\n\tTopic: t\tPartition: 1\tReplicas: 1\n";
+    let kafka = "--release 4.1 --acks all --eligible-leader-replicas 1 --reads leader";
+    for (product, report, flags, expected) in [
+        ("pg", table(" a | | \n b | | \n(2 rows)"), pg, "open"),
+        ("pg", table("(0 rows)"), pg, "open"),
+        ("pg", table(" sync | streaming | async\n(1 row)"), PAIR, "no"),
+        ("pg", table(" a | streaming | sync\n(1 row)"), PAIR, "open"),
+        ("mariadb", "Slaves_connected\t0\nSlave_running\tON".to_owned(), mariadb, "open"),
+        ("kafka", topic.to_owned(), kafka, "no"),
+        ("kafka", topic.replace("Replicas: 1\n", "Replicas: 2,3,1\n"), kafka, "yes"),
+    ] {
+        let flags = format!("--disks lasting --overrides none {flags}");
+        let Answer { word, text, .. } =
+            with_files(product, &[("report.txt", report.as_bytes())], &flags);
+        assert_eq!(word, expected, "{report}: {text}");
+    }
+}
+
+#[test]
+fn a_yes_with_the_exit_code_1_says_why() {
+    let asked = ran(&mut command(&["ask", "zookeeper", "--no-advice"]));
+    let text = asked.out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        asked.code == 1 && text.contains("add --property no-acknowledged-update-is-lost."),
+        "{text}"
+    );
 }

@@ -215,6 +215,10 @@ fn unknown(history: &History) -> Unusable {
     Unusable::at(first.lines.0, reason)
 }
 
+fn is_bare_read(operation: &Operation) -> bool {
+    operation.input.is_nil() && matches!(&*operation.function, "read" | "get")
+}
+
 /// Separates independent keys from values: `[k v]` becomes `v` at key `k`. Returns whether it did.
 pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
     let pair = |value: &Value| match value {
@@ -229,9 +233,16 @@ pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
         Some([key, from, to]) if swaps(operation) => {
             Some((key.clone(), Value::List(vec![from.clone(), to.clone()])))
         }
+        // A read that is invoked with nil may name its key only in its answer.
+        _ if is_bare_read(operation) => Some((pair(operation.answer()?)?.0, Value::Nil)),
         _ => pair(&operation.input),
     };
-    let all_pairs = history.operations.iter().all(|operation| asked(operation).is_some());
+    let is_unanswered = |it: &Operation| is_bare_read(it) && it.answer().is_none();
+    let all_pairs = history.operations.iter().all(|it| asked(it).is_some() || is_unanswered(it));
+    // Such a read does not show keys if all pairs begin alike, or if clients write [client, number] to one register.
+    let written = || history.operations.iter().filter_map(|it| Some((it, pair(&it.input)?.0)));
+    let is_one_register = written().all(|(it, first)| first.to_string() == *it.process)
+        || written().zip(written().skip(1)).all(|(one, next)| one.1 == next.1);
     // A compare-and-set is a pair, too. A key without a value is a read.
     let shows_keys = || {
         history.operations.iter().any(|operation| {
@@ -240,12 +251,15 @@ pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
             };
             asked(operation)
                 .is_some_and(|(key, value)| !key.is_nil() && (value.is_nil() || is_swap(&value)))
+                && !(is_bare_read(operation) && is_one_register)
         })
     };
     let has_keys = history.operations.iter().any(|operation| operation.key.is_some());
     if has_keys || !wanted.unwrap_or_else(|| all_pairs && shows_keys()) {
         return false;
     }
+    // A read without key and answer shows nothing.
+    history.operations.retain(|operation| !is_unanswered(operation));
     for operation in &mut history.operations {
         let Some((key, value)) = asked(operation) else { continue };
         if operation.answer() == Some(&operation.input) {

@@ -63,11 +63,11 @@ impl Chosen<'_> {
         }
     }
 
-    /// The release that was given, or else the newest one that is covered. A service has none.
+    /// The oldest and the newest release that the translation covers. A hosted service has none.
     #[doc(hidden)]
     #[must_use]
-    pub fn likely_release(&self) -> Option<&str> {
-        self.releases().map(|(_, to)| if self.release.is_empty() { to } else { &self.release })
+    pub fn covered_releases(&self) -> Option<(&'static str, &'static str)> {
+        self.releases()
     }
 
     /// The role that promotes a follower. `None` where replicas elect their leader, or have none.

@@ -77,7 +77,10 @@ impl Chosen<'_> {
         let mut translation = (self.product.translate)(&chosen)?;
         let (usual, members) = (translation.servers(), chosen.count(MEMBERS)?);
         if chosen.is_said(MEMBERS) && members != usual && usual > 1 {
-            if translation.family == "single-leader" && usual == 3 && (1..=7).contains(&members) {
+            if translation.family == "single-leader"
+                && (1..=7).contains(&members)
+                && (usual == 3 || members > 2)
+            {
                 translation.lines.iter_mut().for_each(|(_, it)| it.retain(|it| it.0 != "replicas"));
                 translation =
                     translation.with(self, MEMBERS, &[("replicas", &members.to_string())]);
@@ -118,56 +121,13 @@ impl Chosen<'_> {
     pub fn strongest(&self, is_open: &dyn Fn(&str) -> bool) -> Self {
         let changes = self.product.changes(self).into_iter();
         let open = changes.filter(|change| change.settings.iter().all(|(name, _)| is_open(name)));
-        open.fold(self.clone(), |chosen, change| {
+        // Beside an arbiter, MongoDB's default is weaker than the one in the table.
+        let concern = (self.has("w") && is_open("w")).then_some(("w", "majority"));
+        open.fold(self.set(concern), |chosen, change| {
             Some(chosen.with(&change))
                 .filter(|it| it.doubts().len() <= self.doubts().len())
                 .unwrap_or(chosen)
         })
-    }
-
-    /// The same settings, where each fact that `is_open` has the value that `files` suggest. That is a guess, which the user
-    /// has to confirm: `files` is their text in lower case, and they run so many `servers`, if they say that.
-    #[must_use]
-    pub fn likely(&self, files: &str, servers: Option<u8>, is_open: &dyn Fn(&str) -> bool) -> Self {
-        let lines = || files.lines().map(str::trim).filter(|line| !line.starts_with('#'));
-        let with = |words: &[&str]| {
-            lines().filter(|it| words.iter().any(|word| it.contains(word))).count()
-        };
-        let peers = lines().filter(|it| it.replace('_', "-").contains("initial-cluster"));
-        let servers = match self.product.name {
-            "zookeeper" if servers.is_none() => Some(with(&["server."]).max(1)),
-            "etcd" => peers.map(|it| it.matches("=http").count()).max().filter(|it| *it > 0),
-            "mongodb" if with(&["replset", "replicaset"]) == 0 => Some(1),
-            "mariadb" if with(&["log_bin", "log-bin"]) == 0 => Some(1),
-            "mysql" if self.is_before("8") && with(&["log_bin", "log-bin"]) == 0 => Some(1),
-            "drbd" => Some(if self.get("quorum") == "off" { 2 } else { 3 }),
-            _ => None,
-        }
-        .and_then(|it| u8::try_from(it).ok())
-        .or(servers.filter(|_| self.product.count().1 == 0 || self.product.count().0 == MEMBERS));
-        let is_temporary = |line: &str| {
-            line.contains("/tmp/")
-                && ["data", "log.dirs", "dbpath"].iter().any(|it| line.contains(it))
-        };
-        let is_lost = lines().any(is_temporary)
-            || with(&["emptydir", "tmpfs"]) > 0
-            || with(&["image:"]) > 0 && with(&["volume"]) == 0;
-        let (count, one) = self.product.count();
-        let many = servers.filter(|it| *it > 1).map(|it| (it - 1 + one).to_string());
-        let has_arbiter = with(&["arbiteronly:true", "arbiteronly: true", "addarb"]) > 0;
-        let guesses = [
-            (servers == Some(1) && is_open(count)).then_some((ON, "off")),
-            many.as_deref().map(|many| (count, many)),
-            is_lost.then_some((DISKS, "ephemeral")),
-            (has_arbiter && self.has("arbiter")).then_some(("arbiter", "true")),
-        ];
-        let guess = |chosen: Self, (name, value)| {
-            Some(chosen.set([(name, value)]))
-                .filter(|it| is_open(name) && it.translation().is_ok())
-                .unwrap_or(chosen)
-        };
-        let likely = guesses.into_iter().flatten().fold(self.clone(), guess);
-        if likely.has("w") { likely.set([("w", super::mongodb::concern(&likely))]) } else { likely }
     }
 
     /// The servers and settings as the subject of a sentence, and whether it is a plural.

@@ -17,6 +17,7 @@ mod mongodb;
 mod mysql;
 mod observed;
 mod postgresql;
+mod queries;
 mod recipe;
 mod redis;
 mod setting;

@@ -159,14 +159,24 @@ pub(crate) const JETSTREAM: Product = Product {
             "How often the disk is synced, or always",
         )
         .read_as(interval),
+        setting(
+            "storage",
+            "storage: {}",
+            "file",
+            &["file", "memory"],
+            "Where a stream keeps its messages",
+        ),
     ],
     safest: &[("sync-interval", "always")],
     not_covered: "Consumers and their acknowledgements are left out.",
     stronger: |chosen| {
-        vec![chosen.change("sync-interval", "always", "each message waits for the disks")]
+        vec![
+            chosen.change("storage", "file", "the stream has to be created again"),
+            chosen.change("sync-interval", "always", "each message waits for the disks"),
+        ]
     },
     translate: |chosen| {
-        let is_synced = chosen.get("sync-interval") == "always";
+        let is_synced = chosen.get("sync-interval") == "always" && chosen.get("storage") == "file";
         // A leader answers a reader without asking the others.
         let read = if chosen.is_on("allow-direct") { "follower" } else { "leader" };
         Ok(majorities(chosen, "allow-direct", read).with(

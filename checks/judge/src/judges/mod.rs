@@ -83,7 +83,10 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
     }
     let mut assumed = history.notes.clone();
     if is_plain(data) && separate_keys(history, question.keys) {
-        assumed.push("Values [k v] are independent keys with their values.".to_owned());
+        assumed.push(
+            "Values [k v] are independent keys with their values; if not, say `--keys no`."
+                .to_owned(),
+        );
         data = question.data.map_or_else(|| infer(history), Ok)?;
     }
     let budget = Budget::new(question.time, question.memory.unwrap_or(Budget::default().memory));

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use holdfast_text::escaped;
 
 use super::picture::{STYLE, svg};
-use super::text::{sentence, text};
+use super::text::{reasons, sentence, text};
 use super::{evidence, line, word};
 use crate::history::History;
 use crate::judgement::Judgement;
@@ -47,8 +47,8 @@ pub fn html(file: &str, history: &History, judgement: &Judgement) -> String {
     );
     if let Some((guarantee, evidence)) = evidence(judgement) {
         let _ = write!(page, "<h2>Why not {guarantee}</h2><ul>");
-        for reason in evidence.until.iter().chain(&evidence.reasons) {
-            let _ = write!(page, "<li>{}</li>", escaped(&sentence(reason)));
+        for reason in evidence.until.as_deref().map(sentence).into_iter().chain(reasons(evidence)) {
+            let _ = write!(page, "<li>{}</li>", escaped(&reason));
         }
         page.push_str("</ul>\n");
     }

@@ -6,10 +6,13 @@ use super::{evidence, word};
 use crate::guarantee::{Guarantee, names};
 use crate::history::{History, Operation};
 use crate::input::shortened;
-use crate::judgement::{Answer, Judgement, Verdict};
+use crate::judgement::{Answer, Evidence, Judgement, Verdict};
 
 /// The number of letters that are shown of a long operation.
 const SHOWN: usize = 160;
+
+/// The number of operations and of reasons that are shown from each end of a long explanation.
+const AT_EACH_END: usize = 8;
 
 /// The verdict in one line.
 #[must_use]
@@ -41,26 +44,9 @@ pub fn text(history: &History, judgement: &Judgement) -> String {
         if let Some(until) = &evidence.until {
             let _ = writeln!(text, "  {until}");
         }
-        let width = |of: &dyn Fn(&Operation) -> String| {
-            let all = history.pick(&evidence.operations).map(of);
-            all.map(|shown| shown.chars().count()).max().unwrap_or(0)
-        };
-        let time = |one: &Operation| {
-            let time = one.time.and_then(|time| history.clock.show(time));
-            time.map_or_else(String::new, |time| format!("{time}  "))
-        };
-        let (lines, clients) =
-            (width(&|one| history.places(one)), width(&|one| one.process.to_string()));
-        let times = width(&time);
-        for operation in history.pick(&evidence.operations) {
-            let (line, client) = (history.places(operation), &operation.process);
-            let time = time(operation);
-            let shown = shortened(&operation.about(&evidence.keys), SHOWN);
-            let _ =
-                writeln!(text, "  {line:lines$}  {time:times$}client {client:clients$}  {shown}");
-        }
-        for reason in &evidence.reasons {
-            let _ = writeln!(text, "  {}", sentence(reason));
+        operations(&mut text, history, evidence);
+        for reason in reasons(evidence) {
+            let _ = writeln!(text, "  {reason}");
         }
     }
     text.push('\n');
@@ -77,6 +63,47 @@ pub fn text(history: &History, judgement: &Judgement) -> String {
         }
     }
     text
+}
+
+/// The first and the last few of `all`, and the number of those between them.
+fn ends<T>(all: &[T]) -> (&[T], usize, &[T]) {
+    if all.len() <= 2 * AT_EACH_END + 1 {
+        return (all, 0, &[]);
+    }
+    (&all[..AT_EACH_END], all.len() - 2 * AT_EACH_END, &all[all.len() - AT_EACH_END..])
+}
+
+/// Appends the operations of the evidence, one in each line.
+fn operations(text: &mut String, history: &History, evidence: &Evidence) {
+    let all: Vec<_> = history.pick(&evidence.operations).collect();
+    let (first, left_out, last) = ends(&all);
+    let width = |of: &dyn Fn(&Operation) -> String| {
+        first.iter().chain(last).map(|one| of(one).chars().count()).max().unwrap_or(0)
+    };
+    let time = |one: &Operation| {
+        let time = one.time.and_then(|time| history.clock.show(time));
+        time.map_or_else(String::new, |time| format!("{time}  "))
+    };
+    let (lines, clients) =
+        (width(&|one| history.places(one)), width(&|one| one.process.to_string()));
+    let times = width(&time);
+    for (index, operation) in first.iter().chain(last).enumerate() {
+        if index == first.len() {
+            let _ =
+                writeln!(text, "  … {left_out} more operations. The JSON report has all of them.");
+        }
+        let (line, client, time) = (history.places(operation), &operation.process, time(operation));
+        let shown = shortened(&operation.about(&evidence.keys), SHOWN);
+        let _ = writeln!(text, "  {line:lines$}  {time:times$}client {client:clients$}  {shown}");
+    }
+}
+
+/// The reasons of the evidence as sentences, without the middle of a long chain.
+pub(super) fn reasons(evidence: &Evidence) -> Vec<String> {
+    let (first, left_out, last) = ends(&evidence.reasons);
+    let shown = |reason: &String| shortened(&sentence(reason), 5 * SHOWN);
+    let gap = (left_out > 0).then(|| format!("… {left_out} more steps of this argument."));
+    first.iter().map(shown).chain(gap).chain(last.iter().map(shown)).collect()
 }
 
 /// Text in lines of 80 columns, indented from the second one on.

@@ -3,6 +3,7 @@
 mod anomalies;
 mod guesses;
 mod inputs;
+mod jepsen;
 mod levels;
 mod limits;
 mod logs;

@@ -19,7 +19,7 @@ pub(super) fn variable(line: &str) -> Option<(&str, String)> {
 
 /// The items of an environment variable. One that stands for no setting is called `$NAME`.
 pub(super) fn environment(product: &Product, line: usize, name: &str, value: &str) -> Vec<Item> {
-    if ["_FLAGS", "_ARGS", "PGOPTIONS"].iter().any(|end| name.ends_with(end))
+    if ["FLAGS", "_ARGS", "PGOPTIONS"].iter().any(|end| name.ends_with(end))
         && !name.contains("INITDB")
     {
         return flags(&[(line, value.to_owned())]);
@@ -66,6 +66,7 @@ fn assigned(words: &[(usize, String)]) -> Vec<Item> {
         let flag = word.strip_prefix("--").or_else(|| word.strip_prefix("-c")).map(str::trim);
         match (flag, flag.unwrap_or(word).split_once(['=', ' '])) {
             (Some("" | "override"), _) => {}
+            (None, Some((name, _))) if name.starts_with("-X") => {}
             (_, Some((name, value))) => items.push(Item::pair(*line, name, value)),
             (Some(name), None) => {
                 let values =
@@ -81,7 +82,18 @@ fn assigned(words: &[(usize, String)]) -> Vec<Item> {
             (None, None)
                 if index == 0 && !word.contains(".sh")
                     || word.ends_with("docker-entrypoint.sh") => {}
-            (None, None) => items.push(Item::Unread(*line, "a word of the command".to_owned())),
+            // The heap and the garbage collector of Java.
+            (None, None) if word.starts_with("-X") => {}
+            // An option is named by its letter and any other word by its position, since either might hold a password.
+            (None, None) if word.starts_with(['-', '/', '.']) => {
+                items.push(Item::Unread(
+                    *line,
+                    word.chars().take(if word.starts_with('-') { 2 } else { 200 }).collect(),
+                ));
+            }
+            (None, None) => {
+                items.push(Item::Unread(*line, format!("word-{}-of-the-command", index + 1)))
+            }
         }
     }
     items

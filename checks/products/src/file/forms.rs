@@ -37,7 +37,8 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
             .flat_map(|(line, (name, value))| commands::environment(product, line, name, &value))
             .collect());
     }
-    let is_tree = first == "---" || first.ends_with(':') && !first.contains(' ');
+    let is_json = first.starts_with('{') && text.contains("\":");
+    let is_tree = is_json || first == "---" || first.ends_with(':') && !first.contains(' ');
     // Before 2.6, MongoDB had assignments, and it still reads them.
     let is_old = product.name == "mongodb"
         && first.split([':', '{']).next().is_some_and(|it| it.contains('='));
@@ -84,6 +85,10 @@ fn of_a_tree(product: &Product, text: &str) -> Result<Vec<Item>, String> {
     for pair in pairs {
         if is_of_a_node && pair.name.starts_with("synchronous_") {
             all.push(Item::Unread(pair.line, pair.name));
+        } else if product.name == "jetstream"
+            && pair.name.trim_start_matches("config.") == "num_replicas"
+        {
+            all.extend(reports::stream(&pair));
         } else {
             all.extend(nested(product, pair, &mut files));
         }

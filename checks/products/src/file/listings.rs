@@ -115,8 +115,9 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         } else if let Some((setting, _)) = line.split_once(" sensitive=") {
             items.extend(assigned(setting));
         } else if let Some(factor) = after("ReplicationFactor:") {
-            items.push(Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default())));
-            items.push(Item::Fact(number, "replication-factor", factor.to_owned()));
+            let (line, factor) = weakest_partition(lines, number, factor);
+            let topic = Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default()));
+            items.extend([Item::Report, topic, Item::Fact(line, "replication-factor", factor)]);
             items.push(Item::Fact(number, "replication", "on".to_owned()));
             items.extend(after("Configs:").unwrap_or_default().split(',').filter_map(assigned));
         } else if !line.contains("Partition:") && !line.starts_with('$') {
@@ -124,4 +125,19 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         }
     }
     Some(items)
+}
+
+/// The fewest replicas of any partition of the topic in line `heading`, with the line that shows them. The heading's `factor` is only
+/// that of the first partition.
+fn weakest_partition(lines: &[(&str, usize)], heading: usize, factor: &str) -> (usize, String) {
+    let below = lines.iter().filter(|(_, number)| *number > heading);
+    let own = below.take_while(|(line, _)| !line.contains("ReplicationFactor:"));
+    let counts = own.filter_map(|(line, number)| {
+        let replicas = line.split_once("Replicas:")?.1.split_whitespace().next()?;
+        Some((replicas.split(',').count(), *number))
+    });
+    match counts.min().filter(|(least, _)| factor.parse().is_ok_and(|it: usize| *least < it)) {
+        Some((least, number)) => (number, least.to_string()),
+        None => (heading, factor.to_owned()),
+    }
 }

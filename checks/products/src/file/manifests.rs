@@ -1,9 +1,24 @@
-//! Compose files, Kubernetes manifests and Terraform, which are read for danger only: what is not recognised is skipped. Each
+//! Compose files, Kubernetes manifests and Terraform, in which only the commands and environments of servers are read. Each
 //! service, container or topic is a scope.
 
 use super::tree::Leaf;
 use super::{Item, Origin, Pair, commands, lines, modelled};
 use crate::Product;
+
+/// The endings of mounted files that may change a server's settings.
+const SETTINGS_FILES: [&str; 11] = [
+    ".conf",
+    ".cnf",
+    ".cfg",
+    ".properties",
+    ".yml",
+    ".yaml",
+    ".json",
+    ".toml",
+    ".sh",
+    ".sql",
+    ".d",
+];
 
 /// The items of all documents. `nested` reads the files in a ConfigMap.
 pub(super) fn items(
@@ -157,6 +172,15 @@ fn server(product: &Product, leaves: &[Leaf]) -> Vec<Item> {
             ["env", index, "name"] => {
                 let given = leaves.iter().find(|other| other.path == ["env", index, "value"]);
                 items.extend(variable(value, given.map_or("${}", |given| &given.value)));
+            }
+            [key @ ("env_file" | "envFrom" | "extends" | "configs" | "build"), ..] => {
+                items.push(Item::Unread(*line, key.to_owned()));
+            }
+            ["volumes" | "volumeMounts", ..] => {
+                let file = value
+                    .split(':')
+                    .find(|path| SETTINGS_FILES.iter().any(|end| path.ends_with(end)));
+                items.extend(file.map(|file| Item::Unread(*line, file.to_owned())));
             }
             _ => {}
         }

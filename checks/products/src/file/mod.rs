@@ -3,6 +3,7 @@
 mod commands;
 mod forms;
 mod harmless;
+mod implied;
 mod lines;
 mod listings;
 mod manifests;
@@ -11,6 +12,7 @@ mod reports;
 mod tests;
 mod tree;
 
+pub use implied::{Claim, Implication};
 pub use lines::pasted;
 
 use super::{Product, Setting};
@@ -46,6 +48,9 @@ enum Item {
     Unread(usize, String),
     /// A fact that a running server reports, with its line and its value.
     Fact(usize, &'static str, String),
+    Implied(Implication),
+    /// The text is a server's report of its cluster.
+    Report,
     Manifest,
 }
 
@@ -110,8 +115,14 @@ pub enum Statement {
     DataDirectory(String),
     /// A running server reports the fact of this name. The statement before has its value.
     Stated(&'static str),
-    /// This is a manifest. What is not recognised in it is skipped, so it shows danger only.
+    /// This is a manifest. Only the commands and environments of the product's own servers are read in it.
     Manifest,
+    /// A part of such a command or environment that is not understood, as its line and its name.
+    Skipped(usize, String),
+    /// The input implies something about a fact.
+    Implied(Implication),
+    /// This is a server's report of its cluster, which shows none of its other settings.
+    Report,
 }
 
 /// Where a text comes from.
@@ -152,7 +163,10 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
             Statement::Scope(_)
             | Statement::Release(_)
             | Statement::Stated(_)
-            | Statement::Manifest => {}
+            | Statement::Manifest
+            | Statement::Skipped(..)
+            | Statement::Implied(_)
+            | Statement::Report => {}
         }
     }
     Ok(content)
@@ -164,7 +178,11 @@ pub fn read(product: &Product, text: &str) -> Result<Content, String> {
 /// As [`read`].
 pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     let text = text.trim_start_matches('\u{feff}');
-    classified(product, forms::items(product, text)?, Origin::File, "")
+    let mut items = forms::items(product, text)?;
+    if !matches!(items.first(), Some(Item::Manifest)) {
+        items.extend(implied::of_a_file(product, text, &items).into_iter().map(Item::Implied));
+    }
+    classified(product, items, Origin::File, "")
 }
 
 /// All statements in a text that the user has pasted: a line, or any form that a file may have.
@@ -227,21 +245,31 @@ fn classified(
                 });
                 statements.push(Statement::Stated(name));
             }
+            Item::Implied(implication) => statements.push(Statement::Implied(implication)),
+            Item::Report => statements.push(Statement::Report),
             Item::Manifest => statements.push(Statement::Manifest),
         }
     }
     if matches!(statements.first(), Some(Statement::Manifest)) {
-        statements.retain(|it| {
-            matches!(
-                it,
-                Statement::Manifest
-                    | Statement::Modelled(_)
-                    | Statement::Scope(_)
-                    | Statement::Release(_)
-            )
-        });
+        statements = statements.into_iter().filter_map(in_a_manifest).collect();
     }
     Ok(statements)
+}
+
+/// The statement as part of a manifest, whose paths are those of a container.
+fn in_a_manifest(statement: Statement) -> Option<Statement> {
+    match statement {
+        Statement::NotUnderstood(line, name) => Some(Statement::Skipped(line, name)),
+        Statement::Include { path, .. } => Some(Statement::Skipped(1, path)),
+        Statement::Harmless | Statement::DataDirectory(_) | Statement::Stated(_) => None,
+        Statement::Manifest
+        | Statement::Modelled(_)
+        | Statement::Scope(_)
+        | Statement::Release(_)
+        | Statement::Skipped(..)
+        | Statement::Implied(_)
+        | Statement::Report => Some(statement),
+    }
 }
 
 /// What a pair says. A few names stand for two settings.
@@ -262,13 +290,7 @@ fn statement(
     if product.name == "postgresql" && crate::is_same(name, "data_directory") {
         return Ok(vec![Statement::DataDirectory(value)]);
     }
-    // Later releases no longer have these names.
-    let last = match product.name {
-        "kafka" if crate::is_same(name, "zookeeper.connect") => Some("3.9"),
-        "elasticsearch" if name.starts_with("discovery.zen.ping") => Some("6"),
-        _ => None,
-    };
-    if let Some(release) = last {
+    if let Some((release, _)) = implied::retired(product, name) {
         return Ok(vec![Statement::Release(release.to_owned()), Statement::Harmless]);
     }
     if product.is_harmless(name, &value) && !hides_a_setting(product, &value) {
@@ -279,7 +301,7 @@ fn statement(
         return Ok(vec![Statement::NotUnderstood(line, name.to_owned())]);
     };
     // ZooKeeper stops syncing for this one word.
-    let value = if name == "forceSync" && value != "no" { "yes" } else { &value };
+    let value = if name.ends_with("forceSync") && value != "no" { "yes" } else { &value };
     let found = |setting: &'static Setting| {
         let value = (setting.read)(setting, value)
             .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;

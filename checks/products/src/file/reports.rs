@@ -1,18 +1,34 @@
-//! What running servers report of their cluster: `rs.conf()`, `pg_stat_replication` and `SHOW STATUS`. Only they state facts.
+//! What running servers report of their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a stream. A
+//! report states only the facts that it shows. For example, no rows in `pg_stat_replication` may mean that the standbys are down.
 
-use super::Item;
+use super::{Claim, Implication, Item, Pair};
 use crate::Product;
+
+/// The cells of a line, and its number.
+type Row<'a> = (Vec<&'a str>, usize);
 
 /// The items in `text`, if it is such a report.
 pub(super) fn items(product: &Product, text: &str) -> Option<Vec<Item>> {
-    let rows =
-        text.lines().map(|line| line.split(['|', '\t']).map(str::trim).filter(|it| !it.is_empty()));
-    let rows: Vec<(Vec<&str>, usize)> = rows.map(Iterator::collect).zip(1..).collect();
-    match product.name {
+    let cells = |line| str::split(line, ['|', '\t']).map(str::trim).collect();
+    let rows: Vec<Row<'_>> = text.lines().map(cells).zip(1..).collect();
+    let items = match product.name {
         "mongodb" => replica_set(&text.replace(['"', '\'', ' ', '\t'], "")),
         "postgresql" => standbys(&rows),
         "mysql" | "mariadb" | "galera" => status(product, &rows),
         _ => None,
+    };
+    Some([vec![Item::Report], items?].concat())
+}
+
+/// The items for `num_replicas` of a JetStream stream.
+pub(super) fn stream(replicas: &Pair) -> Vec<Item> {
+    match replicas.value.parse::<u8>() {
+        Ok(count @ 1..) => vec![
+            Item::Report,
+            replication(replicas.line, true),
+            Item::Fact(replicas.line, "members", count.to_string()),
+        ],
+        Ok(0) | Err(_) => vec![Item::Unread(replicas.line, replicas.name.clone())],
     }
 }
 
@@ -24,7 +40,9 @@ fn replication(line: usize, is_on: bool) -> Item {
 fn replica_set(text: &str) -> Option<Vec<Item>> {
     let count = |field| text.matches(field).count();
     (count("replicaSetId:") > 0 && count("members:[") > 0).then_some(())?;
-    let (members, arbiters) = (count("host:"), count("arbiterOnly:true"));
+    // The name of a host may end with "host", too.
+    let members = ["{host:", ",host:", "\nhost:"].map(count).iter().sum::<usize>();
+    let arbiters = count("arbiterOnly:true");
     let is_journaled = count("writeConcernMajorityJournalDefault:false") == 0;
     let mut items = vec![
         replication(1, true),
@@ -35,38 +53,86 @@ fn replica_set(text: &str) -> Option<Vec<Item>> {
     if count("votes:0") > 0 || arbiters > usize::from(members == 3) {
         items.push(Item::Unread(1, "a member without a vote or without data".to_owned()));
     }
+    if let Some(line) = text.lines().position(|line| line.contains("slaveDelay:")) {
+        let renamed = Claim::Before("5");
+        let before = Implication::new(line + 1, "slaveDelay", "slaveDelay", "release", renamed);
+        items.extend([Item::Release("4.4".to_owned()), Item::Implied(before)]);
+    }
     Some(items)
 }
 
-fn standbys(rows: &[(Vec<&str>, usize)]) -> Option<Vec<Item>> {
-    let line = rows.iter().find(|(cells, _)| cells.contains(&"sync_state"))?.1;
-    let count = |state| rows.iter().filter(|(cells, _)| cells.contains(&state)).count();
-    let (named, others) = (count("sync") + count("quorum") + count("potential"), count("async"));
-    let all = named + others;
-    let mut items = vec![replication(line, all > 0), Item::Fact(line, "standbys", all.to_string())];
-    if named == 0 {
-        items.push(Item::pair(line, "synchronous_standby_names", ""));
+/// The `sync_state` of each row with its line, from a table or from the expanded output of psql.
+fn sync_states<'a>(rows: &[Row<'a>]) -> Option<(usize, Vec<(&'a str, usize)>)> {
+    let at = rows.iter().position(|(cells, _)| cells.contains(&"sync_state"))?;
+    let (heading, line) = &rows[at];
+    let states = if rows.iter().any(|(cells, _)| cells[0].starts_with("-[ RECORD")) {
+        let own = rows.iter().filter(|(cells, _)| cells[0] == "sync_state");
+        own.map(|(cells, line)| (cells.get(1).copied().unwrap_or_default(), *line)).collect()
     } else {
-        let others = rows.iter().filter(|(cells, _)| cells.contains(&"async"));
+        let column = heading.iter().position(|cell| *cell == "sync_state")?;
+        let is_frame = |cell: &str| cell.starts_with(['-', '+', '(']) || cell.ends_with(['#', '>']);
+        let below = rows[at + 1..].iter().filter(|(cells, _)| {
+            cells.len() == heading.len() && !is_frame(cells[0]) && cells[..] != [""]
+        });
+        below.map(|(cells, line)| (cells[column], *line)).collect()
+    };
+    Some((*line, states))
+}
+
+fn standbys(rows: &[Row<'_>]) -> Option<Vec<Item>> {
+    let (line, states) = sync_states(rows)?;
+    let implied = |quote: &str, fact, claim| {
+        Item::Implied(Implication::new(line, "sync_state", quote, fact, claim))
+    };
+    let is_named = |state: &str| ["sync", "quorum", "potential"].contains(&state);
+    let all = states.len();
+    // A role without pg_read_all_stats sees the rows, but not their states.
+    if all == 0 || states.iter().any(|(state, _)| !is_named(state) && *state != "async") {
+        let on = (all > 0).then(|| implied("a row", "replication", Claim::IsNot("off")));
+        let least = implied(&format!("{all} rows"), "standbys", Claim::AtLeast(all));
+        return Some(on.into_iter().chain([least]).collect());
+    }
+    let mut items = vec![replication(line, true), Item::Fact(line, "standbys", all.to_string())];
+    if states.iter().any(|(state, _)| is_named(state)) {
+        let others = states.iter().filter(|(state, _)| *state == "async");
         items.extend(others.map(|it| Item::Unread(it.1, "an asynchronous standby".to_owned())));
+        items.push(implied("a synchronous standby", "synchronous-standby-names", Claim::IsNot("")));
+    } else {
+        items.push(Item::pair(line, "synchronous_standby_names", ""));
     }
     Some(items)
 }
 
 /// The other rows are counters.
-fn status(product: &Product, rows: &[(Vec<&str>, usize)]) -> Option<Vec<Item>> {
-    let item = |(cells, line): &(Vec<&str>, usize)| {
-        let [name, value] = cells[..] else { return None };
-        Some(match (product.name == "galera", &*name.to_lowercase().replace("master", "source")) {
-            (true, "wsrep_cluster_size") => Item::Fact(*line, "members", value.to_owned()),
-            (true, "wsrep_cluster_status") => replication(*line, value == "Primary"),
-            (false, "slaves_connected") => Item::Fact(*line, "replicas", value.to_owned()),
-            (false, "rpl_semi_sync_source_status") if value == "ON" => replication(*line, true),
-            (false, "rpl_semi_sync_source_status") => {
-                Item::pair(*line, "rpl_semi_sync_master_enabled", value)
+fn status(product: &Product, rows: &[Row<'_>]) -> Option<Vec<Item>> {
+    let (mut items, mut is_report) = (Vec::new(), false);
+    for (cells, line) in rows {
+        let cells: Vec<_> = cells.iter().copied().filter(|cell| !cell.is_empty()).collect();
+        let [name, value] = cells[..] else { continue };
+        let name = name.to_lowercase().replace("master", "source").replace("slave", "replica");
+        let unread = |what: &str| Some(vec![Item::Unread(*line, what.to_owned())]);
+        let item = match (product.name == "galera", &*name, value) {
+            (true, "wsrep_cluster_size", _) => Some(Item::Fact(*line, "members", value.to_owned())),
+            (true, "wsrep_cluster_status", "Primary") => Some(replication(*line, true)),
+            (true, "wsrep_cluster_status", _) => {
+                return unread("the status of a node without a quorum");
             }
-            _ => return None,
-        })
-    };
-    Some(rows.iter().filter_map(item).collect::<Vec<_>>()).filter(|items| !items.is_empty())
+            (false, "replica_running" | "rpl_semi_sync_replica_status", "ON") => {
+                return unread("the status of a replica instead of its primary");
+            }
+            // The replicas may be down.
+            (false, "replicas_connected", "0") => None,
+            (false, "replicas_connected", _) => {
+                Some(Item::Fact(*line, "replicas", value.to_owned()))
+            }
+            (false, "rpl_semi_sync_source_status", "ON") => Some(replication(*line, true)),
+            (false, "rpl_semi_sync_source_status", _) => {
+                Some(Item::pair(*line, "rpl_semi_sync_master_enabled", value))
+            }
+            _ => continue,
+        };
+        items.extend(item);
+        is_report = true;
+    }
+    is_report.then_some(items)
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_products::{Chosen, Translation};
 use serde_json::{Value, json};
 
+use super::conflicts::replacements;
 use super::gaps::Gaps;
 use super::product::{Asked, Scope};
 use super::said::Given;
@@ -25,6 +26,8 @@ pub(super) struct Basis {
     written: Vec<String>,
     /// What clients and operators do, where that is usual.
     habits: Vec<String>,
+    /// The sentence that says which settings of the files the command line replaces.
+    pub(super) replaced: Option<String>,
     /// What files leave open.
     pub(super) gaps: Option<Gaps>,
     /// The lines of files that lose writes, each with its place. `None` without files.
@@ -34,7 +37,7 @@ pub(super) struct Basis {
 impl Basis {
     pub(super) fn of(
         asked: &Asked,
-        scope: &str,
+        scope: &Scope,
         chosen: &Chosen<'_>,
         translation: &Translation,
         (gaps, causes): (Option<Gaps>, Option<Vec<String>>),
@@ -45,7 +48,7 @@ impl Basis {
         let own = chosen.facts().into_iter().skip_while(|it| it.name != "overrides").skip(1);
         let habits = own.filter(|it| chosen.get(it.name) == it.usual && !it.choices.is_empty());
         Self {
-            scope: (scope.to_owned(), asked.scopes.len()),
+            scope: (scope.name.clone(), asked.scopes.len()),
             release: chosen.release(),
             replicas: translation
                 .pairs()
@@ -55,10 +58,16 @@ impl Basis {
             seen: seen.map(|seen| format!("{seen}.")).collect(),
             modelled: asked.said.settings.clone(),
             habits: habits.map(|it| it.written(it.usual)).collect(),
+            replaced: replacements(scope),
             gaps,
             causes,
             written: chosen.written(),
         }
+    }
+
+    /// Whether the answer about writes depends on open facts. It then describes no deployment, since that would be a guess.
+    pub(super) const fn is_undecided(&self) -> bool {
+        self.gaps.is_some() && self.causes.is_none()
     }
 
     /// The basis for people.
@@ -78,13 +87,13 @@ impl Basis {
             (None, Some(_)) => "Stated",
             (None, None) => "Assumed",
         };
-        let basis = format!("{how}: {release}; {replicas}.");
+        let basis = (!self.is_undecided()).then(|| format!("{how}: {release}; {replicas}."));
         let read = (self.seen.is_empty() && self.gaps.is_none())
             .then(|| "From the manual: these settings were not tried on servers.".to_owned());
         weakest
             .into_iter()
             .chain(modelled)
-            .chain([basis])
+            .chain(basis)
             .chain(read)
             .chain(self.seen.iter().cloned())
             .collect()
@@ -110,7 +119,11 @@ impl Basis {
             "evidence": if self.seen.is_empty() { "from the manual" } else { "seen on servers" },
             "seen": self.seen,
             "because_of": self.causes,
-            "missing_facts": self.gaps.as_ref().map(|it| BTreeMap::from_iter(it.missing.clone())),
+            "replaced": self.replaced,
+            "skipped": self.gaps.as_ref().map(|it| &it.skipped),
+            "missing_facts": self.gaps.as_ref().map(|it| {
+                BTreeMap::from_iter(it.missing.iter().map(|fact| (fact.name, &fact.value)))
+            }),
             "ask_again": self.gaps.as_ref().map(|it| &it.command),
         })
     }

@@ -1,11 +1,11 @@
-//! What files leave open. They can show danger, never safety: a *yes* needs every fact stated, and a *no* has to hold whatever
-//! the open facts are.
+//! What the input leaves open. A file can show that writes are lost, but never that they are safe: a *yes* needs every fact stated,
+//! and a *no* has to hold whatever the open facts are.
 
 use holdfast_products::{Chosen, Product};
 
+use super::conflicts::{Evidence, evidence};
+use super::placeholders::{Missing, command};
 use super::product::{Asked, Scope};
-use super::said::{COMMAND_LINE, Given};
-use crate::catalog::program;
 
 /// Returns those of some properties that settings violate.
 pub(super) type Violated<'a> = &'a dyn Fn(&Chosen<'_>, &[&'static str]) -> Vec<&'static str>;
@@ -16,13 +16,17 @@ const OF_READS: [&str; 5] = ["read", "snapshot", "visibility", "r", "write-back"
 /// What is open about one server, topic or resource.
 #[derive(Clone, Debug)]
 pub(super) struct Gaps {
-    /// The facts that are not stated, each as its flag and its likely value.
-    pub(super) missing: Vec<(&'static str, String)>,
+    /// The facts that are not stated.
+    pub(super) missing: Vec<Missing>,
+    /// The included files and parts of manifests that were not read.
+    pub(super) skipped: Vec<String>,
+    /// Whether something that was skipped or not understood prevents a *yes*.
+    pub(super) needs_acceptance: bool,
     /// What the answer depends on, as clauses.
     pub(super) depends_on: Vec<String>,
     /// The properties that are violated whatever is open.
     pub(super) certain: Vec<&'static str>,
-    /// The deployment to tell of: the smallest one that loses writes if that is certain, else the likely one.
+    /// The deployment to explore. If a loss of writes is certain, it is the smallest one that shows the loss.
     pub(super) shown: Chosen<'static>,
     /// The command line that states all facts.
     pub(super) command: String,
@@ -35,28 +39,20 @@ impl Gaps {
         properties: &[&'static str],
         violated: Violated<'_>,
     ) -> Option<Self> {
-        let (said, likely) = (&asked.said, &scope.chosen);
-        let release = likely.likely_release().map(|it| ("release", it.to_owned()));
-        let facts = likely.facts().into_iter().map(|it| (it.name, likely.get(it.name).to_owned()));
-        let mut missing: Vec<_> = release.into_iter().chain(facts).collect();
-        // No design keeps writes without disks that last, so stating that settles nothing.
-        missing.retain(|(name, value)| !said.stated.contains(*name) || value == "ephemeral");
+        let (said, chosen) = (&asked.said, &scope.chosen);
+        let missing = missing(product, asked, scope);
         let has_unread = !said.unread.is_empty() && !said.stated.contains("overrides");
         let has_unknown = !said.not_understood.is_empty() && !asked.is_accepted;
-        let hides_settings = said.has_manifest || has_unread || has_unknown;
+        let needs_acceptance = has_unknown || !said.skipped.is_empty();
+        let hides_settings = has_unread || needs_acceptance;
         if !said.has_files || missing.is_empty() && !hides_settings {
             return None;
         }
-        // Also those of a cluster, if a single server is only likely.
-        let facts = likely
-            .possible(&|name| !scope.gives(name))
-            .pop()
-            .map(|it| it.facts())
-            .unwrap_or_default();
-        let is_open = |name: &str| {
-            (hides_settings || facts.iter().any(|it| it.name == name)) && !scope.gives(name)
-        };
-        let possible = likely.possible(&is_open);
+        let is_missing = |name: &str| missing.iter().any(|it| it.name == name);
+        let is_open = |name: &str| (hides_settings || is_missing(name)) && !scope.gives(name);
+        // A report that is not understood, such as a replica's, shows nothing about the primary.
+        let shows_nothing = said.has_only_reports && has_unknown;
+        let possible = if shows_nothing { Vec::new() } else { chosen.possible(&is_open) };
         let mut certain = if possible.is_empty() { Vec::new() } else { properties.to_vec() };
         for chosen in &possible {
             if !certain.is_empty() {
@@ -66,16 +62,39 @@ impl Gaps {
         let shown = possible.first().filter(|_| certain.first() == properties.first());
         Some(Self {
             depends_on: depends_on(asked, &missing, has_unknown),
-            command: command(product, asked, scope, &missing),
-            shown: shown.unwrap_or(likely).clone(),
+            command: command((product, asked, scope), &missing, needs_acceptance),
+            shown: shown.unwrap_or(chosen).clone(),
+            skipped: said.skipped.clone(),
+            needs_acceptance,
             missing,
             certain,
         })
     }
 }
 
-fn depends_on(asked: &Asked, missing: &[(&str, String)], has_unknown: bool) -> Vec<String> {
-    let clause = |(name, _): &(&str, String)| match *name {
+/// The facts that neither a flag nor a server's report states.
+fn missing(product: &Product, asked: &Asked, scope: &Scope) -> Vec<Missing> {
+    let (chosen, mut evidence) = (&scope.chosen, evidence(product, asked, scope));
+    evidence.extend(asked.said.releases.iter().map(|(_, release)| Evidence::of_release(release)));
+    // A retired setting shows only that the release is an old one.
+    if asked.said.implied.iter().any(|(it, _)| it.fact == "release") {
+        evidence.retain(|it| it.fact != "release");
+    }
+    let mut names = Vec::from_iter(chosen.covered_releases().map(|_| "release"));
+    names.extend(chosen.facts().iter().map(|it| it.name));
+    names.retain(|name| !asked.said.stated.contains(*name));
+    // A report may show that a setting differs from its default, without showing its value.
+    let differs = |name: &&str| {
+        evidence.iter().any(|it| it.fact == *name && it.claim.excludes(chosen.get(name)))
+    };
+    let settings = product.settings.iter().filter(|it| !it.line.is_empty()).map(|it| it.name);
+    let unknown: Vec<_> = settings.filter(differs).filter(|it| !names.contains(it)).collect();
+    let names = names.into_iter().chain(unknown);
+    names.map(|name| Missing::new((product, chosen), name, &evidence)).collect()
+}
+
+fn depends_on(asked: &Asked, missing: &[Missing], has_unknown: bool) -> Vec<String> {
+    let clause = |missing: &Missing| match missing.name {
         "release" => "the release".to_owned(),
         "replication" => "whether replication is on".to_owned(),
         "disks" => "whether disks last".to_owned(),
@@ -85,10 +104,11 @@ fn depends_on(asked: &Asked, missing: &[(&str, String)], has_unknown: bool) -> V
         }
         "members" | "standbys" | "replicas" | "number-of-replicas" | "replication-factor"
         | "arbiter" => "the members".to_owned(),
+        "synchronous-standby-names" => "which standbys are named".to_owned(),
         _ => "what clients and operators do".to_owned(),
     };
     let others = [
-        (asked.said.has_manifest, "the rest of the manifest, which is read for danger only"),
+        (!asked.said.skipped.is_empty(), "what was skipped"),
         (has_unknown, "what is not understood"),
     ];
     let others = others.into_iter().filter(|(is, _)| *is).map(|(_, it)| it.to_owned());
@@ -99,45 +119,6 @@ fn depends_on(asked: &Asked, missing: &[(&str, String)], has_unknown: bool) -> V
         }
     }
     all
-}
-
-/// The question again, with all facts. Settings stand in for pasted lines, which may hold passwords, and for manifests.
-fn command(product: &Product, asked: &Asked, scope: &Scope, missing: &[(&str, String)]) -> String {
-    let mut words = vec!["ask".to_owned(), product.name.to_owned()];
-    words.extend(asked.said.unknown_names.iter().cloned());
-    let mut flags: Vec<(&str, &str)> =
-        asked.said.files.iter().map(|it| ("config", &**it)).collect();
-    flags.extend(asked.release.as_deref().map(|release| ("release", release)));
-    let is_repeated = |it: &&Given| it.place == COMMAND_LINE || asked.said.has_manifest;
-    let given =
-        scope.given.iter().filter(is_repeated).map(|it| (&*it.name, scope.chosen.get(&it.name)));
-    // What was skipped in a manifest may set these, so the user has to see their defaults.
-    let changes = product.changes(&scope.chosen).into_iter().filter(|_| asked.said.has_manifest);
-    let weak = changes.flat_map(|it| it.settings).map(|(name, _)| (name, scope.chosen.get(name)));
-    let weak = weak.filter(|(name, _)| product.setting(name).is_some());
-    for flag in given.chain(weak).chain(missing.iter().map(|(name, value)| (*name, &**value))) {
-        if !flags.contains(&flag) {
-            flags.push(flag);
-        }
-    }
-    words.extend(
-        flags.into_iter().flat_map(|(name, value)| [format!("--{name}"), value.to_owned()]),
-    );
-    words.extend(asked.repeated.iter().cloned());
-    let words: Vec<_> = words.iter().map(|word| quoted(word)).collect();
-    format!("{} {}", program(), words.join(" "))
-}
-
-/// A word as a shell reads it back.
-pub(super) fn quoted(word: &str) -> String {
-    if !word.is_empty() && word.chars().all(|it| it.is_ascii_alphanumeric() || "-_./".contains(it))
-    {
-        word.to_owned()
-    } else if word.contains(['"', '$', '`', '\\', '!']) {
-        format!("'{}'", word.replace('\'', "'\\''"))
-    } else {
-        format!("\"{word}\"")
-    }
 }
 
 /// The lines of files that lose writes in `shown`, each with its place: those that do it when all else is safe, or else all
@@ -161,7 +142,7 @@ pub(super) fn causes(
         let told = format!("{} ({})", shown.setting(&line.name).written(&line.value), line.place);
         let rest = shown.strongest(&|name| name != line.name);
         let weakens = [shown, &rest].iter().any(|it| of_writes(it) != of_writes(&it.with(&change)));
-        if line.place != COMMAND_LINE && weakens && !weak.contains(&told) {
+        if !line.is_typed() && weakens && !weak.contains(&told) {
             enough.extend(violated(&rest, &[kept]).first().map(|_| told.clone()));
             weak.push(told);
         }

@@ -2,12 +2,14 @@
 
 mod basis;
 pub(super) mod cluster;
+mod conflicts;
 mod gaps;
 mod idle;
 pub mod judge;
 mod lines;
 mod options;
 mod page;
+mod placeholders;
 mod print;
 pub mod product;
 mod promise;
@@ -171,8 +173,12 @@ impl Ask {
         if self.options.is_told() && self.options.all {
             product::tell(product, &translation, out)?;
         }
-        let basis = Basis::of(&asked, &scope.name, chosen, &translation, (gaps, causes));
-        let notes = translation.notes.iter().map(|note| (*note).to_owned());
+        let basis = Basis::of(&asked, scope, chosen, &translation, (gaps, causes));
+        let notes = translation
+            .notes
+            .iter()
+            .filter(|_| !basis.is_undecided())
+            .map(|note| (*note).to_owned());
         let not_covered = format!("Not covered: {}", product.not_covered);
         let read = asked.said.read.iter().cloned();
         let notes: Vec<_> =

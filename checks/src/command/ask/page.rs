@@ -28,23 +28,32 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 const HEAD: &str = "\
 # Your database
 
-A file can show danger, never safety: it does not say how many servers there are, where their data lives, or what clients ask for. So \
-`check ask postgresql --config postgresql.conf` has two answers:
+`check ask` tells you whether a database with your settings can lose acknowledged writes or return stale data. A configuration file does not say \
+how many servers there are, where their data lives, or what clients ask for. So `check ask postgresql --config postgresql.conf` has two answers:
 
-- **It can lose writes**, whatever is not stated (exit code 1). The answer names the line.
-- **Nothing here loses writes; it depends on …** (exit code 3). The answer ends with a command that states these facts, with likely \
-values. Correct them, and run it.
+- **It can lose writes,** whatever the missing facts are (exit code 1). The answer names the line that is responsible.
+- **Not decided** (exit code 3). The answer ends with a command that has a placeholder for each missing fact, and says how to look up each one \
+on a running server. The command is refused until you have replaced all placeholders.
 
-A *yes* needs every fact stated, by a flag or by a server's report, and begins with the design that it is about. **Defects of the product are \
-never covered.** Beside a setting or release that is not understood, a *yes* is *not decided*. `--accept-unknown` accepts those, but no missing fact.
+A *yes* needs every fact, from a flag or from a server's report. It is about the product's design, so **bugs in the product are never covered.** \
+If writes are kept but reads can be stale, the exit code is still 1. The answer then gives the `--property` that asks only about lost writes.
 
-| Given | Read as |
+| Input | What is read |
 |---|---|
-| configuration files with their includes and postgresql.auto.conf; connection strings; variables | settings |
-| SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs; pasted lines, which count last | settings |
-| `rs.conf()`, `pg_stat_replication`, SHOW STATUS, `kafka-topics --describe` | facts |
-| Compose, Kubernetes, Terraform | danger only |
-| several servers, topics or connections | the weakest; files of one name in several folders are several servers |
+| Configuration files with their includes and postgresql.auto.conf, connection strings, environment variables | Settings |
+| SHOW ALL, SHOW VARIABLES, CONFIG GET, kafka-configs, and lines pasted as arguments | Settings |
+| `rs.conf()`, `pg_stat_replication`, a primary's SHOW STATUS, `kafka-topics --describe`, a NATS stream as JSON | The facts that the report shows |
+| Compose, Kubernetes, Terraform | Settings in the servers' commands and environments. The rest is skipped |
+
+With several servers, topics or connections, the answer is about the weakest one. Files of the same name in different folders count as different \
+servers.
+
+**Nothing is ignored silently.** The answer names each setting that it does not understand, and each included file or part of a manifest that it \
+has skipped. These prevent a *yes* until you accept them by name, for example with `--accept-unknown=compose.yml,env_file`. Without names, the flag \
+accepts all unknown settings and an uncovered release, but nothing that was skipped.
+
+**A fact that contradicts the input is refused,** for example `--members 3` beside an `rs.conf()` with one member. A flag or pasted line may replace a \
+setting of your file, to ask what that change would do. The answer then begins by saying so.
 
 ## Designs
 

@@ -11,8 +11,10 @@ use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
 
+use super::conflicts::refuse_contradictions;
 use super::lines::{is_alike, lines};
-use super::said::{COMMAND_LINE, Given, Said};
+use super::placeholders::refuse_placeholder;
+use super::said::{COMMAND_LINE, Given, Said, name_in};
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
 use crate::report::{Tone, styled};
@@ -24,9 +26,12 @@ const LINES: &str = "lines";
 /// Configuration files.
 const CONFIG: &str = "config";
 /// The user vouches for what is not understood.
-const ACCEPT: &str = "accept-unknown";
+pub(super) const ACCEPT: &str = "accept-unknown";
 /// The release of a product, whose defaults count.
 const RELEASE: &str = "release";
+
+const ABOUT_ACCEPT: &str = "Says that these skipped or unknown settings and files do not matter. Without names, it accepts all \
+                            unknown settings, but nothing that was skipped";
 
 /// One subcommand for each product.
 pub(super) fn commands() -> impl Iterator<Item = Command> {
@@ -57,9 +62,15 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
             .value_name("FLAGS")
             .help_heading(None)
             .help("Flags of the protocol behind the settings, such as --suspicions 2");
-        let accept = Arg::new(ACCEPT).long(ACCEPT).action(ArgAction::SetTrue).help_heading(None);
-        let accept =
-            accept.help("Answers as if the settings that are not understood did not matter");
+        let accept = Arg::new(ACCEPT)
+            .long(ACCEPT)
+            .value_name("NAMES")
+            .num_args(0..=1)
+            .require_equals(true)
+            .default_missing_value("")
+            .action(ArgAction::Append)
+            .help_heading(None)
+            .help(ABOUT_ACCEPT);
         let facts = product.common_facts().map(|fact| argument(fact).hide_default_value(true));
         let settings = product.settings.iter().map(argument).chain(facts);
         command.arg(lines).arg(config).arg(accept).arg(release).args(settings).arg(more)
@@ -177,7 +188,7 @@ pub(super) struct Scope {
     pub(super) name: String,
     /// The settings that were given for it. The last one counts.
     pub(super) given: Vec<Given>,
-    /// These, with the product's defaults, and with what files suggest of facts.
+    /// The same settings, with the product's defaults for the others.
     pub(super) chosen: Chosen<'static>,
 }
 
@@ -190,8 +201,14 @@ impl Scope {
 /// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one counts.
 ///
 /// # Errors
-/// If a file cannot be read, or a value is invalid.
+/// If a file cannot be read, or a value is invalid or contradicts the input.
 pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<Asked, Failure> {
+    for flag in matches.ids() {
+        let values = matches.try_get_raw(flag.as_str()).ok().flatten().into_iter().flatten();
+        for value in values.filter(|_| ![LINES, MORE].contains(&flag.as_str())) {
+            refuse_placeholder(flag.as_str(), &value.to_string_lossy())?;
+        }
+    }
     let mut said = Said::default();
     said.read_all(product, &matches.get_many(CONFIG).into_iter().flatten().collect::<Vec<_>>())?;
     said.read_pasted(
@@ -207,36 +224,82 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
             })?;
             let (name, place) = (setting.name.to_owned(), COMMAND_LINE.to_owned());
             said.stated.insert(name.clone());
-            said.settings.push(Given { name, value, scope: String::new(), place });
+            said.settings.push(Given {
+                name,
+                value,
+                scope: String::new(),
+                place,
+                is_reported: false,
+            });
         }
     }
     let release = matches.get_one::<String>(RELEASE).cloned();
+    let accepted: Vec<&String> = matches.get_many(ACCEPT).into_iter().flatten().collect();
+    let is_accepted = accepted.iter().any(|names| names.is_empty());
     if let Some(release) = &release {
-        let major = |it: &str| {
-            it.split(|it: char| !it.is_ascii_digit()).find_map(|it| it.parse::<u32>().ok())
-        };
-        // A server's report names the release of its program, which may be another one than that of the replication.
-        let other = said.releases.iter().find(|(_, it)| major(it) != major(release));
-        if let Some((_, other)) = other.filter(|_| !said.stated.contains(RELEASE)) {
-            said.not_understood.push(format!("a setting of release {other} in release {release}"));
-        }
-        said.stated.insert(RELEASE.to_owned());
+        state_release(product, &mut said, release)?;
     }
-    let is_accepted = matches.get_flag(ACCEPT);
+    accepted.iter().filter(|it| !it.is_empty()).try_for_each(|names| accept(&mut said, names))?;
     let properties = matches.get_many::<String>("property").into_iter().flatten();
     let mut repeated: Vec<_> =
         properties.flat_map(|it| ["--property".to_owned(), it.clone()]).collect();
-    repeated.extend(is_accepted.then(|| format!("--{ACCEPT}")));
+    repeated.extend(
+        accepted.iter().map(|it| format!("--{ACCEPT}={it}").trim_end_matches('=').to_owned()),
+    );
     repeated.extend(
         matches.contains_id(MORE).then(|| "--".to_owned()).into_iter().chain(more(matches)),
     );
-    Ok(Asked {
-        scopes: scopes(product, &said, release.as_ref()),
-        said,
-        release,
-        is_accepted,
-        repeated,
-    })
+    let scopes = scopes(product, &said, release.as_ref());
+    let asked = Asked { scopes, said, release, is_accepted, repeated };
+    refuse_contradictions(product, &asked)?;
+    Ok(asked)
+}
+
+/// Notes the release on the command line.
+///
+/// # Errors
+/// If an image or a server names another major release.
+fn state_release(product: &Product, said: &mut Said, release: &str) -> Result<(), Failure> {
+    let major =
+        |it: &str| it.split(|it: char| !it.is_ascii_digit()).find_map(|it| it.parse::<u32>().ok());
+    let is_reported = !said.stated.insert(RELEASE.to_owned());
+    // A retired setting names no exact release. It is compared with the other evidence.
+    let is_exact = said.implied.iter().all(|(it, _)| it.fact != RELEASE);
+    let other = said.releases.iter().find(|(_, it)| is_exact && major(it) != major(release));
+    let Some((_, other)) = other else { return Ok(()) };
+    // Relatives count their releases differently, and Galera's release is not that of the server around it.
+    let is_own = |it: &str| !it.trim_start_matches(&format!("{}-", product.name)).contains('-');
+    if is_own(other) && is_own(release) && product.name != "galera" {
+        return Err(Failure::Usage(format!(
+            "--{RELEASE} {release} contradicts the input, which names release {other}. Correct the flag or the input."
+        )));
+    }
+    said.not_understood.extend(
+        (!is_reported).then(|| format!("a setting of release {other} in release {release}")),
+    );
+    Ok(())
+}
+
+/// Removes what the user has accepted by `names`, which are separated by commas.
+///
+/// # Errors
+/// If a name is not among what was skipped, not understood or implied.
+fn accept(said: &mut Said, names: &str) -> Result<(), Failure> {
+    for name in names.split(',').map(str::trim) {
+        let count =
+            |said: &Said| said.skipped.len() + said.not_understood.len() + said.implied.len();
+        let before = count(said);
+        said.skipped.retain(|entry| name_in(entry) != name);
+        said.not_understood.retain(|entry| name_in(entry) != name);
+        said.implied.retain(|(implied, _)| implied.name != name);
+        if count(said) == before {
+            return Err(Failure::Usage(format!(
+                "--{ACCEPT}={name}: nothing of this name was skipped or is unknown. Ask without it to see the names."
+            )));
+        }
+    }
+    said.read.push(format!("You have accepted that these do not matter: {names}."));
+    Ok(())
 }
 
 /// The settings of each topic, resource or connection on each server. In files, narrower scopes override wider ones. The
@@ -245,15 +308,12 @@ fn scopes(product: &'static Product, said: &Said, release: Option<&String>) -> V
     let is_of_data = |scope: &&str| {
         ["topic ", "resource ", "connection "].iter().any(|it| scope.starts_with(it))
     };
-    let (typed, saved): (Vec<_>, Vec<_>) =
-        said.settings.iter().partition(|it| it.place == COMMAND_LINE);
+    let (typed, saved): (Vec<_>, Vec<_>) = said.settings.iter().partition(|it| it.is_typed());
     let (mut data, mut servers): (Vec<_>, Vec<_>) =
         said.scopes.iter().map(String::as_str).partition(is_of_data);
     for scopes in [&mut data, &mut servers] {
         scopes.extend(scopes.is_empty().then_some(""));
     }
-    let services = servers.iter().filter(|it| it.starts_with("service ")).count();
-    let services = u8::try_from(services).ok().filter(|count| *count > 0);
     let both = servers.iter().flat_map(|server| data.iter().map(move |data| (*server, *data)));
     both.map(|(server, data)| {
         let mut levels = vec!["", server, data];
@@ -266,11 +326,7 @@ fn scopes(product: &'static Product, said: &Said, release: Option<&String>) -> V
         let own = given.iter().map(|it| (it.name.clone(), it.value.clone()));
         let named = said.releases.iter().rfind(|(scope, _)| levels.contains(&scope.as_str()));
         let release = release.or(named.map(|(_, release)| release));
-        let mut chosen = Chosen::new(product, own).in_release(release.map_or("", String::as_str));
-        if said.has_files {
-            chosen =
-                chosen.likely(&said.text, services, &|name| given.iter().all(|it| it.name != name));
-        }
+        let chosen = Chosen::new(product, own).in_release(release.map_or("", String::as_str));
         Scope { name, given, chosen }
     })
     .collect()

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use holdfast_products::Product;
-use holdfast_products::file::{Statement, pasted, statements, typed};
+use holdfast_products::file::{Implication, Statement, pasted, statements, typed};
 
 use super::lines::is_alike;
 use crate::error::Failure;
@@ -18,6 +18,8 @@ const ALTERED: &str = "postgresql.auto.conf";
 /// The place of pasted lines and flags. They count after all files.
 pub(super) const COMMAND_LINE: &str = "command line";
 
+const REST_OF_A_MANIFEST: &str = "all but the servers' commands and environments";
+
 /// A modelled setting that was given.
 #[derive(Clone, Debug)]
 pub(super) struct Given {
@@ -26,6 +28,14 @@ pub(super) struct Given {
     /// The server, topic or resource. Empty: all.
     pub(super) scope: String,
     pub(super) place: String,
+    /// Whether a running server has reported it as a fact.
+    pub(super) is_reported: bool,
+}
+
+impl Given {
+    pub(super) fn is_typed(&self) -> bool {
+        self.place == COMMAND_LINE
+    }
 }
 
 /// What files and pasted lines say.
@@ -45,9 +55,13 @@ pub(super) struct Said {
     data_directory: Option<PathBuf>,
     /// Sentences about what was read where.
     pub(super) read: Vec<String>,
-    /// Settings and files that were not, each with its place.
+    /// The settings that are not understood, each with its place.
     pub(super) not_understood: Vec<String>,
-    /// The names among them that were pasted.
+    /// Included files and parts of manifests that were not read, each with its place. Only their names accept them.
+    pub(super) skipped: Vec<String>,
+    /// What the input implies about facts, each with its place.
+    pub(super) implied: Vec<(Implication, String)>,
+    /// The names of what was pasted and is not understood.
     pub(super) unknown_names: Vec<String>,
     /// The files that may override settings, and could not be read.
     pub(super) unread: Vec<String>,
@@ -55,11 +69,10 @@ pub(super) struct Said {
     pub(super) stated: BTreeSet<String>,
     /// Whether the question is about files, and not about a design.
     pub(super) has_files: bool,
-    pub(super) has_manifest: bool,
-    /// The named files that are no manifests.
+    pub(super) has_pasted_manifest: bool,
+    pub(super) has_only_reports: bool,
+    /// The named files.
     pub(super) files: Vec<String>,
-    /// The text of all files, in lower case.
-    pub(super) text: String,
     /// How many files are reports of a cluster.
     reports: usize,
     /// The files that are being read, each included by the one before.
@@ -92,8 +105,8 @@ impl Said {
         }
         self.server.clear();
         // What a server reports of its cluster shows none of its other settings.
-        let has_only_reports = self.reports > 0 && self.reports == files.len();
-        self.unread.extend(has_only_reports.then(|| product.file.0.to_owned()));
+        self.has_only_reports = self.reports > 0 && self.reports == files.len();
+        self.unread.extend(self.has_only_reports.then(|| product.file.0.to_owned()));
         Ok(())
     }
 
@@ -103,12 +116,10 @@ impl Said {
         let first = self.settings.len();
         for file in others {
             let own = self.settings.len();
+            let unknown = self.not_understood.len();
             self.enter("");
             if self.read_file(product, file)? == 0 {
-                let (file, name, usual) = (file.display(), product.words.name, product.file.0);
-                let said =
-                    format!("{file}: no setting of {name} was found; expected a file like {usual}");
-                return Err(Failure::Usage(said));
+                return Err(no_known_setting(product, file, &self.not_understood[unknown..]));
             }
             let (earlier, own) = self.settings[first..].split_at(own - first);
             self.not_understood.extend(contradictions(earlier, own));
@@ -174,6 +185,12 @@ impl Said {
                         refuse_a_slip(product, name)?;
                         self.unknown_names.push(name.clone());
                     }
+                    Statement::Include { path, .. } => {
+                        self.unknown_names.push(format!("include '{path}'"));
+                    }
+                    Statement::DataDirectory(_) => {
+                        self.unknown_names.push("data_directory".to_owned())
+                    }
                     Statement::Scope(scope) if scope.starts_with("connection ") => {
                         *scope =
                             format!("{scope} of argument {number}").replace("in line 1 of", "in");
@@ -185,7 +202,6 @@ impl Said {
                 self.read.push(format!("{name}: known not to matter."));
             }
             self.enter("");
-            self.text += &format!("{}\n", line.to_lowercase());
             self.take(product, all, None)?;
         }
         self.not_understood.extend(self.data_directory.take().map(|_| "data_directory".to_owned()));
@@ -202,11 +218,10 @@ impl Said {
         if matches!(all.first(), Some(Statement::Manifest)) {
             let mut names = product.aliases.iter().chain([&product.name]);
             others += usize::from(names.any(|name| text.contains(name)));
-            self.files.retain(|named| Path::new(named) != file);
         }
-        self.text += &format!("{text}\n");
-        let is_fact = |it: &Statement| matches!(it, Statement::Stated(fact) if *fact != "release");
-        self.reports += usize::from(all.iter().any(is_fact));
+        let is_report = all.iter().any(|it| matches!(it, Statement::Report));
+        self.reports += usize::from(is_report);
+        others += usize::from(is_report);
         for statement in &all {
             match statement {
                 Statement::Modelled(it) => found.push(it.setting.written(&it.value)),
@@ -224,6 +239,7 @@ impl Said {
         if count == 0 && !self.open.is_empty() {
             return Ok(0);
         }
+        found.dedup();
         let modelled = if found.is_empty() {
             "no setting that is modelled".to_owned()
         } else {
@@ -252,7 +268,13 @@ impl Said {
                     let (name, scope) = (it.setting.name.to_owned(), self.scope.clone());
                     let place = place(it.line).unwrap_or_else(|| COMMAND_LINE.to_owned());
                     self.stated.extend(file.is_none().then(|| name.clone()));
-                    self.settings.push(Given { name, value: it.value, scope, place });
+                    self.settings.push(Given {
+                        name,
+                        value: it.value,
+                        scope,
+                        place,
+                        is_reported: false,
+                    });
                 }
                 Statement::Scope(scope) => {
                     match file.filter(|_| scope.starts_with("connection ")) {
@@ -261,9 +283,23 @@ impl Said {
                     }
                 }
                 Statement::Release(release) => self.releases.push((self.scope.clone(), release)),
-                Statement::Stated(fact) => drop(self.stated.insert(fact.to_owned())),
-                Statement::Manifest => (self.has_manifest, self.has_files) = (true, true),
-                Statement::Harmless => {}
+                Statement::Stated(fact) => {
+                    let last = self.settings.last_mut().filter(|it| it.name == fact);
+                    last.into_iter().for_each(|given| given.is_reported = true);
+                    self.stated.insert(fact.to_owned());
+                }
+                Statement::Manifest => {
+                    let name = file.map_or("manifest".to_owned(), |it| it.display().to_string());
+                    self.skipped.push(format!("{name} ({REST_OF_A_MANIFEST})"));
+                    self.has_pasted_manifest |= file.is_none();
+                    self.has_files = true;
+                }
+                Statement::Skipped(line, name) => self.skipped.push(placed(name, place(line))),
+                Statement::Implied(it) => {
+                    let place = place(it.line).unwrap_or_else(|| COMMAND_LINE.to_owned());
+                    self.implied.push((it, place));
+                }
+                Statement::Harmless | Statement::Report => {}
                 Statement::Include { path, .. } if file.is_none() => {
                     self.not_understood.push(format!("the included {path}, which was not read"));
                 }
@@ -272,8 +308,7 @@ impl Said {
                 }
                 Statement::DataDirectory(folder) => self.data_directory = Some(folder.into()),
                 Statement::NotUnderstood(line, name) => {
-                    let place = place(line).map(|place| format!(" ({place})"));
-                    self.not_understood.push(name + &place.unwrap_or_default());
+                    self.not_understood.push(placed(name, place(line)));
                 }
                 other => self.not_understood.push(format!("{other:?}")),
             }
@@ -326,11 +361,35 @@ impl Said {
             }
             Err(_) if is_optional && path.starts_with(&first) => Ok(()),
             Ok(_) | Err(_) => {
-                self.unread.push(written.to_owned());
+                self.skipped.push(format!("{written} (included, but not read)"));
                 Ok(())
             }
         }
     }
+}
+
+fn placed(name: String, place: Option<String>) -> String {
+    name + &place.map(|place| format!(" ({place})")).unwrap_or_default()
+}
+
+/// The name in an entry of [`Said::skipped`] or [`Said::not_understood`].
+pub(super) fn name_in(entry: &str) -> &str {
+    entry.rsplit_once(" (").map_or(entry, |(name, _)| name)
+}
+
+/// The error for a file in which no setting is known to be the product's. It has these `unknown` ones.
+fn no_known_setting(product: &Product, file: &Path, unknown: &[String]) -> Failure {
+    let (file, name, usual) = (file.display(), product.words.name, product.file.0);
+    let names: Vec<_> = unknown.iter().take(3).map(|entry| name_in(entry)).collect();
+    Failure::Usage(if names.is_empty() {
+        format!("{file}: no setting of {name} was found; expected a file like {usual}")
+    } else {
+        format!(
+            "{file}: Holdfast knows no setting of {name} in this file, which has {}. Either it is another program's file, or \
+             Holdfast lacks these settings: then leave out --config, and ask about the design",
+            names.join(", ")
+        )
+    })
 }
 
 /// The settings to which a file gives another value than the `earlier` ones: it may override them, or be another server's.

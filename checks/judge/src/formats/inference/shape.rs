@@ -52,6 +52,14 @@ impl Schema {
         if !names.is_empty() {
             self.clock = clock(values);
         }
+        // Jepsen counts nanoseconds since the start of its test.
+        let is_of_jepsen =
+            |map: &Value| ["process", "type", "f"].iter().all(|it| map.field(it).is_some());
+        if let Clock::Numbers { digits: 0, unit: 0..9, .. } = self.clock
+            && sample.iter().all(|(_, map)| is_of_jepsen(map))
+        {
+            self.clock = Clock::Numbers { digits: 0, unit: 0, is_wall: false };
+        }
         Ok(())
     }
 

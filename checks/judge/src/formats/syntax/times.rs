@@ -5,6 +5,9 @@ use super::written::{BILLION, Written, number};
 use crate::history::Clock;
 use crate::value::Value;
 
+/// The longest time that a history is taken to span: 90 days, in nanoseconds.
+const LONGEST_RUN: i128 = 90 * 86_400 * BILLION;
+
 /// Whether a value can be a time.
 pub(crate) fn is_time(value: &Value) -> bool {
     written(value).is_some()
@@ -12,18 +15,21 @@ pub(crate) fn is_time(value: &Value) -> bool {
 
 /// The clock that fits these values: it keeps the fractions of numbers if there are any.
 pub(crate) fn clock<'v>(values: impl Iterator<Item = &'v Value>) -> Clock {
-    let (mut greatest, mut has_fraction) = (0, false);
+    let (mut least, mut greatest, mut has_fraction) = (i128::MAX, 0, false);
     for value in values {
         match written(value) {
             Some(Written::Date(_, zoned)) => return Clock::Dates { zoned },
             Some(Written::Number(number)) => {
                 greatest = number.abs().max(greatest);
+                least = if number > 0 { number.min(least) } else { least };
                 has_fraction |= number % BILLION != 0;
             }
             None => {}
         }
     }
-    let (unit, is_wall) = unit(greatest / BILLION);
+    // Nanoseconds since the start of a run also pass through the range of seconds since 1970, but they span decades there.
+    let is_brief = |(unit, _): &(u32, bool)| greatest - least < LONGEST_RUN * 10_i128.pow(*unit);
+    let (unit, is_wall) = Some(unit(greatest / BILLION)).filter(is_brief).unwrap_or_default();
     // Times since 1970 are exact to the nanosecond. Of others, as many digits as fit are kept, so that times up to ten
     // times as great do, too.
     let mut digits = if has_fraction { 9 - if is_wall { unit } else { 0 } } else { 0 };

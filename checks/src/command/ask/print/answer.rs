@@ -10,13 +10,14 @@ use holdfast_products::Promise;
 use super::{Report, is_on_paper};
 use crate::ask::Answer;
 use crate::catalog::program;
-use crate::command::ask::gaps::quoted;
+use crate::command::ask::placeholders::quoted;
+use crate::command::ask::product::ACCEPT;
 use crate::command::ask::words::cause;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
 use crate::units::{seconds, thousands};
-use crate::verdict::{Finding, Statement};
+use crate::verdict::{Finding, Statement, Status};
 use holdfast_ask::advice::Cure;
 use holdfast_ask::safeguards::sizes_in;
 
@@ -41,8 +42,12 @@ enum Told {
 pub(super) fn write(
     report: &Report<'_>,
     answers: &[Answer<'_>],
+    status: Status,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
+    if let Some(replaced) = report.unknown.basis.and_then(|basis| basis.replaced.as_ref()) {
+        put(out, Tone::Open, replaced)?;
+    }
     let find = |name: &str| {
         let mut about = answers.iter().filter(|answer| answer.judged.statement.name == name);
         about.find(|answer| !answer.is_of_modifying)
@@ -57,7 +62,7 @@ pub(super) fn write(
             (Told::Kept, _) if report.misses_lost_writes(name) => is_missed = true,
             _ if report.depends_on_gaps(name) => {
                 if !is_lost && !std::mem::replace(&mut has_gaps, true) {
-                    depends(report, &statement, find(name), out)?;
+                    depends(report, &statement, out)?;
                 }
             }
             (Told::Kept, _) if report.unknown.matters() => {
@@ -99,14 +104,31 @@ pub(super) fn write(
     }
     if let Some(basis) = report.unknown.basis.filter(|_| has_yes) {
         put(out, Tone::Quiet, &basis.limit())?;
+        exit_code(report, status, out)?;
     }
     grounds(report, cured.as_ref(), out)?;
     if has_gaps { ask_again(report, out) } else { Ok(()) }
 }
 
+/// Explains an exit code other than 0 after a *yes* about writes.
+fn exit_code(report: &Report<'_>, status: Status, out: &mut dyn Write) -> Result<(), Failure> {
+    let kept = Promise::Kept.property(report.family.name);
+    if status == Status::Fine || !report.asked.contains(&kept) || !report.decision.holds(kept) {
+        return Ok(());
+    }
+    let code = if status == Status::Truncated { 3 } else { 1 };
+    let said = format!(
+        "The exit code is {code} because of reads. To ask only about lost writes, add --property {kept}."
+    );
+    put(out, Tone::Loud, &said)
+}
+
 /// Prints what follows the answers.
 fn grounds(report: &Report<'_>, cured: Option<&Cure>, out: &mut dyn Write) -> Result<(), Failure> {
     not_understood(report, out)?;
+    if let Some(gaps) = report.unknown.gaps().filter(|gaps| !gaps.skipped.is_empty()) {
+        put(out, Tone::Open, &format!("Skipped: {}.", listed(report, &gaps.skipped)))?;
+    }
     cured.iter().try_for_each(|cured| recipe(report, cured, out))?;
     evidence(report, out)?;
     for (setting, elsewhere) in &report.idle {
@@ -134,12 +156,7 @@ fn causes(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
 }
 
 /// Prints that the answer about a promise depends on what files leave open.
-fn depends(
-    report: &Report<'_>,
-    statement: &Statement,
-    answer: Option<&Answer<'_>>,
-    out: &mut dyn Write,
-) -> Result<(), Failure> {
+fn depends(report: &Report<'_>, statement: &Statement, out: &mut dyn Write) -> Result<(), Failure> {
     let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
     let (name, decision) = (statement.name, report.decision);
     let is_searched = decision.holds(name) || decision.is_violated(name);
@@ -152,34 +169,32 @@ fn depends(
             report.says(statement, true).split(", ").next().unwrap_or_default()
         )
     };
-    put(
-        out,
-        Tone::Open,
-        &format!("Not decided: {what} depends on {}.", gaps.depends_on.join("; ")),
-    )?;
-    match answer.filter(|_| decision.is_violated(name)) {
-        Some(answer) => {
-            put(out, Tone::Bad, &format!("With the values below, {}.", broken(report, answer)))
-        }
-        None => Ok(()),
-    }
+    put(out, Tone::Open, &format!("Not decided: {what} depends on {}.", gaps.depends_on.join("; ")))
 }
 
-/// Prints the command that states all facts.
+/// Prints the command with placeholders, and how to fill in each.
 fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
-    let unknown = &report.unknown;
-    let accept = if unknown.settings.is_empty() || unknown.is_accepted {
-        ""
-    } else {
-        ", add --accept-unknown if what is not understood does not matter"
-    };
+    let facts = gaps.missing.iter().filter_map(|it| Some((it.name, it.help.clone()?)));
+    let names = [
+        "What was skipped or is not understood, by name.",
+        "Name only what does not matter, with commas between.",
+    ];
     writeln!(out)?;
-    put(
-        out,
-        Tone::Loud,
-        &format!("Correct the values that are not yours{accept}, and ask again:"),
-    )?;
+    put(out, Tone::Loud, "To decide it, look up these facts:")?;
+    for (flag, [about, query]) in
+        facts.chain(gaps.needs_acceptance.then(|| (ACCEPT, names.map(str::to_owned))))
+    {
+        let lines = [wrap(&format!("--{flag}: {about}"), width() - 6), wrap(&query, width() - 6)];
+        writeln!(out, "  {}", lines.concat().join("\n      "))?;
+    }
+    let may_be_alone = gaps.missing.iter().any(|it| it.name == "replication" && it.help.is_some());
+    let alone = if may_be_alone {
+        " With --replication off, leave out those about other servers."
+    } else {
+        ""
+    };
+    put(out, Tone::Loud, &format!("Then replace the placeholders in this command.{alone}"))?;
     Ok(writeln!(out, "  {}", gaps.command)?)
 }
 
@@ -283,17 +298,21 @@ fn lowered(sentence: &str) -> String {
     sentence.replace("This ", "this ")
 }
 
-/// Names the settings that are not understood. With `--all`, every one.
+/// The first of `all` entries, or with `--all` every one.
+fn listed(report: &Report<'_>, all: &[String]) -> String {
+    let shown = if report.options.all { all } else { &all[..all.len().min(MOST_UNKNOWN)] };
+    match all.len() - shown.len() {
+        0 => shown.join(", "),
+        more => format!("{}, and {more} more (--all)", shown.join(", ")),
+    }
+}
+
+/// Names the settings that are not understood.
 fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let all = report.unknown.settings;
-    let shown = if report.options.all { all } else { &all[..all.len().min(MOST_UNKNOWN)] };
     if all.is_empty() {
         return Ok(());
     }
-    let more = match all.len() - shown.len() {
-        0 => String::new(),
-        more => format!(", and {more} more (--all)"),
-    };
     let has_yes = report
         .asked
         .iter()
@@ -305,7 +324,7 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
         }
         (false, false) => "The answer is about the other settings",
     };
-    put(out, Tone::Open, &format!("Not understood: {}{more}. {then}.", shown.join(", ")))
+    put(out, Tone::Open, &format!("Not understood: {}. {then}.", listed(report, all)))
 }
 
 /// Prints what the answer rests on.

@@ -108,7 +108,7 @@ impl Report<'_> {
             (Some(nearest), _) if self.options.mermaid => nearest.mermaid(out)?,
             (_, Format::Json) => json::write(self, &answers, status, out)?,
             (_, Format::Text) => {
-                answer::write(self, &answers, out)?;
+                answer::write(self, &answers, status, out)?;
                 if self.options.all {
                     let out = &mut Fitted::new(out, stdout().is_terminal());
                     self.everything(&answers, out)?;

@@ -1,0 +1,111 @@
+//! How to look up a fact on a running server. `check ask` prints this beside each placeholder.
+
+use super::Product;
+
+const MYSQL: &str = "mysql mariadb group-replication galera";
+
+/// Products, facts, and the query. The first row that matches counts, and `*` stands for any product.
+const QUERIES: &[(&str, &str, &str)] = &[
+    ("postgresql patroni", "release", "SHOW server_version;"),
+    (
+        "postgresql",
+        "replication standbys",
+        "SELECT count(*) FROM pg_stat_replication; on the primary, while all standbys are up",
+    ),
+    ("postgresql", "synchronous-standby-names", "SHOW synchronous_standby_names; on the primary"),
+    (
+        "postgresql patroni",
+        "overrides",
+        "SELECT name, setting, source FROM pg_settings WHERE source <> 'default';",
+    ),
+    ("patroni", "replication members", "patronictl list"),
+    ("galera", "release", "SHOW STATUS LIKE 'wsrep_provider_version';"),
+    ("galera", "replication members", "SHOW STATUS LIKE 'wsrep_cluster_size';"),
+    (
+        "group-replication",
+        "replication members",
+        "SELECT * FROM performance_schema.replication_group_members;",
+    ),
+    ("mysql", "replication replicas", "SHOW REPLICAS; on the source"),
+    ("mariadb", "replication replicas", "SHOW SLAVE HOSTS; on the primary"),
+    ("mariadb", "master-use-gtid", "Using_Gtid in SHOW SLAVE STATUS; on a replica"),
+    (MYSQL, "release", "SELECT VERSION();"),
+    (MYSQL, "overrides", "SHOW GLOBAL VARIABLES;"),
+    ("redis", "release", "INFO server"),
+    ("redis", "replication replicas", "connected_slaves in INFO replication, on the master"),
+    ("redis", "overrides", "CONFIG GET *"),
+    ("mongodb", "release", "db.version()"),
+    ("mongodb", "replication members arbiter", "rs.conf()"),
+    (
+        "mongodb",
+        "w read-concern",
+        "the clients' options, or else db.adminCommand({getDefaultRWConcern: 1})",
+    ),
+    ("mongodb", "overrides", "db.adminCommand({getCmdLineOpts: 1})"),
+    ("kafka", "release", "kafka-topics.sh --version, on a broker"),
+    ("kafka", "replication replication-factor", "kafka-topics.sh --describe"),
+    ("kafka", "eligible-leader-replicas", "kafka-features.sh describe"),
+    ("kafka", "overrides", "kafka-configs.sh --describe, for brokers and for topics"),
+    ("rabbitmq", "release", "rabbitmqctl version"),
+    ("rabbitmq", "replication members queue-type", "rabbitmqctl list_queues name type members"),
+    ("jetstream", "release", "nats-server --version"),
+    ("jetstream", "replication members allow-direct", "nats stream info"),
+    ("etcd", "release", "etcdctl endpoint status"),
+    ("etcd", "replication members", "etcdctl member list"),
+    ("consul", "release", "consul members"),
+    ("consul", "replication members", "consul operator raft list-peers"),
+    ("zookeeper", "release", "the command srvr"),
+    ("zookeeper", "replication members", "config in zkCli.sh"),
+    ("cockroachdb tikv", "release", "SELECT version();"),
+    ("cockroachdb", "replication members", "SHOW ALL ZONE CONFIGURATIONS;"),
+    ("tikv", "replication members", "pd-ctl config show replication"),
+    ("cassandra", "release", "nodetool version"),
+    ("cassandra", "replication members", "the replication factor in DESCRIBE KEYSPACE"),
+    ("riak", "release", "riak version"),
+    ("riak", "replication members", "n_val in riak admin bucket-type status"),
+    ("couchdb elasticsearch", "release", "GET /"),
+    ("couchdb", "replication members", "cluster.n in GET /DATABASE"),
+    ("elasticsearch", "replication number-of-replicas", "GET /_cat/indices?v"),
+    ("elasticsearch", "overrides", "GET /_settings and GET /_cluster/settings"),
+    ("drbd", "release", "cat /proc/drbd"),
+    ("drbd", "replication members", "drbdadm status"),
+    ("drbd", "overrides", "drbdsetup show"),
+    (
+        "*",
+        "disks",
+        "findmnt --target DATA_DIRECTORY; tmpfs, emptyDir and a container's own layer are ephemeral",
+    ),
+    ("*", "overrides", "the server's command line and environment"),
+    (
+        "*",
+        "failover manual-failover old-source-rejoins allocate-stale-primary",
+        "your failover procedure, since no server knows it",
+    ),
+];
+
+impl Product {
+    /// Where the user finds the value of a fact or of `release`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn query(&self, fact: &str) -> &'static str {
+        let lists = |list: &str, name| list.split(' ').any(|it| it == name || it == "*");
+        let row = QUERIES.iter().find(|(of, facts, _)| lists(of, self.name) && lists(facts, fact));
+        row.map_or("your clients' code and options, since no server knows it", |row| row.2)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Chosen, PRODUCTS};
+
+    #[test]
+    fn every_fact_about_servers_has_a_query() {
+        for product in PRODUCTS {
+            let is_hosted = Chosen::new(product, []).covered_releases().is_none();
+            for fact in ["release", "replication", product.count().0] {
+                let has_query = !product.query(fact).contains("no server knows");
+                assert!(has_query || is_hosted, "{}: {fact}", product.name);
+            }
+        }
+    }
+}

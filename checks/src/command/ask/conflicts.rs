@@ -1,0 +1,106 @@
+//! Where the command line differs from the input. A fact that contradicts the input is refused. A setting may replace the input's
+//! value, because users ask what would happen if they changed it.
+
+use holdfast_products::Product;
+use holdfast_products::file::Claim;
+
+use super::product::{ACCEPT, Asked, Scope};
+use super::said::Given;
+use crate::error::Failure;
+
+/// Reports count only the servers that are connected, so there may be more.
+const CONNECTED: [&str; 2] = ["standbys", "replicas"];
+
+/// Something that the input shows about a fact.
+pub(super) struct Evidence {
+    pub(super) fact: String,
+    pub(super) claim: Claim,
+    /// The words of the input, with their place.
+    quote: String,
+    /// The name with which the user can overrule it, if it is only implied.
+    name: Option<String>,
+}
+
+impl Evidence {
+    /// The release that an image or a server names.
+    pub(super) fn of_release(release: &str) -> Self {
+        let (claim, quote) = (Claim::Is(release.to_owned()), release.to_owned());
+        Self { fact: "release".to_owned(), claim, quote, name: None }
+    }
+}
+
+/// What the input shows about the facts of `scope`.
+pub(super) fn evidence(product: &Product, asked: &Asked, scope: &Scope) -> Vec<Evidence> {
+    let mut all = Vec::new();
+    for given in scope.given.iter().filter(|it| !it.is_typed()) {
+        let setting = scope.chosen.setting(&given.name);
+        let quote = || format!("{} ({})", setting.written(&given.value), given.place);
+        if given.is_reported || setting.line.is_empty() {
+            let least = given.value.parse().ok().filter(|_| CONNECTED.contains(&setting.name));
+            let claim = least.map_or_else(|| Claim::Is(given.value.clone()), Claim::AtLeast);
+            all.push(Evidence { fact: given.name.clone(), claim, quote: quote(), name: None });
+        } else if scope.chosen.get(&given.name) == given.value {
+            all.extend(scope.chosen.implied_by(&given.name).into_iter().map(|(fact, claim)| {
+                Evidence { fact: fact.to_owned(), claim, quote: quote(), name: None }
+            }));
+        }
+    }
+    let said = &asked.said;
+    let is_on = |claim: &Claim| claim.excludes("off");
+    let is_turned_on = all.iter().any(|it| it.fact == "replication" && is_on(&it.claim))
+        || said.implied.iter().any(|(it, _)| it.fact == "replication" && is_on(&it.claim));
+    // MySQL 8 has a binary log by default.
+    let is_default_known = said.stated.contains("overrides")
+        && said.skipped.is_empty()
+        && (product.name != "mysql" || scope.chosen.is_before("8"));
+    for (implied, place) in &said.implied {
+        if implied.claim != Claim::OffByDefault || is_default_known && !is_turned_on {
+            all.push(Evidence {
+                fact: implied.fact.to_owned(),
+                claim: implied.claim.clone(),
+                quote: format!("{} ({place})", implied.quote),
+                name: Some(implied.name.clone()),
+            });
+        }
+    }
+    all
+}
+
+/// # Errors
+/// If the command line states a fact that the input excludes. The message quotes both.
+pub(super) fn refuse_contradictions(product: &Product, asked: &Asked) -> Result<(), Failure> {
+    for scope in &asked.scopes {
+        for Evidence { fact, claim, quote, name } in evidence(product, asked, scope) {
+            let typed = scope.given.iter().rfind(|it| it.is_typed() && it.name == fact);
+            let release = asked.release.as_ref().filter(|_| fact == "release");
+            let value = release.or(typed.map(|it| &it.value));
+            let Some(value) = value.filter(|value| claim.excludes(value)) else { continue };
+            let overrule =
+                name.map(|name| format!(" If the input misleads, add --{ACCEPT}={name}."));
+            return Err(Failure::Usage(format!(
+                "--{fact} {value} contradicts {quote}. Correct the flag or the input.{}",
+                overrule.unwrap_or_default()
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// The sentence that begins an answer if the command line replaces settings of the files.
+pub(super) fn replacements(scope: &Scope) -> Option<String> {
+    let mut all = Vec::new();
+    for typed in
+        scope.given.iter().filter(|it| it.is_typed() && it.value == scope.chosen.get(&it.name))
+    {
+        let saved = scope.given.iter().rfind(|it| !it.is_typed() && it.name == typed.name);
+        let written = |given: &Given| scope.chosen.setting(&given.name).written(&given.value);
+        let told = |saved: &Given| {
+            format!("{} replaces {} ({})", written(typed), written(saved), saved.place)
+        };
+        all.extend(saved.filter(|saved| saved.value != typed.value).map(told));
+    }
+    all.dedup();
+    (!all.is_empty()).then(|| {
+        format!("This answer is not about your files as they are: {}.", all.join(", and "))
+    })
+}

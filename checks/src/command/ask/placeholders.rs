@@ -1,0 +1,102 @@
+//! The command that ends an undecided answer. It repeats the input, and has a placeholder for each fact that the input does not show.
+
+use holdfast_products::file::Claim;
+use holdfast_products::{Chosen, Product};
+
+use super::conflicts::Evidence;
+use super::product::{ACCEPT, Asked, Scope};
+use crate::catalog::program;
+use crate::error::Failure;
+
+/// A fact that the user has not stated.
+#[derive(Clone, Debug)]
+pub(super) struct Missing {
+    /// Its flag.
+    pub(super) name: &'static str,
+    /// The value that the input shows, or else a placeholder.
+    pub(super) value: String,
+    /// What it means and where to look it up, if it is a placeholder.
+    pub(super) help: Option<[String; 2]>,
+}
+
+impl Missing {
+    /// The fact `name`. It has a value only if all `evidence` about it shows the same one.
+    pub(super) fn new(
+        (product, chosen): (&Product, &Chosen<'_>),
+        name: &'static str,
+        evidence: &[Evidence],
+    ) -> Self {
+        let claims = || evidence.iter().filter(|it| it.fact == name).map(|it| &it.claim);
+        let shown = claims().find_map(|claim| match claim {
+            Claim::Is(value) if !claims().any(|other| other.excludes(value)) => Some(value.clone()),
+            _ => None,
+        });
+        if let Some(value) = shown {
+            return Self { name, value, help: None };
+        }
+        let (about, choices) = match chosen.covered_releases().filter(|_| name == "release") {
+            Some((from, to)) => (format!("The release, from {from} to {to}"), String::new()),
+            None => (chosen.setting(name).about.to_owned(), chosen.setting(name).choices.join("|")),
+        };
+        let then = if name == "overrides" {
+            " Add all that does as further files or lines, and then write none."
+        } else {
+            ""
+        };
+        let help = [format!("{about}.{then}"), format!("Look up: {}", product.query(name))];
+        let value = format!("<{}>", if choices.is_empty() { name } else { &choices });
+        Self { name, value, help: Some(help) }
+    }
+}
+
+/// # Errors
+/// If the value of a flag is still a placeholder.
+pub(super) fn refuse_placeholder(flag: &str, value: &str) -> Result<(), Failure> {
+    if value.starts_with('<') && value.ends_with('>') {
+        return Err(Failure::Usage(format!(
+            "--{flag} {value} is a placeholder. Replace each placeholder by the value for your servers."
+        )));
+    }
+    Ok(())
+}
+
+/// The question again, with the `missing` facts. Pasted lines may hold passwords, so their settings are repeated as flags.
+pub(super) fn command(
+    (product, asked, scope): (&Product, &Asked, &Scope),
+    missing: &[Missing],
+    needs_acceptance: bool,
+) -> String {
+    let said = &asked.said;
+    let mut words = vec!["ask".to_owned(), product.name.to_owned()];
+    words.extend(said.unknown_names.iter().cloned());
+    let mut flags: Vec<(&str, &str)> = said.files.iter().map(|it| ("config", &**it)).collect();
+    flags
+        .extend(said.has_pasted_manifest.then_some(("config", "<the pasted manifest, as a file>")));
+    flags.extend(asked.release.as_deref().map(|release| ("release", release)));
+    let typed = scope.given.iter().filter(|it| it.is_typed());
+    let typed = typed.map(|it| (&*it.name, scope.chosen.get(&it.name)));
+    for flag in typed.chain(missing.iter().map(|it| (it.name, &*it.value))) {
+        if !flags.contains(&flag) {
+            flags.push(flag);
+        }
+    }
+    words.extend(
+        flags.into_iter().flat_map(|(name, value)| [format!("--{name}"), value.to_owned()]),
+    );
+    words.extend(needs_acceptance.then(|| format!("--{ACCEPT}=<names>")));
+    words.extend(asked.repeated.iter().cloned());
+    let words: Vec<_> = words.iter().map(|word| quoted(word)).collect();
+    format!("{} {}", program(), words.join(" "))
+}
+
+/// A word as a shell reads it back.
+pub(super) fn quoted(word: &str) -> String {
+    if !word.is_empty() && word.chars().all(|it| it.is_ascii_alphanumeric() || "-_./".contains(it))
+    {
+        word.to_owned()
+    } else if word.contains(['"', '$', '`', '\\', '!']) {
+        format!("'{}'", word.replace('\'', "'\\''"))
+    } else {
+        format!("\"{word}\"")
+    }
+}
