@@ -35,13 +35,11 @@ mod fallback;
 mod files;
 mod filter;
 pub mod generated;
-mod mistakes;
-pub mod mutants;
+pub mod mutation;
 mod partition;
 pub mod report;
 mod resources;
 mod scenarios;
-pub mod seeded;
 #[cfg(feature = "documents")]
 pub mod staleness;
 mod syntax;
@@ -56,7 +54,7 @@ pub mod changed {
 
 /// Mistakes that are written by hand, and whether scenarios notice them.
 pub mod faults {
-    pub use crate::mistakes::*;
+    pub use crate::mutation::written::*;
 }
 
 /// Limits on time, memory and threads, and exploring scenarios within them.
@@ -172,3 +170,6 @@ pub fn run(words: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     }
 }
+
+// The paths of earlier releases.
+pub use mutation::{edits as mutants, recorded as seeded};

@@ -279,5 +279,10 @@ fn headings(file: &Path) -> BTreeSet<String> {
     };
     let text = text(file);
     let headings = text.lines().filter(|line| line.starts_with('#'));
-    headings.map(|line| anchor(line.trim_start_matches('#'))).collect()
+    // A heading that was renamed keeps its old address as an explicit anchor.
+    let explicit = text.split("<a id=\"").skip(1).filter_map(|rest| rest.split('"').next());
+    headings
+        .map(|line| anchor(line.trim_start_matches('#')))
+        .chain(explicit.map(str::to_owned))
+        .collect()
 }

@@ -21,6 +21,7 @@ fn the_top_level_has_the_expected_entries_only() {
         "Cargo.toml",
         "LICENSE",
         "README.md",
+        "SECURITY.md",
         "checks",
         "deny.toml",
         "impl",
@@ -240,7 +241,7 @@ fn has_example(text: &str) -> bool {
 #[test]
 fn every_seeded_fault_matches_the_sources_once() {
     let (mut problems, mut count) = (Vec::new(), 0);
-    for file in files(&root().join("checks/faults"), "toml") {
+    for file in files(&root().join("checks/mutation/written"), "toml") {
         let mut names = BTreeSet::new();
         let listed: toml::Table = text(&file).parse().expect("a file of faults");
         for fault in listed["fault"].as_array().expect("a list of faults") {

@@ -6,7 +6,7 @@ use std::path::Path;
 use holdfast_mutants::Seeding;
 
 use super::diff::Changed;
-use crate::seeded::RareFunctions;
+use crate::mutation::recorded::RareFunctions;
 
 /// The scenarios that reach one of the rare functions among the `changed` lines below `root`.
 pub(super) fn reaching(root: &Path, changed: &Changed) -> BTreeSet<String> {
@@ -37,7 +37,7 @@ mod tests {
     fn an_edited_line_leads_to_the_scenarios_that_reach_its_function() {
         let folder = tempfile::tempdir().expect("there is room");
         let root = folder.path();
-        for below in ["machine", "checks/recorded"] {
+        for below in ["machine", "checks/mutation/recorded"] {
             fs::create_dir_all(root.join(below)).expect("there is room");
         }
         let text = "fn grant(&mut self) {\n    self.vote();\n}\n\nfn count(&mut self) {\n    self.lead();\n}\n";

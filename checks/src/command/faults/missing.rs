@@ -12,7 +12,7 @@ use crate::command::faults::package::Mutant;
 use crate::command::simulate::worlds;
 use crate::error::Failure;
 use crate::family::Setting;
-use crate::mistakes::about;
+use crate::mutation::written::about;
 use crate::walks::walk_each;
 
 /// The number of walks in each cluster of a configuration.

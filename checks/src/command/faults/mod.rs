@@ -13,8 +13,8 @@ use holdfast_mutants::{Fault, Seeding, Written};
 use crate::catalog::{self, program};
 use crate::change::Changed;
 use crate::error::Failure;
-use crate::mistakes::{Fate, explore, explore_by, listed, selected, tell_named};
-use crate::mutants::{delayed_syncs, handlers};
+use crate::mutation::edits::{delayed_syncs, handlers};
+use crate::mutation::written::{Fate, explore, explore_by, listed, selected, tell_named};
 use crate::units::duration;
 use crate::verdict::Status;
 
@@ -123,7 +123,8 @@ impl Faults {
     /// Lets `seed-faults` try those of the built-in protocols.
     fn of_this_project(&self) -> Result<Status, Failure> {
         let here = env::current_dir()?;
-        let is_root = |folder: &&Path| folder.join("checks/seeded-faults/Cargo.toml").is_file();
+        let is_root =
+            |folder: &&Path| folder.join("checks/mutation/seed-faults/Cargo.toml").is_file();
         let root = here.ancestors().find(is_root).ok_or_else(|| {
             Failure::Usage("start it in a copy of the sources: it builds them".to_owned())
         })?;

@@ -10,7 +10,7 @@ use holdfast_mutants::{Seeding, Sources};
 use toml::{Table, Value};
 
 use crate::error::Failure;
-use crate::mistakes::{Fate, Fault, about, build, mirror};
+use crate::mutation::written::{Fate, Fault, about, build, mirror};
 
 /// The package of this program, and where it was built.
 pub(super) struct Package {

@@ -2,7 +2,7 @@
 //! changes.
 //!
 //! All faults are compiled at once, each behind a [switch](holdfast_switch), except a few that change more than the
-//! bodies of functions. Those in `checks/faults/*.toml` were written by hand, the others follow from the
+//! bodies of functions. Those in `checks/mutation/written/*.toml` were written by hand, the others follow from the
 //! [handlers](mod@handlers). A fault that no scenario notices is harmless, or a property or a scenario is missing.
 
 mod copy;
@@ -27,8 +27,8 @@ use std::time::Duration;
 
 use clap::Parser;
 use holdfast_check::faults::about;
+use holdfast_check::mutation::recorded::{Detections, Seeded};
 use holdfast_check::schedule::cores;
-use holdfast_check::seeded::{Detections, Seeded};
 use holdfast_check::units::duration;
 use holdfast_mutants::{Fault, Seeding, Sources, Written};
 
@@ -93,7 +93,7 @@ struct CommandLine {
     #[arg(long)]
     survivors: bool,
     /// Runs the unit tests with each fault that no scenario notices, and records which notice it. With all derived faults of a
-    /// protocol, also records the number of results in checks/recorded/seeded.json, for the documents. Records which
+    /// protocol, also records the number of results in checks/mutation/recorded/seeded.json, for the documents. Records which
     /// scenarios reach which functions, for the order of `check`.
     #[arg(long)]
     record: bool,

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use crate::protocols::{Scope, protocol};
 use holdfast_mutants::Fault;
 
-const FILE: &str = "checks/seeded-faults/harmless.toml";
+const FILE: &str = "checks/mutation/harmless.toml";
 
 /// All explanations.
 #[derive(Debug, Default, Deserialize)]

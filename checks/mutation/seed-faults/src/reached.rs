@@ -7,7 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use holdfast_check::catalog::{entries, families};
 use holdfast_check::faults::about;
-use holdfast_check::seeded::RareFunctions;
+use holdfast_check::mutation::recorded::RareFunctions;
 use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 

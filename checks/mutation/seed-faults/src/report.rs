@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::Path;
 
-use holdfast_check::seeded::{Detections, Tally};
+use holdfast_check::mutation::recorded::{Detections, Tally};
 
 use crate::harmless::Harmless;
 use crate::protocols::protocol;

@@ -18,7 +18,7 @@ use crate::process::in_parallel;
 use crate::protocols::protocol;
 use holdfast_mutants::Fault;
 
-const FILE: &str = "checks/recorded/unit-tests.tsv";
+const FILE: &str = "checks/mutation/recorded/unit-tests.tsv";
 
 const HEADING: &str = "\
 # Faults that a unit test notices, and no scenario. `seed-faults --record` writes this file.

@@ -11,11 +11,11 @@ use crate::error::Failure;
 use crate::files;
 use crate::units::thousands;
 
-const FILE: &str = "checks/recorded/seeded.json";
+const FILE: &str = "checks/mutation/recorded/seeded.json";
 
-const DETECTIONS: &str = "checks/recorded/detections.json";
+const DETECTIONS: &str = "checks/mutation/recorded/detections.json";
 
-const REACHED: &str = "checks/recorded/reached.tsv";
+const REACHED: &str = "checks/mutation/recorded/reached.tsv";
 const HEAD: &str = "# Scenario, and the functions that it reaches and most others do not. `seed-faults --record` writes this file.\n";
 
 /// The results by protocol.

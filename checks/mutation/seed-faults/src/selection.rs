@@ -35,7 +35,7 @@ pub(crate) struct Selection {
 
 /// The faults written by hand: what all files of the folder list.
 pub(crate) fn listed(root: &Path) -> Result<Vec<Listed>, String> {
-    let folder = root.join("checks/faults");
+    let folder = root.join("checks/mutation/written");
     let mut files = Vec::new();
     for file in fs::read_dir(&folder).map_err(about(&folder))? {
         files.push(file.map_err(about(&folder))?.path());

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use holdfast_mutants::Seeding;
 
-use crate::mistakes::{Fault, about};
+use crate::mutation::written::{Fault, about};
 
 const SYNCED: &str = "SyncPolicy::BeforeRelease";
 

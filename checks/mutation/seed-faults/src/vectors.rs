@@ -22,7 +22,7 @@ const WITH_A_MUTANT: Duration = Duration::from_secs(2);
 const WITHOUT: Duration = Duration::from_mins(10);
 
 /// The folder with inputs that were written by hand, for classic bugs that random runs seldom reach or that no mutant has.
-const CLASSIC: &str = "checks/seeded-faults/classic";
+const CLASSIC: &str = "checks/mutation/classic";
 
 /// The vectors of one protocol, and the program that has its mutants.
 pub(crate) struct Vectors<'a> {

@@ -1,0 +1,5 @@
+//! The parts of mutation testing that `check` itself uses. All other parts are in the folder `checks/mutation`, whose README lists them.
+
+pub mod edits;
+pub mod recorded;
+pub(crate) mod written;
