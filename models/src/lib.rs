@@ -1,15 +1,20 @@
-//! Replication protocols as pure state machines, the guarantees that clients may observe, and the cluster model
-//! that explores them.
+//! Replication protocols as pure state machines, together with the consistency guarantees for their clients and the cluster model in
+//! which the protocols are explored.
 //!
-//! Read in this order: [`protocol`] is the contract; [`vocabulary`] the words every protocol shares;
-//! then one package for each protocol. [`consistency`] judges what clients saw and knows no
-//! protocol. With the feature `model-checking`, `cluster` is the one Stateright model, around any
-//! protocol, and every protocol has its invariants and its table of scenarios.
+//! Read the modules in this order:
 //!
-//! Each of these is a package of its own, so that editing one compiles that one; this one has them all.
+//! - [`protocol`] defines the interface that every protocol implements.
+//! - [`vocabulary`] has the types that all protocols share, such as keys, requests and replies.
+//! - Each protocol then has a module of its own.
+//! - [`consistency`] checks the history that clients observed, independently of any protocol.
+//! - `cluster` is the Stateright model of a cluster, which works with any protocol. It needs the feature `model-checking`. That
+//!   feature also enables each protocol's invariants and its table of scenarios.
 //!
-//! What is absent, on purpose: clocks, sockets, files, randomness, threads and unordered maps. Time
-//! is an argument, and everything a replica wants done is a value it returns.
+//! The protocols, their contract and the cluster model are separate packages, so that an edit recompiles as little as possible. This
+//! package re-exports them all.
+//!
+//! The protocols deliberately use no clocks, sockets, files, randomness, threads or unordered maps, so every step is deterministic. A
+//! step receives the time as an argument, and returns a value that describes the effects to carry out.
 
 pub use holdfast_contract::{consistency, encoding, protocol, settings, vocabulary};
 pub use {

@@ -1,4 +1,5 @@
-//! The steps of a path without the protocol's types: directions for a run of real processes.
+//! Converts a path through the model into instructions for real processes, so that nodes can reproduce a counterexample. The
+//! instructions use none of the protocol's types.
 
 use super::trace::sent_after;
 use super::{Action, Address, Body, Crash, State};

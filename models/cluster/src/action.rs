@@ -1,4 +1,4 @@
-//! Actions: the steps of a cluster.
+//! The actions of a cluster. Each action is one step of the model, such as the delivery of a message, a timeout or a crash.
 
 use super::{Address, Cluster, Envelope, FaultBudget, Shared};
 use holdfast_contract::protocol::{Protocol, Purpose};

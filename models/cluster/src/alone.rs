@@ -1,8 +1,9 @@
-//! One replica alone, among peers that are no machines.
+//! The single-replica check, which explores one replica in isolation.
 //!
-//! Refinement judges a step at its replica, by facts that stay true. So the other replicas can be left out: one real replica gets
-//! every input that honest [`Peers`] could give, in every order, any number of times. A state is then that replica with its disk,
-//! and there is no network (Guerraoui and Yabandeh, *Model Checking a Networked System Without the Network*, 2011).
+//! Whether a step refines the protocol's theorem depends only on the replica that takes the step, and on facts that stay true once
+//! they are true. The other replicas therefore need not run. Instead, one real replica receives every input that correct [`Peers`]
+//! could send, in every order and any number of times. A state consists only of that replica and its disk, without a network
+//! (Guerraoui and Yabandeh, *Model Checking a Networked System Without the Network*, 2011).
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,8 +1,11 @@
-//! The calm period: what a cluster has to achieve once the faults have ended.
+//! The calm period, which checks that a cluster makes progress and recovers once the faults have ended.
 //!
-//! It begins in every state at rest, and is an orderly run: the replicas restart, messages arrive, clocks tick, and a
-//! timeout fires only if its suspicion is right, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
-//! Each replica is the first to time out in one run. So progress is shown for these orders, not for all fair ones.
+//! A calm period starts from every state that is at rest, which means that only a fault could change the state. It follows one fixed
+//! order of steps (see `orderly.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
+//! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
+//!
+//! The run is repeated so that each replica is the first to time out once. This shows progress for these orders of steps, but not for
+//! every fair order.
 
 use std::cmp::Reverse;
 

@@ -1,4 +1,6 @@
-//! Why a run is stuck. A cause is named only if a run without it reaches a good state.
+//! Finds out why a run is stuck, to explain a violation of liveness.
+//!
+//! A fault or a bound of the scenario is reported as a cause only if a run without it reaches a state that satisfies the property.
 
 use super::rows::called;
 use super::titles::with_titles;

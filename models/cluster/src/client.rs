@@ -1,4 +1,4 @@
-//! Clients: their scripts, and how far they have come.
+//! The clients of a scenario. Each client follows a script of requests, and its state records how far it has come in that script.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;

@@ -1,4 +1,4 @@
-//! Steps of clients: requests, notices and replies.
+//! The steps that clients take: sending a request, notifying another client, and receiving a reply.
 
 use super::faults::spend;
 use super::{

@@ -1,4 +1,4 @@
-//! Properties that protocols share. Those of every protocol look at clients alone.
+//! Properties that several protocols share. A property that applies to every protocol looks only at the clients, not at the replicas.
 
 use super::Property;
 use super::judging::{

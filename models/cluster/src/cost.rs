@@ -1,4 +1,4 @@
-//! What a request costs while nothing fails, and no other request is under way.
+//! Counts the message delays, messages and disk syncs of one request, when nothing fails and no other request is in progress.
 
 use holdfast_contract::vocabulary::Outcome;
 

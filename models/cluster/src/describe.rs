@@ -1,4 +1,5 @@
-//! A replica's state as data. Tables in terminals, pictures and pages are made from it.
+//! Describes a replica's state as a list of named fields. Terminal tables, pictures and web pages are all rendered from this
+//! description.
 
 use std::fmt::{self, Debug, Display};
 

@@ -1,4 +1,4 @@
-//! The diagnosis of a finding: how serious it is, which step went wrong, and which condition of the check was false.
+//! Diagnoses a violation: how serious it is, which step went wrong, and which condition of the property was false.
 
 use super::erased::Erased;
 use super::notes::{self, Notes};

@@ -1,4 +1,4 @@
-//! Stories as sequence diagrams.
+//! Draws a narrated trace (a `Story`) as a sequence diagram.
 
 use super::{Address, Arrow, Film, Story};
 

@@ -1,4 +1,5 @@
-//! Directives: steps of a script that are more than one request. They prepare the first state, or insist on a request.
+//! Directives, which are steps in a client's script that do more than send one request. A directive either prepares the initial state
+//! of the search, or retries a request that was refused.
 
 use std::fmt;
 

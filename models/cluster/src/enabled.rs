@@ -1,4 +1,4 @@
-//! Enabled actions: the possible next steps.
+//! Computes the actions that are enabled in a state, which are the steps that the cluster can take next.
 
 use super::{
     Action, Address, At, Cluster, Crash, CrashPoints, Disk, Envelope, State, Step, Stimulus,

@@ -1,4 +1,4 @@
-//! Environment of the replicas: network, fault budgets and links.
+//! The environment of a scenario: how the network behaves, how many faults may happen, and which links are cut.
 
 use std::fmt;
 

@@ -1,5 +1,6 @@
-//! Faults: how many of each kind may happen. Each kind is declared once, in [`FaultBudget`], with the method
-//! of [`Environment`] that allows it.
+//! The fault budget, which limits how many faults of each kind may happen.
+//!
+//! Each kind of fault is declared once, in [`FaultBudget`], together with the method of [`Environment`] that allows it.
 
 use serde::Serialize;
 

@@ -1,4 +1,4 @@
-//! Frames: the states along a path as data, whatever the protocol.
+//! Describes each state along a path as plain data (a `Frame`), so that tools can display it without knowing the protocol.
 
 use super::rows::{Row, columns, heard, rows};
 use super::titles::with_titles;

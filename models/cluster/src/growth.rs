@@ -1,4 +1,4 @@
-//! Growth: why a search does not end.
+//! Explains why a search does not end, by finding a loop of steps that makes a number or a collection grow without limit.
 
 use std::collections::{BTreeMap, BTreeSet};
 

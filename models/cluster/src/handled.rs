@@ -1,4 +1,4 @@
-//! Single steps of a replica, for a property that compares them with the actions of a theorem.
+//! Records single steps of a replica, so that a refinement property can compare each step with the actions that a theorem allows.
 
 use std::cell::RefCell;
 

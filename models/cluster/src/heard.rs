@@ -1,4 +1,5 @@
-//! Requests that follow from answers: with a fencing token, a version or a cursor.
+//! Lets a client compute its next request from the replies that it has received, for example to pass on a fencing token, a version or
+//! a cursor.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,4 @@
-//! Predicates about replicas and histories that several protocols share.
+//! Predicates about replicas and histories, from which several protocols build their properties.
 
 use std::collections::BTreeSet;
 

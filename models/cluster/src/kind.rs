@@ -1,4 +1,4 @@
-//! Kinds of steps, for coverage.
+//! Classifies steps by kind, so that a coverage report can say which messages, timers and faults occurred.
 
 use std::fmt;
 

@@ -1,12 +1,16 @@
-//! A cluster: replicas of any protocol, with network, disks, clocks and clients.
+//! The model of a cluster: the replicas of any protocol, together with a network, disks, clocks and clients.
 //!
-//! This is the one model that is explored. It knows no protocol: a replica is a value that [`Protocol::step`]
-//! changes, and its effects happen here, in order. Fault budgets are part of the state, so a bound is part of
-//! what was explored and never a silent cut.
+//! Every search explores this one model. The model knows no particular protocol. It treats a replica as a value that
+//! [`Protocol::step`] changes, and then carries out the effects of that step in order. The number of faults that may still happen is
+//! part of the state, so every bound is explicit and the search never skips a behaviour silently.
 //!
-//! Read [`Environment`] for possible faults, [`Client`] for requests, [`Action`] for steps,
-//! [`Cluster::next_state`] for their effects, and [`Scenario`] for how these are combined into a question. [`Alone`]
-//! is the same model with one replica, whose peers are no machines.
+//! Where to read on:
+//!
+//! - [`Environment`] says which faults are possible.
+//! - [`Client`] says which requests are sent.
+//! - [`Action`] lists the steps of a cluster, and [`Cluster::next_state`] computes their effects.
+//! - [`Scenario`] combines a configuration, an environment and clients into a question for the model checker.
+//! - [`Alone`] is the same model for the single-replica check, in which one replica runs and the inputs from its peers are generated.
 
 mod act;
 mod action;

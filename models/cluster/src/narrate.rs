@@ -1,4 +1,5 @@
-//! Narration of a protocol. Texts that its author does not provide are derived from `Debug` output.
+//! The trait by which a protocol describes its messages, timers and state changes in words, for traces. Any text that the protocol
+//! does not provide is derived from `Debug` output.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;

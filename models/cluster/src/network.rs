@@ -1,4 +1,4 @@
-//! The network: messages in flight.
+//! The model of the network, which holds the messages that are in flight.
 
 use std::fmt;
 use std::hash::Hash;

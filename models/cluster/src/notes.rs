@@ -1,8 +1,8 @@
-//! Notes that checks take while a finding is diagnosed.
+//! Collects the details that explain why a property was violated.
 //!
-//! A property returns only true or false, which keeps the search fast. To explain a violation, [`crate::diagnosis`] evaluates
-//! the property once more and collects notes meanwhile: which condition was false, and which steps were tried. During a
-//! search, the functions here note nothing.
+//! A property returns only true or false, which keeps the search fast. To explain a violation, [`crate::diagnosis`] evaluates the
+//! property once more, and this time collects notes: which condition was false, and which steps the property tried. During a search,
+//! the functions in this module record nothing.
 
 use std::any::Any;
 use std::cell::RefCell;

@@ -1,4 +1,4 @@
-//! Recorded histories: what the properties say of clients that ran elsewhere.
+//! Checks a scenario's properties against a history that was recorded outside the model, for example by the clients of real nodes.
 
 use super::{Cluster, Judge, Seen, Shared, View, Watch};
 use holdfast_contract::consistency::History;

@@ -1,5 +1,7 @@
-//! An orderly run: one order of steps, without a budget. Every message arrives before the next timer fires, unless its
-//! link is cut. Preparations and calm periods are such runs.
+//! An orderly run, which takes a cluster through one fixed order of steps and ignores the fault budget.
+//!
+//! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used to prepare the initial state of a
+//! search, and to check progress in the calm period after the last fault.
 
 use super::replica_step::Extent;
 use super::{

@@ -1,4 +1,4 @@
-//! What a replica that is explored alone may hear.
+//! Generates the messages and requests that a replica may receive in the single-replica check, where its peers do not run.
 
 use std::sync::Arc;
 

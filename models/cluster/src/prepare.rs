@@ -1,4 +1,5 @@
-//! Preparations: the stages that lead to the first state of a search, so that no budget is spent on getting there.
+//! Prepares the initial state of a search, for example by electing a leader. The preparation runs before the search, so it uses none
+//! of the scenario's fault budget.
 
 use super::client_step::without_hints;
 use super::orderly::{Orderly, is_success};

@@ -1,4 +1,4 @@
-//! Values as `Debug` prints them, read as trees.
+//! Parses the `Debug` output of a value into a tree, so that tools can inspect the fields of a type that they do not know.
 
 /// A printed value, such as `Replica { log: [1, 2], role: Head }`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Scenarios that make no sense.
+//! Detects scenarios that are not worth exploring, for example because their search could never end.
 
 use super::{At, Cluster, Directive, FaultBudget, NetworkKind, Stage, Step};
 use holdfast_contract::protocol::Protocol;

@@ -1,4 +1,5 @@
-//! Promises: under which settings and faults a property has to hold.
+//! A protocol's guarantees (`Promise` in the code). Each guarantee says under which settings and faults certain properties have to
+//! hold.
 
 use super::{
     At, Client, Crash, Directive, Environment, FaultBudget, NetworkKind, Property, Stage, Step,

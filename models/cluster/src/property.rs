@@ -1,4 +1,5 @@
-//! Properties: guarantees of the clients' history, invariants of replicas, witnesses and liveness.
+//! The properties that a scenario can check: consistency guarantees about the clients' history, invariants of the replicas, witnesses
+//! (states that must be reachable), and liveness.
 
 use super::state::ACTED_ON_OBSOLETE;
 use super::{Cluster, State, View, interned};

@@ -1,5 +1,7 @@
-//! Comparison of reduced and full explorations, for tests of protocols: reductions must change no verdict.
-//! Small scenarios are explored in full as well, one whole state after the other.
+//! Test helpers which check that the state-space reductions change no verdict.
+//!
+//! They explore small scenarios twice, with and without a reduction, and compare the results. These explorations use a plain search
+//! that visits one whole state at a time.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};

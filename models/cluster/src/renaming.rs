@@ -1,4 +1,4 @@
-//! Renaming of replicas, clients and values in a state of a cluster.
+//! Renames the replicas, clients and values in a cluster's state, for symmetry reduction.
 
 use super::{Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State};
 use holdfast_contract::consistency::History;

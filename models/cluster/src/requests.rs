@@ -1,6 +1,6 @@
-//! Generated requests: every variant of [`Operation`] with each of its options, on up to four keys.
+//! Generates requests that cover every variant of [`Operation`] with each of its options, on up to four keys.
 //!
-//! Most requests name the key `x` and the values 1 and 2, so that any two of them are likely to interact.
+//! Most requests use the key `x` and the values 1 and 2, so that any two of them are likely to interact.
 
 use holdfast_contract::vocabulary::{
     Edit, Executed, Key, LogPosition, Only, Operation, Outcome, Place, ReplicaId, Request,

@@ -1,4 +1,5 @@
-//! One state as rows: each replica with its fields, and each client with what it has heard.
+//! Presents one state as the rows of a table. A replica's row shows its fields, and a client's row shows its requests and their
+//! replies.
 
 use super::titles::with_titles;
 use super::{Address, Cluster, Description, Field, Narrate, State};

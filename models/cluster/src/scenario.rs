@@ -1,4 +1,5 @@
-//! Scenarios: a question, its configuration and environment, and the claimed verdicts.
+//! A scenario asks one question about a protocol. It consists of a configuration, an environment, clients, and the verdicts that the
+//! search is expected to find.
 
 use super::{Client, Environment, Property};
 use holdfast_contract::protocol::Protocol;

@@ -1,4 +1,4 @@
-//! Short constructors of clients' scripts, for the tables of scenarios.
+//! Short constructors for the steps of clients' scripts, such as `write` and `read`, which keep the tables of scenarios readable.
 
 use super::{Ask, At, Client, Custom, CustomRequest, Session, Step};
 use holdfast_contract::vocabulary::{Key, Only, Operation, Timed, Until, Value};

@@ -1,4 +1,4 @@
-//! Shared values: parts that many states have in common.
+//! A pointer to an immutable value with a cached hash. It lets many states share the parts that they have in common.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,5 @@
-//! Stable periods: what goes on after the last fault.
+//! The stable period after the last fault. Clocks keep ticking and timeouts keep firing in this period, so that liveness can rely on
+//! them.
 
 use serde::Serialize;
 

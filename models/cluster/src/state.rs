@@ -1,4 +1,4 @@
-//! State of a cluster.
+//! The state of a cluster.
 
 use std::sync::Arc;
 

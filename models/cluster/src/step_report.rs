@@ -1,7 +1,7 @@
-//! One step of a replica in the protocol's own terms: its input and all its effects, as `Debug` prints them.
+//! Reports one step of a replica in full: its input and all its effects, in their `Debug` format.
 //!
-//! A trace uses the protocol's narration, which may leave out a field that a change has just added. This report leaves out
-//! no message, timer or changed field.
+//! A trace uses the protocol's own descriptions, which may omit a field that a developer has just added. This report omits no
+//! message, timer or changed field.
 
 use super::printed::Printed;
 use holdfast_contract::protocol::{Effects, Input, Protocol, SyncPolicy};

@@ -1,4 +1,4 @@
-//! Subjects: what the properties of a protocol are about.
+//! Classifies a protocol's properties by their subject, such as lost writes, reads or progress.
 
 /// The subject of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

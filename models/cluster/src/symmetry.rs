@@ -1,9 +1,11 @@
-//! Symmetry reduction: which replicas and clients are interchangeable.
+//! Symmetry reduction, which uses the fact that some replicas and clients are interchangeable.
 //!
-//! A renaming of replicas, clients and values that leaves configuration, environment and scripts unchanged
-//! maps every path to another path, state by state. So of states that differ by such a renaming, one is
-//! enough. A declared symmetry is not trusted: the configuration is compared here, and the search checks that
-//! steps and judgements commute with the renaming.
+//! Consider a renaming of replicas, clients and values that leaves the configuration, the environment and the clients' scripts
+//! unchanged, such as swapping two followers. It maps every path to another valid path, state by state. So if two states differ only
+//! by such a renaming, the search needs to explore only one of them.
+//!
+//! A scenario declares its symmetry, but that declaration is verified. This module checks that the renaming leaves the configuration
+//! unchanged. The search checks that steps and properties give the same results whether the renaming is applied before or after them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

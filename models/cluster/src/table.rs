@@ -1,4 +1,5 @@
-//! Tables of scenarios: `scenarios!` makes a section, `claims!` a list of verdicts that several scenarios share.
+//! Macros for tables of scenarios. `scenarios!` defines a section of scenarios, and `claims!` defines a list of expected verdicts
+//! that several scenarios can share.
 
 use super::Verdict;
 

@@ -1,4 +1,4 @@
-//! Titles of participants: a lock server is called so, and not replica 0.
+//! Replaces the ids of participants with their titles, so that a trace says "the lock server" instead of "replica 0".
 
 use super::{Cluster, Narrate};
 

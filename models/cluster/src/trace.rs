@@ -1,4 +1,4 @@
-//! Stories: paths through a cluster in words.
+//! Narrates a path through the states of a cluster in sentences. The result is called a `Story`.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! The messages and timers that searches have met, so that a run can report those that it never delivered.
+//! Records which messages and timers occurred in searches, so that a coverage report can list those that were never delivered or
+//! never fired.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Transitions: the effect of each action.
+//! The transition function of the cluster, which computes the state after each action.
 
 use super::faults::spend;
 use super::replica_step::Extent;

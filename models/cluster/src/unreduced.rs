@@ -1,4 +1,7 @@
-//! Paths as they happen. A search drops differences that cannot matter any more; a reader must not take that for a fact.
+//! Restores the details of a path that the search has simplified, before the path is shown to a reader.
+//!
+//! To save states, the search counts every disk as synced once no machine can crash any more. A trace has to show what was really
+//! synced.
 
 use super::{Action, Cluster, State};
 use holdfast_contract::protocol::Protocol;

@@ -1,4 +1,4 @@
-//! View of one state, for properties.
+//! A read-only view of one state of a cluster. Properties inspect the state through this view.
 
 mod scene;
 

@@ -1,4 +1,4 @@
-//! Violations in words: what happened, not which rule says that it must not.
+//! Describes a violation in words. The text says what happened in the trace, instead of quoting the rule that was violated.
 
 use super::cause::Stuck;
 use super::notes::{self, Notes};

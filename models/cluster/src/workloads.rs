@@ -1,4 +1,4 @@
-//! Workloads: the clients that the scenarios of several protocols share.
+//! Client scripts that the scenarios of several protocols share, such as one client that writes once.
 
 use super::script::{
     add, add_anywhere, client, compare_and_set, delete, read, take, transact, write,

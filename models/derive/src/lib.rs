@@ -1,6 +1,6 @@
-//! Derives for the types of a protocol, so that a new field or message is written once.
+//! Derive macros for the types of a protocol. With them, a new field or message has to be written in only one place.
 //!
-//! The traits are in `holdfast-contract`, which offers these derives beside them.
+//! The derived traits are defined in `holdfast-contract`, which also re-exports these macros.
 
 use proc_macro::TokenStream;
 use proc_macro2::TokenStream as Tokens;

@@ -1,5 +1,7 @@
-//! Strategies for the vocabulary that protocols share. Most values are few and small, so that they meet; the others
-//! are at their limits.
+//! Property-test strategies for the types that all protocols share.
+//!
+//! Most generated values come from a small range, so that two inputs often refer to the same key, position or replica. The remaining
+//! values are at the limits of their types.
 
 use std::fmt::Debug;
 

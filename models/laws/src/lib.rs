@@ -1,8 +1,10 @@
-//! Laws of the [contract](holdfast_contract::protocol) as property tests: every input is legal in every state, steps
-//! are deterministic, and obsolete messages stay obsolete.
+//! Property tests for the laws of the [contract](holdfast_contract::protocol) that every protocol must follow.
 //!
-//! A protocol implements [`Generate`] in its tests, mostly with the strategies of [`generate`], and calls each law
-//! from a test of its own. Every step runs on a [`Bench`], which checks the invariants of the protocol.
+//! The laws are that a replica accepts every input in every state, that its steps are deterministic, and that a message that is
+//! obsolete for a replica stays obsolete.
+//!
+//! To use them, a protocol implements [`Generate`] in its tests, mostly with the strategies in [`generate`], and writes one test that
+//! calls each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
 
 pub mod generate;
 

@@ -1,4 +1,4 @@
-//! Text in HTML and SVG.
+//! Escapes text for use in HTML and SVG.
 
 /// `text` for the content of an element, or for an attribute in double quotes.
 #[must_use]

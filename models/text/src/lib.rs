@@ -1,4 +1,4 @@
-//! Text that people type and read, the same in every program of Holdfast.
+//! Helpers that parse and format text for people, so that all of Holdfast's programs accept and print the same forms.
 
 mod html;
 mod style;

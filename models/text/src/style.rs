@@ -1,4 +1,4 @@
-//! Colours on terminals, by meaning. Programs remove them if their output is no terminal.
+//! Terminal colours, named by what they mean. Programs strip the colours if their output is not a terminal.
 
 use anstyle::{AnsiColor, Style};
 

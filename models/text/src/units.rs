@@ -1,4 +1,4 @@
-//! Sizes and durations on command lines and in files.
+//! Sizes and durations as people write them on command lines and in files, such as `4G` and `60s`.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Line breaking.
+//! Breaks text into lines.
 
 /// Breaks text into lines of at most `width` characters. Longer words are cut.
 #[must_use]

@@ -1,4 +1,4 @@
-//! The replicas of one state as SVG: a row for each, with a box for each item.
+//! Draws the replicas of one state as SVG. Each replica gets a row, and each of its items, such as a log entry, gets a box.
 
 use holdfast_text::escaped;
 

@@ -1,4 +1,5 @@
-//! Typed faces of erased places and steps, for a protocol's properties.
+//! Converts type-erased replicas and steps back to the protocol's own types, so that the protocol's properties can inspect them. The
+//! code calls such a typed view a *face*.
 
 use std::any::Any;
 use std::cell::OnceCell;

@@ -1,4 +1,4 @@
-//! The functions of one protocol, over erased values.
+//! Wraps the methods and properties of one protocol in a trait object that takes and returns type-erased values.
 
 use std::any::Any;
 use std::fmt;

@@ -1,5 +1,5 @@
-//! Memoised steps of replicas. A step is a pure function, and searches, calm periods and trials take the same ones again
-//! and again.
+//! A cache of the steps that replicas take. A step is a pure function of its arguments, and the same steps recur many times in
+//! searches, in calm periods, and when properties try inputs.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

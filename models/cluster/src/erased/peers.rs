@@ -1,4 +1,4 @@
-//! The peers of a replica alone, over erased values.
+//! Wraps the simulated peers of the single-replica check, so that they work with type-erased values.
 
 use std::sync::Arc;
 

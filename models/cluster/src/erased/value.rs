@@ -1,4 +1,5 @@
-//! States, messages and timers of any protocol, each with the functions of its type.
+//! Type-erased replica states, messages and timers. Each value carries the functions of its original type, such as comparison,
+//! hashing and printing.
 
 use std::any::{Any, TypeId};
 use std::cmp::Ordering;

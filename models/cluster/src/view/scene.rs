@@ -1,4 +1,5 @@
-//! The source of a view: a state of the protocol's own cluster, or an erased state behind a typed face.
+//! The state behind a view. It is either a state with the protocol's own types, or a type-erased state that is converted back to
+//! those types.
 
 use super::View;
 use crate::erased::{Erased, KeptPlace, Places};
