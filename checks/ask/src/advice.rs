@@ -1,4 +1,5 @@
-//! The nearest change of a configuration with which it keeps a promise. Each is tried by exploring.
+//! Finds the smallest change to a configuration that makes a violated guarantee hold. Each candidate change is verified by exploring
+//! it.
 
 use std::time::{Duration, Instant};
 

@@ -1,7 +1,7 @@
-//! Answers to questions about a configuration: whether it keeps a promise, and which change would make it.
+//! Answers two questions about a configuration: whether it provides a guarantee, and if not, which change would make it do so.
 //!
-//! A [`Decision`] explores the worlds made for the configuration and the known [`ways`] to violate the promise. [`advice`]
-//! decides its neighbours in the same way.
+//! A [`Decision`] explores scenarios that are generated for the configuration, and also tries the known [`ways`] to violate the
+//! guarantee. [`advice`] checks slightly changed configurations in the same way.
 
 pub mod advice;
 mod decision;

@@ -1,5 +1,8 @@
-//! Safeguards that are off: asked about first where their own scenarios show what they are for, in logs and messages of
-//! the same sizes.
+//! Chooses the scenarios to explore first when a configuration switches a safeguard off.
+//!
+//! A safeguard is a safety mechanism that the model can disable, and the protocol's table has scenarios that fail without it. These
+//! scenarios are tried first, with their own size limits for logs and messages, because a safeguard often matters only when those
+//! limits are small.
 
 use holdfast_cluster::{Environment, Verdict};
 

@@ -1,5 +1,7 @@
-//! Stale reads as ways to violate weaker guarantees. Scenarios show most of them for linearizability alone, and other
-//! clients meet the same replicas in the same order.
+//! Turns a known stale read into a test of weaker guarantees.
+//!
+//! Most scenarios with a stale read check only linearizability. This module builds other clients, which write and read at the same
+//! replicas in the same order, so that the same stale read would violate a weaker guarantee such as read-your-writes.
 
 use holdfast_cluster::script::client;
 use holdfast_cluster::{Ask, At, Client, Step};

@@ -1,8 +1,11 @@
-//! Known ways to violate a property: one for each scenario that shows it, with the faults and requests that the
-//! shortest trace takes.
+//! The known ways to violate a property.
 //!
-//! Searching for these traces takes as long as a question may, so they are kept in a table. A row that no longer leads
-//! to the violation is searched for again, so an old table costs time, and no truth.
+//! Each scenario that violates the property contributes one way, which consists of the faults and requests in its shortest
+//! counterexample.
+//!
+//! Searching for these counterexamples would use up the time limit of a question, so they are stored in a table. If a stored trace
+//! does not lead to the violation any more, it is searched for again. An outdated table therefore makes answers slower, but never
+//! wrong.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};

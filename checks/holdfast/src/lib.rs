@@ -1,12 +1,12 @@
 //! A model checker for your own replication protocol.
 //!
-//! `check new DIR` writes a package that begins like this:
+//! `check new DIR` creates a package with this structure:
 //!
 //! ```text
 //! use holdfast::prelude::*;
 //!
 //! impl Protocol for Chain { .. }     // the state machine
-//! impl Narrate for Chain {}          // in words: all derived
+//! impl Narrate for Chain {}          // texts for traces, all derived by default
 //! impl Own for Chain {
 //!     const NAME: &'static str = "chain";
 //!     fn sections() -> &'static [Section<Self>] { SECTIONS }
@@ -17,10 +17,10 @@
 //! }
 //! ```
 //!
-//! That program explores every scenario, compares the results with the claimed verdicts, and explains each
-//! counterexample. With the feature `nodes`, it also runs the protocol: `demo` starts a cluster.
+//! The resulting program explores every scenario, compares the results with the verdicts that the scenario claims, and explains each
+//! counterexample. With the feature `nodes`, it can also run the protocol as real processes: its command `demo` starts a cluster.
 //!
-//! Code that exists already is checked as a [`program`]: `check new --wrap DIR`.
+//! To check existing code that was not written for Holdfast, see [`program`], and start with `check new --wrap DIR`.
 
 #[cfg(feature = "nodes")]
 pub mod nodes;

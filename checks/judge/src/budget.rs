@@ -1,4 +1,4 @@
-//! Limits on time and memory, after which a search ends as undecided.
+//! The limits on time and memory. A search that exceeds one of them ends with the verdict *undecided*.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! The clock of a file: how its times are written, and what they mean.
+//! Describes how a file writes its times, for example as dates or as numbers in some unit, and formats those times for reports.
 
 /// How the file writes times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

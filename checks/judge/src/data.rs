@@ -1,4 +1,4 @@
-//! The kind of data in a history, inferred from operations and answers.
+//! Infers from the operations and replies in a history which data type the clients used, such as a register, a set or a queue.
 
 use std::fmt;
 use std::str::FromStr;

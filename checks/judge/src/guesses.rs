@@ -1,4 +1,5 @@
-//! How much a verdict rests on guesses: the history is read and judged again with each other plausible meaning.
+//! Checks whether a verdict depends on the guessed meaning of a word in the log. The history is parsed and checked again with each
+//! other plausible meaning, and a verdict that changes becomes *undecided*.
 
 use std::mem::discriminant;
 

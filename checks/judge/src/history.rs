@@ -1,4 +1,4 @@
-//! Histories: operations of clients with their intervals, independent of the file format.
+//! A history, independent of the file format: the clients' operations, each with the interval in which it ran.
 
 use std::fmt;
 use std::rc::Rc;

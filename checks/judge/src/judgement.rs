@@ -1,4 +1,4 @@
-//! Questions about histories, and their answers.
+//! The question that the judge is asked about a history, and the verdicts with which it answers.
 
 use std::time::Duration;
 

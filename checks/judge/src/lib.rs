@@ -1,4 +1,5 @@
-//! A judge of recorded histories: which guarantees did a running store keep?
+//! The judge, a consistency checker for recorded histories. It reads the requests and replies of a store's clients, and reports which
+//! guarantees the store kept.
 
 pub mod budget;
 mod clock;

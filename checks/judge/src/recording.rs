@@ -1,4 +1,4 @@
-//! Histories that a test records itself, and a call that judges them.
+//! Lets a Rust test record a history in memory, and check it without writing a file.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;

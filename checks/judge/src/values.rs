@@ -1,4 +1,5 @@
-//! One form for values that clients write in several: numbers and truth values as text.
+//! Normalizes numbers and booleans that a history contains both as such and as text. For example, many stores return `"1"` after a
+//! write of 1.
 
 use crate::history::{History, Outcome};
 use crate::value::Value;

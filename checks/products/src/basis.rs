@@ -1,4 +1,5 @@
-//! What an answer rests on: the release, the replicas, the failover, and the conditions of a *yes*.
+//! The assumptions behind an answer about a product: its release, its replicas, how failover works, and the conditions under which
+//! the answer *yes* is valid.
 
 use super::Chosen;
 use super::change::SINCE;

@@ -1,4 +1,4 @@
-//! Changes that make a product safer, and what they cost.
+//! The changes of settings that make a product safer, each with its cost.
 
 use super::{Chosen, Product};
 

@@ -1,4 +1,4 @@
-//! DRBD: block devices with a copy at a peer.
+//! DRBD, which replicates a block device to a peer.
 
 use super::file::Format;
 use super::setting::setting;

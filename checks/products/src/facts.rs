@@ -1,4 +1,5 @@
-//! Facts that no file shows: servers, disks, and what clients and operators do. A *yes* rests on them, and so does a *no*.
+//! Facts about a deployment that no configuration file shows, such as its servers, its disks, and what clients and operators do. Both
+//! a *yes* and a *no* depend on these facts.
 
 use super::setting::{Setting, TEXT, count, fact};
 use super::{Chosen, Product, Translation};

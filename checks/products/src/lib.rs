@@ -1,7 +1,8 @@
-//! Databases with their settings, spelt as in their manuals, and their translation to settings of a protocol.
+//! Database products and their settings, and the translation of those settings to the settings of one of Holdfast's protocols.
+//! Settings are spelt as in the products' manuals.
 //!
-//! [`PRODUCTS`] is the only table: the command line, the tests and the page "Your database" use it.
-//! [`answers`] has configurations with an answer known from manuals and incident reports.
+//! [`PRODUCTS`] is the single table of products, which the command line, the tests and the page "Your database" all use. [`answers`]
+//! lists configurations for which the correct answer is known from manuals and incident reports.
 
 pub mod answers;
 mod basis;

@@ -1,4 +1,4 @@
-//! What real servers did: `check reenact databases` writes the table.
+//! The behaviour that was observed on real database servers. `check reenact databases` generates the table of these observations.
 
 use std::fmt::{self, Display, Formatter};
 use std::str::FromStr;

@@ -1,4 +1,4 @@
-//! PostgreSQL: alone, and with Patroni.
+//! PostgreSQL, with and without Patroni.
 
 use super::change::Change;
 use super::file::Format;

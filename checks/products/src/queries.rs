@@ -1,4 +1,5 @@
-//! How to look up a fact on a running server. `check ask` prints this beside each placeholder.
+//! The queries that look up a fact on a running server. `check ask` prints the query beside each placeholder that the user has to
+//! fill in.
 
 use super::Product;
 

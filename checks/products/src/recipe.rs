@@ -1,4 +1,5 @@
-//! Recipes: all that an operator does to run chosen settings. Answers print them, and `reenact` runs their lines.
+//! Recipes, which list every step that an operator must take to run a product with the chosen settings. `check ask` prints a recipe
+//! with its answer, and `reenact` runs the same steps on real servers.
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,4 +1,4 @@
-//! Settings: their names, their values as people write them, and how the product's own configuration spells them.
+//! A product's settings: their names, the values that users may give, and how each is spelt in the product's own configuration.
 
 /// A setting of a product, or a fact about how it is run.
 #[derive(Clone, Copy, Debug)]

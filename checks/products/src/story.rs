@@ -1,4 +1,4 @@
-//! The model's traces as they happen to a product.
+//! Rewords a trace of the model, so that it describes what happens in the real product.
 
 use super::{Chosen, Product};
 

@@ -1,4 +1,4 @@
-//! The translation of a product's settings to flags of a protocol.
+//! Translates a product's settings to the flags of a protocol.
 
 use std::collections::BTreeMap;
 

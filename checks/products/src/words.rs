@@ -1,4 +1,4 @@
-//! The words of a product: for its replicas, for what clients write, and for what it promises.
+//! The terms that a product's manual uses for its replicas, for the data that clients write, and for its guarantees.
 
 use super::{Chosen, Product};
 

@@ -1,4 +1,4 @@
-//! CouchDB nodes that replicate to each other. Each answers clients alone.
+//! CouchDB nodes that replicate to each other. Each node answers clients without waiting for the others.
 
 use std::fs;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! The shortest counterexample for a product that real servers can repeat.
+//! Finds the shortest counterexample for a product that can be reproduced on real servers.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

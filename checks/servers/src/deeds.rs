@@ -1,4 +1,4 @@
-//! What happens to real servers, from the steps of a trace.
+//! Translates the steps of a trace into actions on real servers (`Deed` in the code), such as sending a command or killing a process.
 
 use holdfast_cluster::{Act, Crash};
 use holdfast_contract::vocabulary::{ClientId, Operation};

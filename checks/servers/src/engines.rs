@@ -1,4 +1,4 @@
-//! The databases whose servers can be started.
+//! The list of databases whose servers this package can start.
 
 use super::{
     Start, consul, couchdb, etcd, galera, mongodb, mysql, nats, patroni, postgresql, rabbitmq,

@@ -1,6 +1,7 @@
-//! Erlang's port mapper, for nodes that reach each other through relays: a real one tells them their own ports.
+//! A replacement for Erlang's port mapper (EPMD), which makes Erlang nodes connect to each other through relays. The real port mapper
+//! would return each node's own port, so the nodes would bypass the relays.
 //!
-//! The protocol is that of "EPMD protocol" in the ERTS User's Guide.
+//! The protocol is described under "EPMD protocol" in the ERTS User's Guide.
 
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};

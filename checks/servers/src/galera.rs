@@ -1,4 +1,4 @@
-//! Galera clusters of MariaDB servers: any node takes writes, and applies those of others a moment later.
+//! Galera clusters of MariaDB servers. Any node accepts writes, and applies the writes of other nodes a moment later.
 
 use std::fs;
 use std::path::{Path, PathBuf};

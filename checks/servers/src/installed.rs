@@ -1,4 +1,4 @@
-//! The defaults and valid values of an installed server, beside those in the table of products.
+//! Compares the defaults and valid values of an installed server's settings with those in the table of products.
 
 use holdfast_products::file::{Statement, statements};
 use holdfast_products::{Setting, find};

@@ -1,7 +1,9 @@
-//! Counterexamples for a database's settings, and rounds of failovers, on servers of that database on this machine.
+//! Tests Holdfast's answers about a database on real servers of that database, which run on this machine. It reproduces
+//! counterexamples, and runs rounds of failovers for settings that should lose no writes.
 //!
-//! Each database has a file that starts, holds back and promotes its servers. `counterexample` finds a trace that they can repeat,
-//! `stage` performs it, and [`seen`] judges what the clients saw.
+//! Each database has a module that starts its servers, delays their replication, and promotes one of them. The module
+//! `counterexample` finds a trace that real servers can reproduce, `stage` performs that trace, and [`seen`] checks what the clients
+//! observed.
 
 mod client;
 mod consul;

@@ -1,4 +1,5 @@
-//! Processes of database servers in a temporary folder. Nothing outlives this program, however it ends.
+//! Runs the processes of database servers in a temporary folder. The processes and the folder are removed when this program ends,
+//! even if it is killed.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,4 +1,4 @@
-//! NATS servers with a stream of three replicas that keeps one message: the last one written.
+//! NATS servers with a stream that has three replicas. The stream keeps only the last message, so it behaves like a register.
 
 use std::fs;
 use std::path::PathBuf;

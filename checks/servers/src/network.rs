@@ -1,4 +1,4 @@
-//! A network among servers that share one list of members. Any of them can be cut off from the others.
+//! A network for servers that all use the same list of members. It can cut any server off from the others.
 
 use std::fs;
 use std::io;

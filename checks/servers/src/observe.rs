@@ -1,4 +1,5 @@
-//! `check reenact databases`: what the servers that are installed here do, as a table.
+//! The command `check reenact databases`, which tests all database servers that are installed on this machine and prints the results
+//! as a table.
 
 use std::collections::BTreeSet;
 use std::io::{Write, sink};

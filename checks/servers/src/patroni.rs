@@ -1,4 +1,4 @@
-//! PostgreSQL servers that Patroni watches: it promotes a standby once the lease of the primary has ended.
+//! PostgreSQL servers that are managed by Patroni, which promotes a standby once the primary's lease has expired.
 
 use std::fs;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! RabbitMQ clusters with a quorum queue that keeps one message: the last one written.
+//! RabbitMQ clusters with a quorum queue. The queue keeps only the last message, so it behaves like a register.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! A relay between two servers that can hold back what it carries.
+//! A relay between two servers. It forwards their traffic, and can hold that traffic back to simulate a slow or broken link.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, SocketAddrV4, TcpListener, TcpStream};

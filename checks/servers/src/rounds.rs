@@ -1,4 +1,5 @@
-//! Rounds of failovers on real servers, for settings that lose nothing: what was acknowledged has to be there.
+//! Runs rounds of failovers on real servers, for settings that should lose no writes. Every acknowledged write must survive the
+//! failovers.
 
 use std::io::{Write, sink};
 use std::thread::sleep;

@@ -1,4 +1,4 @@
-//! The verdict about the clients' history, from `check judge`.
+//! Checks the history that the clients recorded with `check judge`, and reports the verdict.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;

@@ -1,4 +1,4 @@
-//! Servers with clients: performs the steps of a trace, and prints each command with its answer.
+//! Performs the steps of a trace on real servers and their clients, and prints each command with its reply.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write, sink};

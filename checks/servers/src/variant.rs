@@ -1,4 +1,4 @@
-//! MySQL and MariaDB: where they differ, and what their servers share.
+//! The differences between MySQL and MariaDB, and the code that their servers share.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,5 @@
-//! Worlds that decide the same, so that one of them is explored to its end.
+//! Finds generated scenarios (`worlds` in the code) that answer the same question, so that only one of them has to be explored
+//! completely. For example, one scenario may include all the runs of another.
 
 use holdfast_cluster::Environment;
 

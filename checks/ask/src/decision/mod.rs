@@ -1,8 +1,11 @@
-//! Decides properties of a configuration: violated, with a trace; kept, in worlds that were explored to their end; or
-//! open, with the worlds that were not.
+//! Decides whether a configuration satisfies some properties.
 //!
-//! A scenario that violates a property is a known way to do so. The worlds made for the configuration and those of the
-//! known ways decide. They are explored a few at a time, so that the number of threads changes no answer.
+//! Each property gets one of three results. It is *violated* if a search found a trace. It is *kept* if the searches explored their
+//! scenarios completely without finding one. Otherwise it is *open*, and the result lists the scenarios whose search did not finish.
+//!
+//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the configuration, and those that repeat
+//! a known way to violate the property. A known way comes from a scenario in the protocol's table that violates the property. The
+//! scenarios are explored in small batches, so that the answer does not depend on the number of threads.
 
 mod alike;
 mod race;

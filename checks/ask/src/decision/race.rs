@@ -1,4 +1,4 @@
-//! Worlds that are explored side by side. Where one decides what others would, these end.
+//! Explores several scenarios in parallel. When one search answers the question of other searches too, those searches are stopped.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

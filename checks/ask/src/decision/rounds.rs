@@ -1,4 +1,5 @@
-//! Exploration of a question's worlds, in rounds with growing time limits. A search that needs more is paused until the next.
+//! Explores the scenarios of a question in rounds with growing time limits. A search that exceeds the limit is paused until the next
+//! round.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};

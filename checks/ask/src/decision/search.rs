@@ -1,4 +1,4 @@
-//! The search of one world, which can be paused when its turn ends, and goes on in the next round.
+//! The search of one scenario. It can be paused when its time is up, and resumed in the next round.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};

@@ -1,5 +1,5 @@
-//! The clients of a scenario at running nodes: the same requests, the same functions of what was heard, and the same
-//! properties of the history.
+//! Runs the clients of a scenario against real nodes. The clients follow the same scripts as in the model, and their history is
+//! checked against the same properties.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;

@@ -1,4 +1,4 @@
-//! The state machine as nodes drive it.
+//! Adapts a user's state machine to the interface through which a node drives a protocol.
 
 use std::fmt::{self, Debug};
 

@@ -1,4 +1,5 @@
-//! Nodes of a protocol from outside. Everything that they need follows from its types.
+//! Runs a user's protocol as real nodes. Everything that a node needs is derived from the protocol's types, so the user writes no
+//! further code.
 
 mod clients;
 mod machine;

@@ -1,4 +1,4 @@
-//! Requests of scenarios as commands of the Redis protocol.
+//! Translates the requests of a scenario into Redis commands.
 
 use holdfast_cluster::{At, Step};
 use holdfast_contract::vocabulary::Operation;

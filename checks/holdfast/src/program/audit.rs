@@ -1,4 +1,7 @@
-//! The audit of a digest: a history that was merged into a state has to take the known steps of that state alike.
+//! The audit, which tests that a program's digest covers all relevant state.
+//!
+//! The search merges two histories of events into one state if they lead to the same digest. The audit takes the known next steps of
+//! that state after the second history too, and checks that the results are the same.
 
 use super::interface::Program;
 use super::table::{

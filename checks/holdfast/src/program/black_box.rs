@@ -1,4 +1,4 @@
-//! The adapter that makes a program a protocol.
+//! The adapter that lets the model checker treat a `Program` as a `Protocol`.
 
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};

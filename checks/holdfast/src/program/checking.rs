@@ -1,4 +1,4 @@
-//! The ways to check a program: as tests, and on the command line.
+//! The entry points for checking a program: assertions for tests, and a `main` function for the command line.
 
 use std::process::ExitCode;
 use std::time::Duration;

@@ -1,7 +1,8 @@
-//! Programs that were not written for Holdfast, checked as black boxes.
+//! Checks existing code that was not written for Holdfast, treating it as a black box.
 //!
-//! Implement [`Program`] around your code, and [`Checked`] for what you expect of it. [`BlackBox`] makes it a protocol.
-//! Then [`assert_scenarios`] and [`assert_sweep`] are tests, and [`main`] has all commands.
+//! Implement [`Program`] to pass events to your code, and [`Checked`] to state the guarantees that you expect. [`BlackBox`] then
+//! turns the program into a protocol that the model checker can explore. Call [`assert_scenarios`] and [`assert_sweep`] from tests,
+//! or call [`main`] to get all commands on the command line.
 
 mod audit;
 mod black_box;

@@ -1,4 +1,5 @@
-//! A sweep: searches of worlds with more and more requests and faults, and beside them walks through larger ones.
+//! A sweep checks a program without handwritten scenarios. One thread explores generated scenarios (`worlds` in the code) with more
+//! and more requests and faults, while a second thread takes random walks through larger scenarios.
 
 use std::fmt::Write;
 use std::sync::{Arc, OnceLock};

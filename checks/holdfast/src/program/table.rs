@@ -1,5 +1,7 @@
-//! The known states and steps of a program. A state stands for the first history of events that led to it; a new step is
-//! computed by replaying that history.
+//! A cache of the states and steps of a program that the search has seen so far.
+//!
+//! A program cannot be copied, so each state is represented by the first history of events that led to it. To compute a new step from
+//! a state, that history is replayed first.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,4 +1,5 @@
-//! The worlds of a sweep: clients and faults around a program. A world's name says all of it, so a command can open it.
+//! The scenarios that a sweep generates (`World` in the code). Each consists of clients and faults. The name of a scenario encodes
+//! all of its contents, so a command can rebuild the scenario from the name alone.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Readers of file formats. Each returns a [`History`], or an error with the line and the expected input.
+//! Readers for all file formats. Each returns a [`History`], or an error that names the line and says what was expected there.
 
 mod words;
 mod syntax;

@@ -1,4 +1,4 @@
-//! What operations on registers read and write.
+//! Determines which value an operation on a register reads, and which value it writes.
 
 use crate::history::{History, Operation, Outcome};
 use crate::linear::Step;

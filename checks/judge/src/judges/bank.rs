@@ -1,4 +1,5 @@
-//! Banks: transfers keep the total, and every read of all accounts shows it.
+//! Checks bank histories. Transfers do not change the total of all accounts, so every read of all accounts must return the same
+//! total.
 
 use super::Case;
 use crate::guarantee::Guarantee;

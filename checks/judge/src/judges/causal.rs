@@ -1,4 +1,4 @@
-//! Causal and sequential consistency of registers with unique values.
+//! Checks causal and sequential consistency of registers, if each value is written only once.
 
 use super::facts::{Fact, Source};
 use super::transactional;

@@ -1,4 +1,4 @@
-//! Counters: bounds for each read, and linearizability by search.
+//! Checks counters in two ways: each read must lie between a lower and an upper bound, and a search decides linearizability.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! The reads-from relation for registers with unique values.
+//! Computes which write each read has read from, for registers in which each value is written only once.
 
 use rustc_hash::FxHashMap;
 

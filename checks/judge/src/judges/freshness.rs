@@ -1,4 +1,4 @@
-//! Staleness: the number of acknowledged writes that a read misses.
+//! Measures staleness, which is the number of acknowledged writes that a read misses.
 
 use super::access::{Access, access};
 use super::initial::Initial;

@@ -1,4 +1,4 @@
-//! Unique ids: no two requests return the same.
+//! Checks that no two requests for a unique id return the same id.
 
 use rustc_hash::FxHashMap;
 

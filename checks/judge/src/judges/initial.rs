@@ -1,4 +1,5 @@
-//! The value of each key before the first write: given, or read before any write can have been seen.
+//! Determines the initial value of each key. The user may give it. Otherwise it is inferred from a read that cannot have seen any
+//! write.
 
 use std::collections::BTreeMap;
 

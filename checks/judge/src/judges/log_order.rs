@@ -1,4 +1,5 @@
-//! The order of messages in a log: what clients send and poll goes forward, and nothing is there twice.
+//! Checks the order of messages in a Kafka-style log. The offsets of a client's sends and polls must increase, and no message may
+//! appear at two offsets.
 
 use std::collections::{BTreeMap, BTreeSet};
 

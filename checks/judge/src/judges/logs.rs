@@ -1,4 +1,5 @@
-//! Logs with offsets, as in Kafka: all sent messages are polled, and no others.
+//! Checks logs with offsets, as in Kafka. Every message that was sent must be polled, and every message that is polled must have been
+//! sent.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -1,4 +1,4 @@
-//! Sets from which clients remove elements, or which they ask about single ones: linearizable or not.
+//! Checks linearizability of sets whose clients also remove elements, or ask whether the set contains an element.
 
 use super::Case;
 use super::objects::{Part, each_key};

@@ -1,4 +1,4 @@
-//! Judges for each kind of data.
+//! The checkers for each data type.
 
 mod access;
 mod bank;

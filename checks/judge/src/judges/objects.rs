@@ -1,4 +1,4 @@
-//! Linearizability of objects, judged for each key separately.
+//! Checks linearizability of objects, separately for each key.
 
 use rustc_hash::FxHashMap;
 

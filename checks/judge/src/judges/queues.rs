@@ -1,4 +1,5 @@
-//! Queues: lost and unwritten elements, and the order of first-in-first-out queues.
+//! Checks queues for lost elements and for elements that were never enqueued. For first-in-first-out queues, it also checks the
+//! order.
 
 use rustc_hash::FxHashMap;
 

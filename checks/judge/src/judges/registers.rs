@@ -1,4 +1,4 @@
-//! Registers: linearizability by search, and weaker guarantees if values are unique.
+//! Checks registers. A search decides linearizability, and weaker guarantees are checked if each value is written only once.
 
 use rustc_hash::FxHashSet;
 

@@ -1,5 +1,5 @@
-//! Keys with revisions, as recorded by etcd's robustness tests. Each answer has its position in the order, so no
-//! search is needed.
+//! Checks keys with revisions, as etcd's robustness tests record them. The revision in each reply gives the position of its operation
+//! in the total order, so no search is needed.
 
 use std::collections::BTreeMap;
 

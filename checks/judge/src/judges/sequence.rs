@@ -1,4 +1,5 @@
-//! Sequential consistency of registers with repeated values: a best-first search over the progress of each client.
+//! Checks sequential consistency of registers in which a value may be written more than once. It uses a best-first search whose
+//! states record how many operations of each client have been ordered.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,4 +1,4 @@
-//! Sets that only grow: lost and unexpected elements, and linearizability without a search.
+//! Checks grow-only sets for lost and unexpected elements, and decides their linearizability without a search.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -1,4 +1,4 @@
-//! Minimisation: the smallest part of a history without an order.
+//! Shrinks a history that is not linearizable to a minimal set of operations that still have no valid order.
 
 use crate::budget::Budget;
 use crate::linear::{Call, Effect, Found, Object, search};

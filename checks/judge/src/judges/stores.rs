@@ -1,4 +1,5 @@
-//! Transactions that write a value to a key more than once: a read does not tell its writer, so an order is searched.
+//! Checks transactions that write the same value to a key more than once. A read then does not identify the transaction that it read
+//! from, so the checker has to search for a valid order.
 
 use super::initial::Initial;
 use super::objects::{Part, linearizable};

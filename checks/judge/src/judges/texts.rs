@@ -1,4 +1,4 @@
-//! Text or lists under keys: put, append and get.
+//! Checks keys that hold a text or a list, with the operations put, append and get.
 
 use rustc_hash::FxHashMap;
 

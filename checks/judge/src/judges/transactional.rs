@@ -1,4 +1,4 @@
-//! Transactions: the isolation levels that a history satisfies.
+//! Determines which isolation levels a history of transactions satisfies.
 
 use super::initial::Initial;
 use super::{Case, initial, stores};

@@ -1,4 +1,5 @@
-//! Configurations of the search, and the domination between them.
+//! The configurations (states) of the linearizability search. One configuration *dominates* another if it allows every continuation
+//! that the other allows, and the search then drops the dominated one.
 
 use rustc_hash::FxHashMap;
 

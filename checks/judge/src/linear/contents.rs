@@ -1,4 +1,4 @@
-//! Contents of objects whose states are too large to copy.
+//! Interns the contents of objects that are too large to copy, so that a state of the search needs to hold only a number.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,4 @@
-//! Counters with additions, resets and reads.
+//! The sequential specification of a counter with additions, resets and reads.
 
 use super::{Effect, Object, State, Step};
 

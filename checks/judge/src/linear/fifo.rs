@@ -1,4 +1,4 @@
-//! First-in-first-out queues.
+//! The sequential specification of a first-in-first-out queue.
 
 use super::contents::Contents;
 use super::{Effect, Object, State, Step};

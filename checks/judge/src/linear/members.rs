@@ -1,4 +1,4 @@
-//! Sets from which elements are removed, too.
+//! The sequential specification of a set that supports both adding and removing elements.
 
 use super::contents::Contents;
 use super::{Effect, Object, State, Step};

@@ -1,16 +1,19 @@
-//! Linearizability of one object: just-in-time search over configurations.
+//! Decides whether the history of one object is linearizable, by just-in-time linearization.
 //!
-//! The search follows the events of the history in order (Lowe, *Testing for linearizability*, 2017). A configuration
-//! is a state of the object with the set of pending operations that have taken effect. When an operation returns, the
-//! necessary operations take effect in each configuration, and no others. The history is linearizable if a
-//! configuration is left at the end. Four rules reduce the number of configurations without losing an order:
+//! The search processes the calls and returns of the history in order (Lowe, *Testing for linearizability*, 2017). It keeps a set of
+//! configurations. A *configuration* is a possible state of the object, together with the pending operations that have already taken
+//! effect. When an operation returns, the search applies that operation in each configuration, preceded only by the pending
+//! operations that are needed to explain its result. The history is linearizable if at least one configuration remains at the end.
 //!
-//! - Observers take effect in the first state that they fit, since they change nothing.
-//! - Of pending operations with the same effect, the one that returns first goes first.
-//! - A write hides every pending operation that fits any state: each can stand right before it,
-//!   unseen.
-//! - Operations of unknown outcome are counted by effect; a configuration that has spent fewer of
-//!   them, and is otherwise the same, replaces those that have spent more.
+//! Four rules reduce the number of configurations without losing a valid order:
+//!
+//! - An operation that only observes the object, such as a read, takes effect in the first state that matches its result. This is
+//!   safe because the operation changes nothing.
+//! - If several pending operations have the same effect, the one that returns first takes effect first.
+//! - A write *hides* every pending operation that is possible in any state, such as another write. A hidden operation can be placed
+//!   directly before the write, where its effect is overwritten before any read sees it.
+//! - Operations with an unknown outcome are not tracked individually, but counted for each effect. If two configurations are
+//!   otherwise equal, the search keeps the one that has used fewer of these operations.
 
 mod configuration;
 mod contents;

@@ -1,4 +1,4 @@
-//! Registers with reads, writes and compare-and-set.
+//! The sequential specification of a register with reads, writes and compare-and-set.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! The search itself: one step for each event of the history.
+//! The main loop of the linearizability search, which takes one step for each call and each return in the history.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! Stores of several keys, which transactions read and write at one moment.
+//! The sequential specification of a store with several keys, in which each transaction reads and writes atomically.
 
 use super::contents::Contents;
 use super::{Effect, Object, State, Step};

@@ -1,4 +1,4 @@
-//! A text or list under one key, with replacement, appending and reading as a whole.
+//! The sequential specification of a text or list under one key. Clients can replace it, append to it, and read it as a whole.
 
 use super::{Effect, Object, State, Step};
 

@@ -1,4 +1,4 @@
-//! The steps that led to each configuration, for the final order.
+//! Records the steps that led to each configuration, so that the search can reconstruct the order of operations at the end.
 
 use crate::order::by_key;
 

@@ -1,8 +1,8 @@
-//! Registers with unique values: linearizability without a search (Gibbons and Korach 1997).
+//! Decides linearizability without a search, for registers in which each value is written only once (Gibbons and Korach 1997).
 //!
-//! In every order, a write and the reads of its value are adjacent. So one value precedes another if an operation on
-//! it returned before an operation on the other was called. If two values precede each other, there is no order;
-//! otherwise sorting gives one.
+//! In any valid order, a write and the reads of its value form one contiguous block. So value A must come before value B if some
+//! operation on A returned before some operation on B was called. If two values must each come before the other, no valid order
+//! exists. Otherwise, sorting the values gives a valid order.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! Reports for people, programs and browsers.
+//! Reports of the judge's verdicts: text for people, JSON for programs, and HTML or SVG for browsers.
 
 mod html;
 mod json;

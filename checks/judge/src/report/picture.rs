@@ -1,4 +1,5 @@
-//! Timelines as SVG: a row for each client, a bar for each operation, and a line through the found order.
+//! Draws a history as a timeline in SVG. Each client has a row, and each operation has a bar. A line connects the operations in the
+//! order that the search found.
 
 use std::cmp::Ordering;
 use std::fmt::Write;

@@ -1,4 +1,4 @@
-//! Reports as text: the verdict, and then the smallest evidence.
+//! Reports as text. A report gives the verdict, followed by the smallest set of operations that proves a violation.
 
 use std::fmt::Write;
 

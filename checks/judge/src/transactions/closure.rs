@@ -1,4 +1,5 @@
-//! Consequences of known orders: reachability, and forced orders of writes.
+//! Computes the transitive closure of the known order between transactions, and derives the orders of writes that this closure
+//! forces.
 
 use super::frame::Moments;
 use super::graph::{Graph, Why};

@@ -1,4 +1,4 @@
-//! Search for an order of writes that lets all transactions fit into one order.
+//! Searches for an order of the writes to each key under which the dependency graph of the transactions has no cycle.
 
 use super::closure::{Closure, force, is_open, open_pair};
 use super::frame::Moments;

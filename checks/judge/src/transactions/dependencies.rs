@@ -1,4 +1,4 @@
-//! Graphs of some kinds of dependencies, and their cycles.
+//! Builds a graph from selected kinds of dependencies between transactions, and finds cycles in it.
 
 use super::frame::{Frame, Moments, moments};
 use super::graph::{Edge, Graph, Why};

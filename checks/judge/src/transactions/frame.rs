@@ -1,4 +1,4 @@
-//! The order between transactions that an isolation level requires.
+//! Builds the graph of ordering constraints that an isolation level places on the starts and commits of transactions.
 
 use super::graph::{Edge, Graph, Why};
 use super::observed::Observed;

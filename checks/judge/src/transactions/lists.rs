@@ -1,4 +1,5 @@
-//! Versions of lists: each read returns all elements up to its version, in order.
+//! Infers the version order of keys that hold lists. A read returns all elements that were appended so far, so it reveals the order
+//! of those appends.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

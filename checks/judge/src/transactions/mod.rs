@@ -1,4 +1,4 @@
-//! Transactions with their dependencies, and the isolation levels that these allow.
+//! Derives the dependencies between transactions, and decides which isolation levels these dependencies satisfy.
 
 mod closure;
 mod decide;

@@ -1,5 +1,6 @@
-//! Parallel snapshot isolation: a transaction sees all its dependencies, and each cycle of dependencies has at least
-//! two reads of an older version (Cerone and Gotsman 2016).
+//! Checks parallel snapshot isolation (Cerone and Gotsman 2016). A transaction must see all transactions that it depends on. Every
+//! cycle of dependencies must contain at least two anti-dependencies, which are reads of a version that another transaction
+//! overwrote.
 
 use super::closure::{Closure, force, open_pair};
 use super::decide::{DEEPEST, Decision, acyclic, either_order, spent};

@@ -1,4 +1,4 @@
-//! Versions of registers with unique values: a read identifies its writer.
+//! Infers the versions of registers in which each value is written only once, so that the value of a read identifies its writer.
 
 use rustc_hash::FxHashMap;
 

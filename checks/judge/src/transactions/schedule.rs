@@ -1,4 +1,4 @@
-//! Schedules: one order of all transactions that explains their reads.
+//! Builds a schedule, which is one order of all transactions that explains the results of their reads.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! PostgreSQL, MySQL, MariaDB and Galera Cluster.
+//! Known answers for PostgreSQL, MySQL, MariaDB and Galera Cluster.
 
 use super::{Known, LOST, OWN, STALE, holds, violated};
 

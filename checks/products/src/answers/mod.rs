@@ -1,4 +1,4 @@
-//! Configurations with an answer known from manuals, incident reports and real servers.
+//! Configurations for which the correct answer is known from manuals, incident reports or real servers.
 
 mod databases;
 mod stores;

@@ -1,4 +1,4 @@
-//! Document stores, logs, caches and coordination services.
+//! Known answers for document stores, logs, caches and coordination services.
 
 use super::{Known, LOST, OWN, STALE, holds, violated};
 

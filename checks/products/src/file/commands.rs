@@ -1,4 +1,4 @@
-//! Settings outside files: environment variables, flags of a command, and connection strings.
+//! Reads settings that are not in a configuration file: environment variables, command-line flags and connection strings.
 
 use super::{Item, Pair};
 use crate::Product;

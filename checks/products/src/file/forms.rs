@@ -1,4 +1,5 @@
-//! The forms in which settings arrive. Each becomes the same items, before a product sees them.
+//! Detects the format in which settings are given, and converts every format to the same list of items. The code for a product sees
+//! only those items.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! What a configuration implies about facts. For example, three lines `server.N` in zoo.cfg imply three members. A flag that says
-//! otherwise contradicts the file.
+//! Derives facts about a deployment from its configuration. For example, three lines `server.N` in zoo.cfg imply three members. A
+//! command-line flag that gives a different number contradicts the file.
 
 use std::collections::BTreeSet;
 use std::path::Path;

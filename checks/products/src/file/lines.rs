@@ -1,4 +1,4 @@
-//! Files with a setting a line.
+//! Reads configuration files that have one setting on each line.
 
 use super::{Format, Item};
 use crate::Product;

@@ -1,4 +1,5 @@
-//! What servers print of their settings: `SHOW ALL`, `SHOW VARIABLES`, `CONFIG GET`, `kafka-configs` and `kafka-topics`.
+//! Reads the settings that servers print in response to `SHOW ALL`, `SHOW VARIABLES`, `CONFIG GET`, `kafka-configs` and
+//! `kafka-topics`.
 
 use super::Item;
 use crate::Product;

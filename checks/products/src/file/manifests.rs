@@ -1,5 +1,5 @@
-//! Compose files, Kubernetes manifests and Terraform, in which only the commands and environments of servers are read. Each
-//! service, container or topic is a scope.
+//! Reads Compose files, Kubernetes manifests and Terraform files. Only the commands and environment variables of servers are read.
+//! The settings of each service, container or topic are kept in a separate scope.
 
 use super::tree::Leaf;
 use super::{Item, Origin, Pair, commands, lines, modelled};

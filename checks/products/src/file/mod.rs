@@ -1,4 +1,4 @@
-//! Configuration files as people save them: which settings of a product they hold.
+//! Reads a user's configuration files, and extracts the product's settings from them.
 
 mod commands;
 mod forms;

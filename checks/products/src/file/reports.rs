@@ -1,5 +1,8 @@
-//! What running servers report of their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a stream. A
-//! report states only the facts that it shows. For example, no rows in `pg_stat_replication` may mean that the standbys are down.
+//! Reads what running servers report about their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a
+//! stream.
+//!
+//! A fact is derived only from what a report shows, never from what it omits. For example, if `pg_stat_replication` has no rows,
+//! there may still be standbys that are down.
 
 use super::{Claim, Implication, Item, Pair};
 use crate::Product;

@@ -1,4 +1,4 @@
-//! Files in YAML, of which JSON is a part.
+//! Reads YAML files. This includes JSON, which is a subset of YAML.
 
 use super::Pair;
 

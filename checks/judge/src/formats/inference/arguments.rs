@@ -1,4 +1,4 @@
-//! The key, the value and the answer of an operation, wherever its client wrote them.
+//! Finds the key, the value and the reply of an operation, in whichever fields the client logged them.
 
 use std::rc::Rc;
 

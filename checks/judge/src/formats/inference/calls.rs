@@ -1,4 +1,4 @@
-//! What an operation is called, what it was asked, and what it answered.
+//! Reads the name, the arguments and the reply of an operation from forms such as `SET x 1`, `write(x, 1)` and `{"Ok": 1}`.
 
 use super::records::Record;
 use super::schema::Schema;

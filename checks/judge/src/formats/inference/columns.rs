@@ -1,4 +1,5 @@
-//! The meaning of columns where names do not tell it: given by the user, or the only one that is possible.
+//! Determines the meaning of columns whose names are missing or unknown. The user gives the meaning with `--columns`, or it is
+//! inferred if only one interpretation is possible.
 
 use crate::formats::syntax::cells::{cell, cells};
 use crate::formats::syntax::times::{clock, is_time, moment};

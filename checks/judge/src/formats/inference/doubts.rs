@@ -1,4 +1,5 @@
-//! Fields that may have a meaning, and whose names do not tell it. The user has to.
+//! Detects fields with unknown names that could affect the verdict, for example a field that may hold the key. The user then has to
+//! say what the field means.
 
 use super::schema::Schema;
 use crate::formats::syntax::times::{clock, moment};

@@ -1,4 +1,4 @@
-//! Which meanings the values of a field allow.
+//! Checks whether the values of a field are plausible for a given meaning. For example, `ok` can be an outcome, but 5 cannot.
 
 use crate::formats::syntax::printed::steps;
 use crate::formats::syntax::times::is_time;

@@ -1,4 +1,4 @@
-//! Logs of several clients, each in a file of its own, as one history.
+//! Merges the logs of several clients, each in its own file, into one history.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};

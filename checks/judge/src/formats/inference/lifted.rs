@@ -1,4 +1,4 @@
-//! Operations on one key beside others on several: each is a transaction then.
+//! Converts single-key operations into transactions, if the same history also has operations on several keys.
 
 use crate::history::{History, Operation, Outcome};
 use crate::value::Value;

@@ -1,4 +1,4 @@
-//! Logs of any test client: a history from entries whose fields have been understood.
+//! Builds a history from the entries of a test client's log, once the meaning of each field is known.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The entries of a log as maps, with their positions.
+//! Represents the entries of a log as maps of fields, each with its position in the file.
 
 use std::collections::VecDeque;
 

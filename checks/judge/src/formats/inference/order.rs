@@ -1,4 +1,5 @@
-//! The order of entries: that of the lines, or that of their times if logs of several clients were joined.
+//! Puts entries in order. Normally this is the order of the lines. If the logs of several clients were concatenated, it is the order
+//! of the entries' times.
 
 use rustc_hash::FxHashMap;
 

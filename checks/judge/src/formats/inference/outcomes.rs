@@ -1,4 +1,4 @@
-//! The outcome of an operation from the answer to it.
+//! Derives the outcome of an operation from the reply that the client logged.
 
 use crate::formats::words::endings::{End, end, is_nothing, is_refusal};
 use crate::formats::words::operations::asks;

@@ -1,4 +1,4 @@
-//! Operations from entries for their beginnings and ends.
+//! Builds operations from logs that have one entry for the call of an operation and another for its return.
 
 use std::rc::Rc;
 

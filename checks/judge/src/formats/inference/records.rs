@@ -1,4 +1,4 @@
-//! One entry of a log, with its fields by meaning.
+//! Represents one entry of a log, with its fields identified by their meaning instead of their names.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The meaning of each field in a file, from its name and its values.
+//! Infers the meaning of each field in a file from the field's name and its values.
 
 use std::rc::Rc;
 

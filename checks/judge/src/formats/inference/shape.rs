@@ -1,4 +1,5 @@
-//! How a file tells when operations ran.
+//! Determines how a file records when operations ran, for example with a start time and an end time, or with separate entries for
+//! calls and returns.
 
 use super::schema::{Schema, Shape, word};
 use crate::formats::syntax::times::clock;

@@ -1,4 +1,5 @@
-//! Entries inside of other values: in a field, below their clients, under numbers, or as columns of a table.
+//! Extracts entries that are nested in other values. They may be inside a field, grouped by client, keyed by row number, or stored
+//! column by column.
 
 use crate::formats::syntax::cells::shown_value;
 use crate::formats::words::fields::{Role, is_field, roles, unit};

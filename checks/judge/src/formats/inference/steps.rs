@@ -1,4 +1,4 @@
-//! Transactions whose statements have an entry each, as tests of SQL stores write them.
+//! Assembles transactions from logs that have one entry for each statement, which is common in tests of SQL stores.
 
 use std::rc::Rc;
 

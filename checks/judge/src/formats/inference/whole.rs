@@ -1,4 +1,5 @@
-//! What only a whole history tells: answers that are missing, and what insertions and locks are about.
+//! Makes the inferences that need the whole history instead of a single entry. For example, it detects that no read has a reply, and
+//! decides whether an insertion adds an element to a set or writes a row.
 
 use std::rc::Rc;
 

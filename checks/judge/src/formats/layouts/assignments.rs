@@ -1,4 +1,4 @@
-//! Lines such as `client=1 op=write key=x value=1`, after any other text.
+//! Reads lines with fields such as `client=1 op=write key=x value=1`, which may follow any other text.
 
 use crate::formats::Entries;
 use crate::formats::syntax::cells::cell;

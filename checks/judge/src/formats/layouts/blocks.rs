@@ -1,4 +1,4 @@
-//! Entries with a line for each field, as YAML has them: `- client: 1`, and below it `op: write`.
+//! Reads entries that have one line for each field, as in YAML: `- client: 1`, followed by `op: write` on the next line.
 
 use crate::formats::Entries;
 use crate::formats::syntax::printed;

@@ -1,4 +1,5 @@
-//! Operations in the text of a log: `[client-1] INFO invoke put(x, 1)`, `client 1 <- ok`, `worker-2 END read x=5`.
+//! Reads operations from the free text of a log, such as `[client-1] INFO invoke put(x, 1)`, `client 1 <- ok` or
+//! `worker-2 END read x=5`.
 
 use crate::formats::Entries;
 use crate::formats::syntax::cells::cell;

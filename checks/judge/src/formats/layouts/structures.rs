@@ -1,4 +1,5 @@
-//! Entries as languages print them: one after the other, or one in each line behind other text.
+//! Reads entries that a program printed as objects or structs. They may directly follow each other, or each may come after other text
+//! in its line.
 
 use crate::formats::Entries;
 use crate::formats::syntax::printed::{Printed, fields};

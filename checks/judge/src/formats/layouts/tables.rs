@@ -1,4 +1,4 @@
-//! Tables as text: a header, and a line for each entry, with any usual separator.
+//! Reads tables that have a header and one line for each entry, with any of the usual separators.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Numbers and escaped letters of EDN and JSON.
+//! Parses the numbers and escaped characters of EDN and JSON.
 
 use crate::input::Unusable;
 use crate::value::Value;

@@ -1,4 +1,5 @@
-//! The values that texts stand for, in a cell of a table or as a program printed them, and how programs arrange them.
+//! Converts the text in a table cell, or a value that a program printed, into the value that it represents. For example, `Some(1)`
+//! becomes 1.
 
 use super::notation::Reader;
 use crate::value::Value;

@@ -1,4 +1,4 @@
-//! A reader for EDN and JSON together, since histories use the same few forms of both.
+//! One parser for both EDN and JSON. A single parser is enough because histories use only a few forms, which both notations have.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The parts of a line of text: its words, its time, the client, and whether an operation begins or ends.
+//! Splits a line of free text into its words, and finds the time, the client, and whether the line begins or ends an operation.
 
 use super::cells::cell;
 use super::times::is_time;

@@ -1,4 +1,4 @@
-//! Statements of SQL on single rows, as operations on their keys.
+//! Translates SQL statements that access a single row into operations on that row's key.
 
 use super::cells::cell;
 use crate::value::Value;

@@ -1,4 +1,4 @@
-//! Stack traces of Java, which a client prints between its entries.
+//! Recognizes Java stack traces, which a client may print between the entries of its log.
 
 /// `text` with empty lines in place of its stack traces, and the numbers of those lines. `None` if it has no trace.
 pub(crate) fn without(text: &str) -> Option<(String, Vec<u32>)> {

@@ -1,4 +1,4 @@
-//! Times and numbers as they are written.
+//! Represents a time or a decimal number as the file wrote it, before its unit is known.
 
 /// The parts of a unit in which numbers are kept.
 pub(crate) const BILLION: i128 = 1_000_000_000;

@@ -1,4 +1,5 @@
-//! Requests and responses of chaos and TiPocket: one object each, with data that depends on the test.
+//! Reads the histories of the test tools chaos and TiPocket. Each request and each response is one object, whose data depends on the
+//! test.
 
 use rustc_hash::FxHashMap;
 

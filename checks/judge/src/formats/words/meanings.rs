@@ -1,4 +1,5 @@
-//! Words that the reader does not understand: what they may mean, and what the user says that they do.
+//! Handles words in a log that the parser does not know, such as an unfamiliar error. It tracks the guessed meaning of each word, the
+//! plausible alternatives, and the meanings that the user gives with `--means`.
 
 use std::fmt;
 use std::str::FromStr;

@@ -1,4 +1,4 @@
-//! Names of fields and words, however people spell them.
+//! Normalizes the names of fields and operations, so that different spellings of a name match.
 
 /// A name without case, blanks and punctuation.
 pub(crate) fn plain(name: &str) -> String {

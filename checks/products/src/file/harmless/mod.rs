@@ -1,8 +1,14 @@
-//! Settings that are known not to matter for any promise. Whatever is neither here nor modelled is not understood.
+//! Lists of the settings that are known not to affect any guarantee. A setting that is neither listed here nor modelled counts as not
+//! understood.
 //!
-//! In the lists, `[product product]` begins a section, and a comment names the source of the settings below it. Names are in
-//! lower case, with dashes for dots and underscores, and `$` before environment variables. `*` at either end stands for any
-//! rest. `name=value` is harmless with that value only, and `!name=value` with every other one.
+//! The lists have this format:
+//!
+//! - A line like `[product product]` begins the section for those products.
+//! - A comment names the source of the settings below it.
+//! - Names are in lower case, with dashes in place of dots and underscores. The name of an environment variable begins with `$`.
+//! - A `*` at the start or the end of a name matches any text.
+//! - `name=value` means that the setting is harmless only with that value, and `!name=value` that it is harmless with every other
+//!   value.
 
 use crate::Product;
 
