@@ -1,24 +1,26 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Decides which requests nodes accept. Scenarios bypass this filter, to show what would go wrong with the other requests.
 
 use holdfast_contract::vocabulary::{Operation, Request};
 
 use crate::{Agreement, Leaderless};
 
 impl Leaderless {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
     /// # Rule 1.3: Before the rule of any request
     /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. Two coordinators could read the same value and both write, so one
     ///    update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
-    /// 2. Refuse with `Unsupported` if the request's `terms` have a quorum outside 1 to n, or a context that is not
-    ///    empty. A quorum in the `terms` replaces w or r for this request, but an update still waits for at least r
-    ///    answers.
+    /// 2. Refuse a request with `Unsupported` if its `terms` have a quorum outside the range 1 to n, or a causal context that is
+    ///    not empty.
+    /// 3. A valid quorum in the `terms` replaces w or r for this request. However, the query phase of an update still waits for
+    ///    at least the configured r, because with fewer answers the update could get too low a version.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `agreement conditional`, `agreement everything`: 1.3 accepts `Add` and `CompareAndSet`, and refuses every quorum in the `terms`.
-    /// - `versions siblings`: 1.3 accepts a context.
+    /// - `agreement conditional`, `agreement everything`: rule 1.3 accepts `Add` and `CompareAndSet`, and refuses every request
+    ///   that carries a quorum in its `terms`.
+    /// - `versions siblings`: rule 1.3 accepts a request that carries a causal context.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
@@ -37,7 +39,7 @@ impl Leaderless {
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_) => true,
             Operation::Add { .. } | Operation::CompareAndSet { .. } => agrees,
-            // Each key has replicas of its own.
+            // A transaction may span keys that are stored on different replicas, and this protocol defines no custom requests.
             Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => false,
         };
         is_possible && are_terms_possible

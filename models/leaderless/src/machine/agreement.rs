@@ -1,5 +1,5 @@
-//! Compare-and-set: homes agree on each value of a register by Paxos (Lamport 1998; Rystsov 2018, CASPaxos).
-//! They agree on a value and not on a log, so that every change is one round.
+//! Atomic read-modify-write, such as compare-and-set: the replicas of a key agree on each new value by Paxos (Lamport 1998;
+//! Rystsov 2018, CASPaxos). They agree on the value itself and keep no log, so each change is one round of prepare and accept.
 
 use std::collections::BTreeMap;
 
@@ -10,20 +10,23 @@ use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Version,
 };
 
-/// Order of ballots. The author of a value has no part in it: a proposer that finds a value goes on with it,
-/// under its own ballot.
+/// The sort key of a ballot. It leaves out the `author`, because a proposer that re-proposes an existing value keeps the value's
+/// original author under its own ballot.
 pub(crate) const fn rank(ballot: Version) -> (u64, u64, ReplicaId) {
     (ballot.time, ballot.tick, ballot.origin)
 }
 
 impl Turn<'_> {
-    /// Prepare phase: asks homes to promise a new ballot, and to ignore lower ones.
+    /// Starts phase 1 of Paxos: asks the key's replicas to promise a new ballot, and so to reject lower ballots.
     ///
     /// # Rule 6.1: Prepare
-    /// 1. Raise the time of `clock` above itself, the key's promised ballot and its version, and persist. The ballot is
-    ///    (that time, `incarnation`, the request, this replica). Ballots compare without their requests.
-    /// 2. The request is `Preparing`. Send `Prepare` to the other homes; a coordinator that is a home promises, too.
-    ///    Arm `Resend` and `Deadline`, and go on with 6.3.
+    /// 1. Let t be 1 more than the highest of three times: that of `clock`, that of `promised[key]`, and that of this replica's
+    ///    version of the key. Set the time of `clock` to t, and persist.
+    /// 2. The ballot is a version with `time := t`, `tick := incarnation`, this request as `author`, and this replica as
+    ///    `origin`. Ballots are compared by `(time, tick, origin)`, without the `author`.
+    /// 3. Set `stage := Preparing`, and send `Prepare` to the other replicas of the key. If the coordinator is itself a replica
+    ///    of the key, it promises the ballot, too, and counts its own promise. Arm `Resend` and `Deadline`, and continue with
+    ///    6.3.
     pub(crate) fn prepare(&mut self, author: Author, operation: Operation, key: &Key) {
         let ballot = self.next_ballot(author, key);
         let mut promises = BTreeMap::new();
@@ -39,7 +42,8 @@ impl Turn<'_> {
         self.propose_if_promised(author);
     }
 
-    /// A ballot above all that this replica knows of. It uses none twice, not even after a restart.
+    /// A ballot that is higher than all that this replica knows for `key`. Its time is persisted, so no ballot is reused after a
+    /// restart.
     fn next_ballot(&mut self, author: Author, key: &Key) -> Version {
         let durable = &self.replica.durable;
         let promised = durable.promised.get(key).map_or(0, |ballot| ballot.time);
@@ -55,21 +59,21 @@ impl Turn<'_> {
         self.persist();
     }
 
-    /// The promised ballot, if it is higher.
+    /// The ballot that this replica has promised for `key`, if it is higher than `ballot`.
     fn preempting(&self, key: &Key, ballot: Version) -> Option<Version> {
         let promised = self.replica.durable.promised.get(key).copied();
         let is_kept = self.policy.has(Safeguard::PromisesKept);
         promised.filter(|promised| is_kept && rank(*promised) > rank(ballot))
     }
 
-    /// Handles a proposer's request for a promise.
+    /// Handles phase 1 of Paxos as an acceptor.
     ///
-    /// # Rule 6.2: On message `Prepare`, at a home that is not in doubt
-    /// 1. If `promised` is above the ballot, answer `Preempted`. Otherwise persist the ballot as `promised`, and answer
-    ///    `Promise` with the key's register.
+    /// # Rule 6.2: On message `Prepare`, at a replica of the key that is not recovering
+    /// 1. If `promised[key] > m.ballot`, answer `Preempted`.
+    /// 2. Otherwise set `promised[key] := m.ballot`, persist, and answer `Promise` with this replica's register for the key.
     pub(crate) fn on_prepare(&mut self, from: ReplicaId, tag: Tag, key: &Key, ballot: Version) {
         if !self.is_home(key) {
-            // ignored: the sender has another configuration.
+            // ignored: this replica does not store the key, so the sender must have a different configuration.
             return;
         }
         if let Some(promised) = self.preempting(key, ballot) {
@@ -81,17 +85,20 @@ impl Turn<'_> {
         self.send(from, Message::Promise { tag, ballot, register });
     }
 
-    /// Handles a home's promise.
+    /// Handles an acceptor's promise, and proposes once a quorum has promised.
     ///
     /// # Rule 6.3: On message `Promise`, while the request is `Preparing` this ballot
-    /// 1. With r promises, let found be the highest register. If it is not below the ballot, prepare again above it
-    ///    (6.1).
-    /// 2. Execute the operation on found, as 2.3 does; `Add` and `CompareAndSet` work as on [the store of a
-    ///    log](common.md#the-store-of-a-log), and are not executed again if this request wrote found. The proposal is
-    ///    the new value with the ballot as its version; or, if nothing is written, found's value and request under the
-    ///    ballot.
-    /// 3. The request is `Accepting`. Send `Propose` to the other homes; a coordinator that is a home holds it, and
-    ///    counts, unless it has promised more. Go on with 6.5.
+    /// 1. Record the promise. Once r replicas have promised, let `found` be the register with the highest version among their
+    ///    answers. If that version is not lower than the ballot, start again (6.1) with a ballot above it. This can happen
+    ///    because plain writes may bypass Paxos.
+    /// 2. Execute the operation on `found`, as in 2.3. `Add` and `CompareAndSet` work as they do on [the store of a
+    ///    log](common.md#the-store-of-a-log), but are not executed again if this request has written `found`.
+    /// 3. If the operation writes a value, the proposal is that value with the ballot as its version. If it writes nothing, the
+    ///    proposal is the value of `found`, and its version is the ballot with the `author` of `found`. Even a read has to
+    ///    propose, because only a few replicas may have accepted `found` so far.
+    /// 4. Set `stage := Accepting`, and send `Propose` to the other replicas of the key. If the coordinator is itself a replica
+    ///    of the key, and has not promised a higher ballot, it holds the proposal (1.2) and counts itself as having accepted.
+    ///    Continue with 6.5.
     pub(crate) fn on_promise(
         &mut self,
         from: ReplicaId,
@@ -104,7 +111,7 @@ impl Turn<'_> {
                 promises.entry(from).or_insert(register);
                 self.propose_if_promised(tag.author);
             }
-            // ignored: enough others were faster.
+            // ignored: the request no longer waits for promises of this ballot.
             Some(
                 Stage::Preparing { .. }
                 | Stage::Asking { .. }
@@ -117,8 +124,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Applies the operation to the latest value that any of the homes has accepted, and proposes the
-    /// result, once enough homes have promised. Any value that is agreed on is among their answers.
+    /// Once a quorum has promised, applies the operation to the newest value among their answers, and proposes the result.
+    /// Quorums overlap, so the answers include the last chosen value or a newer one.
     fn propose_if_promised(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Preparing { ballot, promises }, .. }) =
             self.replica.pending.get(&author)
@@ -143,8 +150,8 @@ impl Turn<'_> {
         let (cell, outcome) = match change {
             Change::Put(value, outcome) => (Cell { version: ballot, value }, outcome),
             Change::Keep(outcome) if self.policy.has(Safeguard::SerialReadsPropose) => {
-                // Only a few homes may have accepted this value. Later proposals must not
-                // find another one.
+                // Only a few replicas may have accepted this value. Propose it again before replying, so that no later request
+                // can find an older one.
                 let before = found.latest();
                 let author = before.map_or(author, |cell| cell.version.author);
                 let value = before.and_then(|cell| cell.value.clone());
@@ -158,20 +165,20 @@ impl Turn<'_> {
         self.propose(author, operation, Register::of(cell), ballot, outcome);
     }
 
-    /// A plain write needs no promise, so its version may exceed a promised ballot. Homes would keep the
-    /// write, and drop the proposal.
+    /// Restarts phase 1 with a ballot above the version `later`. A plain write bypasses Paxos, so its version may exceed a
+    /// promised ballot. Replicas would then keep the write and drop the proposal.
     fn prepare_above(&mut self, later: Version, author: Author, operation: Operation) {
         match operation.key().cloned() {
             Some(key) if later.time < u64::MAX => {
                 self.learn(later);
                 self.prepare(author, operation, &key);
             }
-            // There is no higher ballot.
+            // The version already has the greatest possible time, so no higher ballot exists.
             Some(_) | None => self.finish(author, Outcome::Refused(Refusal::Unavailable)),
         }
     }
 
-    /// Makes the next ballot higher than this version.
+    /// Raises `clock`, so that this replica's next ballot is higher than `version`.
     fn learn(&mut self, version: Version) {
         let time = &mut self.replica.durable.clock.0;
         *time = version.time.max(*time);
@@ -201,18 +208,18 @@ impl Turn<'_> {
         self.finish_if_accepted(author);
     }
 
-    /// Handles a proposal.
+    /// Handles phase 2 of Paxos as an acceptor.
     ///
-    /// # Rule 6.4: On message `Propose`, at a home that is not in doubt
-    /// 1. If `promised` is above its ballot, answer `Preempted`. Otherwise persist the ballot as `promised`, hold the
-    ///    register (1.2), and answer `Accepted`.
+    /// # Rule 6.4: On message `Propose`, at a replica of the key that is not recovering
+    /// 1. The ballot is the version of `m.register`. If `promised[key] > ballot`, answer `Preempted`.
+    /// 2. Otherwise set `promised[key] := ballot`, persist, hold `m.register` (1.2), and answer `Accepted`.
     pub(crate) fn on_propose(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         let Some(ballot) = register.latest().map(|cell| cell.version) else {
-            // ignored: nothing is proposed.
+            // ignored: an empty register has no ballot, so it is not a valid proposal.
             return;
         };
         if !self.is_home(key) {
-            // ignored: the sender has another configuration.
+            // ignored: this replica does not store the key, so the sender must have a different configuration.
             return;
         }
         if let Some(promised) = self.preempting(key, ballot) {
@@ -224,10 +231,10 @@ impl Turn<'_> {
         self.send(from, Message::Accepted { tag, ballot });
     }
 
-    /// Handles a home's acceptance.
+    /// Counts an acceptor that has accepted the proposal.
     ///
     /// # Rule 6.5: On message `Accepted`, while the request is `Accepting` this ballot
-    /// 1. Count the sender. With w homes, answer the client.
+    /// 1. Add the sender to `accepted`. Once `accepted` has w replicas, reply to the client.
     pub(crate) fn on_accepted(&mut self, from: ReplicaId, tag: Tag, ballot: Version) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Accepting { register, accepted, .. })
@@ -236,7 +243,7 @@ impl Turn<'_> {
                 *accepted = accepted.with(from);
                 self.finish_if_accepted(tag.author);
             }
-            // ignored: enough others were faster.
+            // ignored: the request no longer waits for acceptances of this ballot.
             Some(
                 Stage::Accepting { .. }
                 | Stage::Asking { .. }
@@ -261,16 +268,18 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles the answer of a home that has promised a higher ballot, to another proposer. If this
-    /// proposer has proposed nothing yet, it has changed nothing. A proposal may still be accepted, by
-    /// other homes or under a later ballot. The next ballot is above the one that was promised.
+    /// Ends a request because an acceptor has promised a higher ballot.
+    ///
+    /// A request that has not proposed yet has changed nothing, so it can be refused. A proposal, however, may still be chosen:
+    /// other acceptors may accept it, or a later proposer may adopt it.
     ///
     /// # Rule 6.6: On message `Preempted`, for the request's ballot
-    /// 1. Raise `clock` to the time of `m.promised`, and persist. Answer an update that was proposed with
-    ///    `Indeterminate`, any other request with `Unavailable`.
+    /// 1. Raise the time of `clock` to that of `m.promised`, so that the next ballot is higher, and persist.
+    /// 2. If the request is an update in the stage `Accepting`, reply `Indeterminate`, because the proposal may still be chosen.
+    ///    Refuse any other request with `Unavailable`.
     pub(crate) fn on_preempted(&mut self, tag: Tag, refused: Version, promised: Version) {
         let Some(Pending { operation, stage, .. }) = self.pending_for(tag) else {
-            // ignored: enough others agreed.
+            // ignored: the request has already ended.
             return;
         };
         let unavailable = Outcome::Refused(Refusal::Unavailable);
@@ -279,7 +288,7 @@ impl Turn<'_> {
             Stage::Accepting { register, .. } if register.versions() == [refused] => {
                 if operation.is_update() { Outcome::Indeterminate } else { unavailable }
             }
-            // ignored: it is about another ballot.
+            // ignored: the rejected ballot is not the request's current one.
             Stage::Preparing { .. }
             | Stage::Accepting { .. }
             | Stage::Asking { .. }

@@ -1,8 +1,11 @@
-//! Anti-entropy: replicas compare ranges of keys, in messages of bounded size (Demers et al. 1987). A range
-//! has a digest. If it differs, the digests of its parts are compared, and so on down to keys and versions: a
-//! hash tree (Merkle 1987; DeCandia et al. 2007, §4.7). *Deviation:* Dynamo stores its trees. Here the
-//! replica that holds more of a range divides it by its own keys, and computes digests on request (as in
-//! range-based set reconciliation, Meyer 2023).
+//! Anti-entropy: replicas compare their data in the background, and repair the differences (Demers et al. 1987).
+//!
+//! Two replicas first compare the digests of a range of keys. If the digests differ, they split the range and compare the digests
+//! of its parts, until a part is small enough to list its keys and versions. Every message therefore has a bounded size. This
+//! amounts to descending a Merkle tree (Merkle 1987; DeCandia et al. 2007, §4.7).
+//!
+//! Unlike in Dynamo, no tree is stored. The replica that has more keys in a range splits the range at its own keys, and computes
+//! the digests on demand, as in range-based set reconciliation (Meyer 2023).
 
 use std::hash::{Hash, Hasher};
 
@@ -11,16 +14,17 @@ use crate::config::placement::Fingerprint;
 use crate::{AntiEntropy, Leaderless, Message, Part, Register, Timer};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
 
-/// A range of keys: after the first, up to and including the second.
+/// A range of keys, from the first bound (exclusive) to the second (inclusive). `None` means that the range is unbounded on that
+/// side.
 pub(crate) type Range = (Option<Key>, Option<Key>);
 
-/// A range that differs is divided into so many parts at most: a digest for each of them, with the key
-/// that it ends with, fits a datagram.
+/// The maximum number of parts that a range is split into. This many digests, each with the last key of its part, fit into one
+/// datagram.
 const PARTS: usize = 16;
 
 impl Leaderless {
-    /// How many keys are compared at a time: few enough that a replica can send all repairs even if every
-    /// key differs.
+    /// The number of keys that one round of anti-entropy compares. It is small enough that a replica can send all repairs even if
+    /// every key differs.
     #[must_use]
     pub fn compared_at_once(&self) -> usize {
         PARTS * usize::from(self.batch)
@@ -28,16 +32,19 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// Compares the next range with every replica that is a home of some of its keys.
+    /// Starts a round of anti-entropy: sends digests of the next range of keys to every other replica.
     ///
     /// # Rule 5.1: On timer `Compare`
-    /// 1. Arm the timer. Take the next 16 × `batch` keys after `compared`, and begin again after the last.
-    /// 2. Send each other replica `Compare` for the keys of which it is a home: up to 16 parts of at least `batch`
-    ///    keys, each with a digest of keys and versions.
+    /// 1. Arm `Compare` again. The range of this round covers this replica's next 16 × `batch` keys after `compared`. Set
+    ///    `compared` to the last of these keys. If no key follows, the range extends to the end, and the next round starts from
+    ///    the first key again.
+    /// 2. Send `Compare` to each other replica. Consider only the keys in the range that the receiver is a replica of. Split them
+    ///    into at most 16 parts, each with at least `batch` keys except for the last, and send a digest of each part's keys and
+    ///    versions.
     ///
     /// # Other settings
-    /// - `anti-entropy ranges`: 1.1 arms `Compare` (5.1).
-    /// - `batch N`: the most keys in one message of 3.4, 5.2 and 7.2.
+    /// - `anti-entropy ranges`: rule 1.1 arms the timer `Compare`, which starts the rounds of anti-entropy (5.1).
+    /// - `batch N`: a message of rules 3.4, 5.2 and 7.2 lists the registers or versions of at most N keys.
     pub(crate) fn on_compare_timer(&mut self) {
         if self.policy.anti_entropy == AntiEntropy::Off {
             return;
@@ -53,7 +60,7 @@ impl Turn<'_> {
         self.replica.compared = range.1;
     }
 
-    /// The last of so many keys after `after`; nothing if that is to the end.
+    /// The end of the range that has this replica's next `keys` keys after `after`. It is `None` if no further key follows.
     pub(crate) fn last_of(&self, keys: usize, after: Option<&Key>) -> Option<Key> {
         let mut following = self.replica.durable.registers.after(after).map(|(key, _)| key);
         let last = following.by_ref().take(keys).last().cloned();
@@ -66,14 +73,13 @@ impl Turn<'_> {
         following.take_while(move |(key, _)| last.as_ref().is_none_or(|last| *key <= last))
     }
 
-    /// This replica's versions in `range`, at keys that `peer` is a home of too.
+    /// This replica's versions in `range`, for those keys that `peer` is a replica of, too.
     fn summary(&self, peer: ReplicaId, range: &Range) -> Vec<(Key, Vec<Version>)> {
         let shared = self.within(range).filter(|(key, _)| self.homes(key).contains(peer));
         shared.map(|(key, register)| (key.clone(), register.versions())).collect()
     }
 
-    /// The parts of `range`, of equal size as far as possible, none of fewer keys than one message
-    /// covers.
+    /// Splits `range` into parts of equal size, with at least `batch` keys each. Only the last part may be smaller.
     fn parts(&self, peer: ReplicaId, range: &Range) -> Vec<Part> {
         let held = self.summary(peer, range);
         let size = held.len().div_ceil(PARTS).max(usize::from(self.policy.batch));
@@ -85,14 +91,16 @@ impl Turn<'_> {
         parts
     }
 
-    /// Handles another home's digests. Where they differ, the replica that holds more keys divides the
-    /// range, until one message covers it.
+    /// Compares another replica's digests with this replica's own. The replica that has more keys in a differing range splits
+    /// that range, until its versions fit into one message.
     ///
-    /// # Rule 5.2: On message `Compare`, unless it is in doubt
-    /// 1. For each part whose digest differs from its own: if neither has more than `batch` keys there, answer
-    ///    `Summary`.
-    /// 2. Otherwise answer `Compare`: with that range divided if it has at least as many keys as the sender, else with
-    ///    its own digest of it.
+    /// # Rule 5.2: On message `Compare`, unless the replica is recovering
+    /// 1. For each part of the message, compute this replica's digest of the same range. If the digests differ, take the first of
+    ///    the following steps that applies.
+    /// 2. If neither replica has more than `batch` keys in the range, answer `Summary` with this replica's versions in the range.
+    /// 3. If this replica has at least as many keys in the range as the sender, split the range as in 5.1, and answer `Compare`
+    ///    with the parts.
+    /// 4. Otherwise answer `Compare` with this replica's digest of the whole range, so that the sender splits it.
     pub(crate) fn on_compare(&mut self, from: ReplicaId, mut after: Option<Key>, parts: Vec<Part>) {
         let most = u64::from(self.policy.batch);
         for theirs in parts {
@@ -114,11 +122,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Another home holds other versions in this range: each sends the other the newer ones.
+    /// Handles another replica's list of versions in a range that differs. The two replicas exchange the registers that differ,
+    /// and each keeps the newer ones.
     ///
-    /// # Rule 5.3: On message `Summary`, unless it is in doubt
-    /// 1. Send `Repair` for each own key in the range of which the sender is a home, and whose versions are not in it;
-    ///    and `Fetch` for each key whose versions it does not hold.
+    /// # Rule 5.3: On message `Summary`, unless the replica is recovering
+    /// 1. Consider this replica's keys in the range that the sender is a replica of. Send `Repair` for each of them that
+    ///    `m.versions` omits, or lists with different versions.
+    /// 2. If `m.versions` lists keys that this replica lacks, or has with different versions, send one `Fetch` with those keys.
     pub(crate) fn on_summary(
         &mut self,
         from: ReplicaId,
@@ -137,10 +147,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Another home asks for the contents of `keys`.
+    /// Sends another replica the registers of `keys`.
     ///
-    /// # Rule 5.4: On message `Fetch`, unless it is in doubt
-    /// 1. Send `Repair` for each of the keys that it holds, and of which the sender is a home.
+    /// # Rule 5.4: On message `Fetch`, unless the replica is recovering
+    /// 1. For each key in `m.keys`, send `Repair` with the key's register, if this replica has one and the sender is a replica of
+    ///    the key.
     pub(crate) fn on_fetch(&mut self, from: ReplicaId, keys: &[Key]) {
         for key in keys {
             let register = self.replica.durable.registers.get(key).cloned();
@@ -151,7 +162,7 @@ impl Turn<'_> {
     }
 }
 
-/// The part that consists of these keys.
+/// Builds the `Part` for these keys: their last key, their number, and the digest of the keys and versions.
 pub(crate) fn part_of(versions: &[(Key, Vec<Version>)]) -> Part {
     let mut fingerprint = Fingerprint::default();
     versions.hash(&mut fingerprint);

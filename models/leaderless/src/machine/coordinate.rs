@@ -1,4 +1,4 @@
-//! Coordination of a client's request: accepted, repeated, given up, answered.
+//! The life of a request at its coordinator: accepting it, resending its messages, timing it out, and replying to the client.
 
 use std::collections::BTreeMap;
 
@@ -13,23 +13,27 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Handles a client's request, as its coordinator.
+    /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Rule 2.1: On request
-    /// 1. Drop a request that is in `pending`, or older than the client's entry in `answered`. If it is the request of
-    ///    that entry, repeat the reply. Every reply below is kept in `answered`, unless a later one is there.
-    /// 2. Refuse a change of members with `ChangeImpossible`, and `Clear` and `Edit` with `Unsupported`.
-    /// 3. Add any other request to `pending` as `Asking`, with the clock as `since`. Its reply will have the context of
-    ///    its `terms`. Send `Ask` to the other homes, and arm `Resend` and `Deadline`. Then a coordinator that is a
-    ///    home counts its own register as an `Answer`.
+    /// 1. Filter out duplicates. If the request is in `pending`, or is older than the client's entry in `answered`, drop it. If
+    ///    it is the request of that entry, send the recorded reply again, and stop. To make this possible, record every reply of
+    ///    the following rules in `answered`, unless the client's entry is for a later request.
+    /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with `Unsupported`.
+    /// 3. Add any other request to `pending`, with `stage := Asking` and `since := now`. The eventual reply will carry the
+    ///    context from the request's `terms`.
+    /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
+    ///    the key, it then counts its own register as an `Answer`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `n N`, `replicas N`: the homes of a key are the first n replicas of its preference list.
-    /// - `w N`, `r N`: the quorums of 2.6 and 2.3. A request may name its own; an update still asks at least r.
-    /// - `agreement everything`, `agreement conditional`: every operation, or all but `Write` and `Delete`, goes to 6.1
-    ///   in place of step 3.
+    /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
+    ///   list.
+    /// - `w N`, `r N`: w is the quorum of rule 2.6, and r is the quorum of rule 2.3. A request may carry its own quorums, but the
+    ///   query phase of an update still waits for at least the configured r.
+    /// - `agreement everything`, `agreement conditional`: rule 2.1 starts Paxos (6.1) instead of the query phase. With
+    ///   `everything` it does so for every operation, and with `conditional` for every operation except `Write` and `Delete`.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {
@@ -58,8 +62,8 @@ impl Turn<'_> {
         let Some(key) = request.operation.register().cloned() else {
             let is_custom = matches!(request.operation, Operation::Custom(_));
             if request.operation.concerns_data() || is_custom {
-                // Every key has homes of its own, and no replica knows all keys. Sets and
-                // texts are for replicas that converge.
+                // An operation on all keys is impossible, because keys are on different replicas and no replica knows them all.
+                // Edits of sets and texts need the convergent protocol.
                 self.finish(author, Outcome::Refused(Refusal::Unsupported));
             } else {
                 self.on_change(author, &request);
@@ -92,7 +96,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether the request is under way or answered. The client's last answer is sent again.
+    /// Returns whether the request is already pending or answered. If it is the client's last answered request, resends the
+    /// reply.
     fn is_duplicate(&mut self, author: Author) -> bool {
         if self.replica.pending.contains_key(&author) {
             return true;
@@ -109,7 +114,7 @@ impl Turn<'_> {
         true
     }
 
-    /// Starts to coordinate the request, on the terms that it carries.
+    /// Adds the request to `pending`, with the quorums and the causal context that it carries.
     pub(crate) fn take_on(&mut self, author: Author, request: &Request) {
         let (operation, terms) = (request.operation.clone(), request.terms.clone());
         let since = self.policy.patience.map(|_| self.now);
@@ -117,26 +122,26 @@ impl Turn<'_> {
         self.replica.pending.insert(author, Pending { operation, terms, since, stage });
     }
 
-    /// The write quorum for a request of `author`.
+    /// The write quorum for the request `author`: the one that the request carries, or else the configured one.
     pub(crate) fn write_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.write_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.write_quorum))
     }
 
-    /// The read quorum for a request of `author`.
+    /// The read quorum for the request `author`: the one that the request carries, or else the configured one.
     pub(crate) fn read_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.read_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.read_quorum))
     }
 
-    /// Causal context of the client: the updates of `key` that the author of this request has seen.
+    /// The client's causal context for `key`: the updates that it has seen. It comes from the request, or else from `shown`.
     pub(crate) fn known(&self, author: Author, key: &Key) -> Context {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.context.as_ref());
         let shown = || self.replica.shown.get(&(author.client, key.clone()));
         said.or_else(shown).cloned().unwrap_or_default()
     }
 
-    /// Records the causal context that is returned to the client.
+    /// Adds `seen` to the client's causal context, so that the client's next write replaces those versions.
     pub(crate) fn show(&mut self, author: Author, key: &Key, seen: &Context) {
         let pending = self.replica.pending.get_mut(&author);
         match pending.and_then(|pending| pending.terms.context.as_mut()) {
@@ -148,7 +153,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Starts to wait for homes, and arms the timers.
+    /// Moves the request to `stage`, and arms the timers that it needs while it waits for answers.
     pub(crate) fn wait(&mut self, author: Author, operation: Operation, stage: Stage) {
         let (terms, since) = match self.replica.pending.remove(&author) {
             Some(Pending { terms, since, .. }) => (terms, since),
@@ -164,12 +169,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Answers the client.
+    /// Ends the request: replies to the client, and records the reply in case the client repeats the request.
     pub(crate) fn finish(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
         let context = self.replica.pending.remove(&author).and_then(|of| of.terms.context);
         let reply = Reply { request, outcome, token: self.token(), context };
-        // The client may have gone on to another request: then a repeated request is that one.
+        // The client may have given up and sent a later request. Keep the later reply, since the client can only repeat that
+        // request.
         let answered = self.replica.answered.entry(client).or_insert_with(|| reply.clone());
         if answered.request < request {
             answered.clone_from(&reply);
@@ -182,17 +188,18 @@ impl Turn<'_> {
         Tag { author, incarnation, homes }
     }
 
-    /// The request that `tag` belongs to, if it is still under way.
+    /// The pending request that an answer with `tag` belongs to. Tags of an earlier incarnation or membership match no request.
     pub(crate) fn pending_for(&mut self, tag: Tag) -> Option<&mut Pending> {
         let is_asked = tag == self.tag(tag.author);
         self.replica.pending.get_mut(&tag.author).filter(|_| is_asked)
     }
 
-    /// Repeats messages to homes that have not answered.
+    /// Resends messages to the replicas that have not answered, because the network may have lost them.
     ///
     /// # Rule 2.7: On timer `Resend`
-    /// 1. Repeat the `Ask` or `Store` of each request in `pending` to the homes that have not answered it. Arm the
-    ///    timer if any request is pending.
+    /// 1. For each request in `pending`, resend its current message, `Ask` or `Store`, to those replicas of the key that have not
+    ///    answered that message.
+    /// 2. If any request is pending, arm `Resend` again.
     ///
     /// On the first page.
     pub(crate) fn on_resend(&mut self) {
@@ -236,7 +243,7 @@ impl Turn<'_> {
                 let register = register.clone();
                 (homes.difference(*accepted), Message::Propose { tag, key, register })
             }
-            // Those are about all keys.
+            // These stages belong to membership changes, which `change_again` handles.
             Stage::Gathering { .. } | Stage::Settling { .. } => return,
         };
         for home in silent.iter() {
@@ -244,20 +251,23 @@ impl Turn<'_> {
         }
     }
 
-    /// Deadline: too few homes have answered in time. Homes that have stored the update keep it.
+    /// Ends the requests that have not reached their quorum in time. Nothing is rolled back: replicas that have stored an update
+    /// keep it.
     ///
     /// # Rule 2.8: On timer `Deadline`
-    /// 1. A request is *overdue* once the clock is at least 1,000 ticks beyond its `since`. Answer each overdue
-    ///    request, and drop it from `pending`: an update that is `Storing` with `Indeterminate`, and any other request
-    ///    with the refusal `Unavailable`.
-    /// 2. Arm the timer if any request is still pending.
+    /// 1. A request has timed out if `now ≥ since + 1000`. Reply to each such request, and remove it from `pending`. ABD would
+    ///    wait forever, but a client needs a reply even if no quorum is reachable.
+    /// 2. For an update in the stage `Storing`, the reply is `Indeterminate`, because some replicas may have stored the update.
+    ///    For any other request, the reply is the refusal `Unavailable`.
+    /// 3. If any request is still pending, arm `Deadline` again.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `partial failed`: 2.8 answers such an update with `Unavailable`, too.
-    /// - `agreement conditional`, `agreement everything`: 2.7 also repeats `Prepare` and `Propose`, and 2.8 treats
-    ///   `Accepting` as it treats `Storing`.
+    /// - `partial failed`: rule 2.8 also refuses an update in the stage `Storing` with `Unavailable`, although the update may
+    ///   still take effect.
+    /// - `agreement conditional`, `agreement everything`: rule 2.7 also resends `Prepare` and `Propose`, and rule 2.8 treats the
+    ///   stage `Accepting` like `Storing`.
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -284,14 +294,14 @@ impl Turn<'_> {
         }
     }
 
-    /// The authors of requests whose time has run out.
+    /// The ids of the pending requests that have waited for at least the timeout that `patience` selects.
     pub(crate) fn authors_since(&self, patience: impl Fn(&Patience) -> u64) -> Vec<Author> {
         let given = self.policy.patience.as_ref().map_or(0, patience);
         let due = self.replica.pending.iter().filter(|(_, of)| self.is_due(of.since, given));
         due.map(|(author, _)| *author).collect()
     }
 
-    /// Whether `given` ticks have passed since then, where requests are timed one by one.
+    /// Whether at least `given` ticks have passed since the time `since`. A request without a start time is always due.
     pub(crate) fn is_due(&self, since: Option<Timestamp>, given: u64) -> bool {
         since.is_none_or(|since| since.0.saturating_add(given) <= self.now.0)
     }

@@ -1,10 +1,12 @@
-//! Recovery of a replica whose disk may have forgotten part of what was synced (Liskov & Cowling 2012, *Viewstamped
-//! Replication Revisited*, §4.3).
+//! Recovery of a replica whose disk may have lost synced data, for example after a restore from a backup (Liskov & Cowling 2012,
+//! *Viewstamped Replication Revisited*, §4.3). Identifiers call this state `doubt`.
 //!
-//! Such a replica may have forgotten updates that it counted for, and ballots that it promised. So it is in doubt: it
-//! stores updates, but answers no question. First, no coordinator may count on what it said before. Then every update
-//! that is acknowledged is stored by other replicas, too, unless the write quorum is one. They send what they hold, range
-//! by range.
+//! Such a replica may have lost updates that it acknowledged, and Paxos ballots that it promised. While it recovers, it stores
+//! new updates, but answers no queries. The recovery has two steps:
+//!
+//! 1. Every other replica stops counting the recovering replica's earlier acknowledgements. From then on, every acknowledged
+//!    update is also stored on another replica, unless the write quorum is 1.
+//! 2. The recovering replica copies the registers of all other replicas, one range of keys at a time.
 
 use super::agreement::rank;
 use super::step::Turn;
@@ -12,10 +14,12 @@ use crate::{Durable, Leaderless, Message, Pending, Piece, Recovery, Safeguard, S
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
 
 impl Leaderless {
-    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// Returns the durable state with which to start a recovery, or `None` if no recovery is needed. See
+    /// [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostRegistersRecovered);
-        // Later than any before, so that no answer to an earlier question counts.
+        // The counter on the disk may be outdated. Jump past all earlier incarnations, so that no answer to an old message
+        // counts.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
         doubts.then(|| Durable { doubt: Some(nonce), incarnation, ..durable.clone() })
     }
@@ -26,13 +30,13 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// Asks the replicas that have not answered, if this one is in doubt.
+    /// If this replica is recovering, sends the message of the current step to the replicas that have not answered it.
     ///
     /// # Rule 3.1: *Recover*
-    /// 1. Send `Disregard` with the nonce to the other replicas that have not answered it. Once all have, send
-    ///    `Recover` instead, to those that have not answered for the present range of keys. The first range has no
-    ///    `after`.
-    /// 2. Arm `Resend`. In doubt, that timer runs this rule again.
+    /// 1. If some other replicas have not yet answered `Disregarded`, send `Disregard` with the nonce to each of them.
+    /// 2. Otherwise send `Recover` with the nonce and `recovery.after` to each other replica that has not yet sent its piece of
+    ///    the current range. For the first range, `after` is empty.
+    /// 3. Arm `Resend`. While the replica is recovering, that timer runs this rule again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, after, pieces } = &self.replica.recovery;
@@ -48,22 +52,24 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Resend);
     }
 
-    /// Another replica may have forgotten what it stored and promised.
+    /// Stops relying on the acknowledgements and Paxos promises of a replica that may have lost them.
     ///
     /// # Rule 3.2: On message `Disregard`
-    /// 1. In every request and deletion, stop counting what the sender has stored, promised or accepted, and all hints.
-    ///    An `Answer` of the sender still counts. Answer `Disregarded` with the same nonce.
+    /// 1. In every entry of `pending` and `reaping`, remove the sender from the sets of replicas that have stored, promised or
+    ///    accepted. Also clear `hinted`, because the sender may have kept any of the hints. An `Answer` from the sender still
+    ///    counts, because it was correct when it was sent.
+    /// 2. Answer `Disregarded` with the same nonce.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
                 Stage::Storing { holders, hinted, .. } => {
-                    // It may have kept any of the hints.
+                    // `hinted` does not record which replica keeps each hint, so any of them may have been on the lost disk.
                     (*holders, *hinted) = (holders.without(from), ReplicaSet::EMPTY);
                 }
                 Stage::Preparing { promises, .. } => drop(promises.remove(&from)),
                 Stage::Accepting { accepted, .. } => *accepted = accepted.without(from),
                 Stage::Settling { holders, .. } => *holders = holders.without(from),
-                // What it held then is a right answer.
+                // The sender's answer was correct when it was sent, so it still counts.
                 Stage::Asking { .. } | Stage::Gathering { .. } => {}
             }
         }
@@ -73,13 +79,14 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
-    /// # Rule 3.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender. If it is the last one that was missing, *recover*.
+    /// # Rule 3.3: On message `Disregarded`, with the nonce of the current recovery
+    /// 1. Add the sender to `recovery.disregarding`. If the sender was the last replica that was missing, *recover*, which starts
+    ///    to copy the registers.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         if self.replica.durable.doubt != Some(nonce) || recovery.disregarding.contains(from) {
-            // ignored: this replica is not in that doubt.
+            // ignored: the message is a duplicate, or belongs to another recovery.
             return;
         }
         recovery.disregarding = recovery.disregarding.with(from);
@@ -89,8 +96,9 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.4: On message `Recover`
-    /// 1. Answer `Recovered` with `m.nonce`, `m.after`, the first `batch` registers after `m.after`, and the promised
-    ///    ballots in that range. `last` is the key of the last of these registers, or empty if no register follows.
+    /// 1. Build a piece from this replica's first `batch` registers after `m.after`. The piece's `last` is the key of the last of
+    ///    these registers, or is empty if no further register follows.
+    /// 2. Answer `Recovered` with `m.nonce`, `m.after`, the piece, and the entries of `promised` in the piece's range.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {
         let piece = self.piece(after.as_ref());
         let promised = self.replica.durable.promised.after(after.as_ref());
@@ -100,12 +108,17 @@ impl Turn<'_> {
         self.send(from, Message::Recovered { nonce, after, piece, promised });
     }
 
-    /// Another replica has sent what it holds in a range of keys. Once all have, the next range follows.
+    /// Handles another replica's registers in the current range. Once all other replicas have answered, the recovery moves to the
+    /// next range.
     ///
-    /// # Rule 3.5: On message `Recovered`, with its nonce and range
-    /// 1. Keep the piece, raise `promised` to the sender's ballots, and persist. Once all others have answered, *hold*
-    ///    their registers up to the least `last` that is not empty, where it is a home.
-    /// 2. *Recover* the range after that key. If every `last` is empty, clear `doubt` instead, and persist.
+    /// # Rule 3.5: On message `Recovered`, with the nonce and the range of the current recovery
+    /// 1. Record the sender's piece in `recovery.pieces`. For each ballot in `m.promised`, set
+    ///    `promised[key] := max(promised[key], ballot)`. Persist. Stop unless all other replicas have sent a piece.
+    /// 2. The pieces may end at different keys. Let `end` be the smallest `last` that is not empty, or the end of the key space
+    ///    if every `last` is empty. *Hold* each received register up to and including `end`, if this replica is a replica of its
+    ///    key. Clear `recovery.pieces`.
+    /// 3. If every `last` was empty, the recovery is complete: clear `doubt`, and persist. Otherwise set `recovery.after := end`,
+    ///    and *recover* the next range.
     pub(crate) fn on_recovered(
         &mut self,
         from: ReplicaId,
@@ -116,7 +129,7 @@ impl Turn<'_> {
         let recovery = &mut self.replica.recovery;
         let durable = &mut self.replica.durable;
         if durable.doubt != Some(nonce) || recovery.after != *after {
-            // ignored: this replica is not in that doubt, or has this range.
+            // ignored: the message belongs to another recovery, or to another range of keys.
             return;
         }
         recovery.pieces.insert(from, piece);

@@ -1,5 +1,6 @@
-//! Hinted handoff: a stand-in keeps updates for a home that does not answer, and hands them over (DeCandia et
-//! al. 2007, §4.6).
+//! Hinted handoff (DeCandia et al. 2007, §4.6). If a replica of a key does not answer, a fallback replica keeps the update as a
+//! *hint*, and delivers it later. The replica that a hint is meant for is the hint's *owner*. Identifiers call a fallback replica
+//! a stand-in.
 
 use super::step::Turn;
 use crate::{
@@ -9,28 +10,32 @@ use crate::{
 use holdfast_contract::vocabulary::{Author, Key, ReplicaId, ReplicaSet, Version};
 
 impl Leaderless {
-    /// Whether reads ask stand-ins too, and count their answers for r.
+    /// Whether reads also query fallback replicas, and count their answers toward r.
     pub(crate) const fn reads_from_stand_ins(&self) -> bool {
         matches!(self.fallback, Fallback::CountsForReads)
     }
 }
 
 impl Turn<'_> {
-    /// Fallback timeout: homes do not answer, so the coordinator turns to stand-ins.
+    /// Turns to fallback replicas for the requests whose own replicas have not answered in time.
     ///
     /// # Rule 4.3: On timer `Fallback`
-    /// 1. A request is overdue here once the clock is at least 200 ticks (`fallback`) beyond its `since`. For each
-    ///    overdue request that waits for w homes, pair the silent homes, by id, with the stand-ins, by preference. Send
-    ///    each stand-in `Keep`; it may be this replica.
-    /// 2. Do the same once for each overdue update in `owed`: those that were answered before every home had stored
-    ///    them. Arm the timer while any waits.
+    /// 1. This rule applies to the requests with `now ≥ since + 200`, where 200 ticks is the default of `fallback`.
+    /// 2. For each such request that is `Storing` and waits for w replicas, list the key's replicas that are in neither `holders`
+    ///    nor `hinted`, by id. Pair them with the key's fallback replicas, in the order of the preference list. Send `Keep` to
+    ///    each paired fallback replica, with its partner as `owner`. If the coordinator is itself that fallback replica, it keeps
+    ///    the hint directly.
+    /// 3. `owed` has the updates that were acknowledged before all replicas of the key had stored them. For each entry that has
+    ///    waited as long, send `Keep` in the same way, but only once: then remove the entry.
+    /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
     ///
     /// # Other settings
-    /// - `fallback keeps-hints`: requests also arm `Fallback` (4.3). Stand-ins are the replicas after the homes in the
-    ///   preference list.
-    /// - `fallback counts-for-writes`: as `keeps-hints`, and 2.6 counts a home for which a hint is kept.
-    /// - `fallback counts-for-reads`: as `keeps-hints`, and 4.3 sends `Ask` to the stand-ins. They answer with their
-    ///   hints, and count in 2.3.
+    /// - `fallback keeps-hints`: every request also arms `Fallback`, which starts hinted handoff (4.3). The *fallback replicas*
+    ///   of a key are those after the first n in its preference list.
+    /// - `fallback counts-for-writes`: like `keeps-hints`. In addition, rule 2.6 counts a replica toward w if a fallback replica
+    ///   keeps a hint for it (a sloppy quorum).
+    /// - `fallback counts-for-reads`: like `keeps-hints`. In addition, rule 4.3 sends `Ask` to the fallback replicas if the
+    ///   request is still `Asking`. They answer with their hints, and rule 2.3 counts these answers toward r.
     pub(crate) fn on_fallback(&mut self) {
         for author in self.authors_since(|patience| patience.fallback) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -46,7 +51,7 @@ impl Turn<'_> {
                 Stage::Asking { .. } if self.policy.reads_from_stand_ins() => {
                     self.ask_fallbacks(author, &key);
                 }
-                // Those repair what homes hold, or need homes to agree.
+                // Fallback replicas cannot help in these stages, which need answers from the key's own replicas.
                 Stage::Storing { .. }
                 | Stage::Asking { .. }
                 | Stage::Preparing { .. }
@@ -61,8 +66,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Records an acknowledged update that is certainly stored only by the homes in `stored`. The others
-    /// may be down, and are not asked again.
+    /// Records in `owed` an acknowledged update that only the replicas in `stored` are known to have. The key's other replicas
+    /// may be down. The coordinator does not resend the update to them, so they may need hints.
     pub(crate) fn owe(
         &mut self,
         author: Author,
@@ -79,7 +84,7 @@ impl Turn<'_> {
         self.replica.owed.insert(author, Owed { key, register, homes, since });
     }
 
-    /// A home has stored an update whose client has been answered.
+    /// Handles an acknowledgement that arrives after the client got its reply: the replica `from` no longer needs a hint.
     pub(crate) fn note_owed(&mut self, from: ReplicaId, tag: Tag) {
         let is_asked = tag == self.tag(tag.author);
         let Some(owed) = self.replica.owed.get_mut(&tag.author).filter(|_| is_asked) else {
@@ -91,8 +96,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends hints to stand-ins, once. What is lost on the way is left to reads and to anti-entropy, so
-    /// that owed updates do not pile up.
+    /// Sends hints for the entries of `owed` that have timed out. Each hint is sent only once, so that the entries do not pile
+    /// up. If the message is lost, read repair or anti-entropy has to deliver the update.
     fn hint_what_is_owed(&mut self) {
         let given = self.policy.patience.map_or(0, |patience| patience.fallback);
         for (author, owed) in std::mem::take(&mut self.replica.owed) {
@@ -149,10 +154,12 @@ impl Turn<'_> {
         self.arm_for_hints();
     }
 
-    /// Handles a coordinator's request to keep a hint for a home.
+    /// Keeps a hint for a replica that has not answered the coordinator.
     ///
-    /// # Rule 4.4: On message `Keep`, at a stand-in of the home `m.owner`
-    /// 1. Merge the register into `hints` as 1.2 does, and persist. Arm `Handoff`, and answer `Kept`.
+    /// # Rule 4.4: On message `Keep`, if `m.owner` is a replica of the key and the receiver is not
+    /// 1. Merge `m.register` into the entry of `hints` for `m.owner` and the key, as rule 1.2 merges registers. Persist if the
+    ///    entry has changed.
+    /// 2. Arm `Handoff`, and answer `Kept`.
     pub(crate) fn on_keep(
         &mut self,
         from: ReplicaId,
@@ -163,17 +170,17 @@ impl Turn<'_> {
     ) {
         let homes = self.homes(key);
         if homes.contains(self.me) || !homes.contains(owner) {
-            // ignored: the sender has another configuration.
+            // ignored: the hint does not fit the key's placement, so the sender must have a different configuration.
             return;
         }
         self.keep(owner, key, register);
         self.send(from, Message::Kept { tag, owner, versions: register.versions() });
     }
 
-    /// A stand-in keeps the update for `owner`.
+    /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
     /// # Rule 4.5: On message `Kept`, while the request is `Storing` these versions
-    /// 1. Add `m.owner` to `hinted`, and go on with 2.6.
+    /// 1. Add `m.owner` to the request's `hinted`, and check whether rule 2.6 allows the reply.
     pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
         self.count_as_kept(tag, owner, versions);
     }
@@ -182,7 +189,7 @@ impl Turn<'_> {
         let Some(Pending { stage: Stage::Storing { register, hinted, .. }, .. }) =
             self.pending_for(tag)
         else {
-            // ignored: enough homes have stored it.
+            // ignored: the request is no longer in its store phase.
             return;
         };
         if register.versions() == versions && owner.0 < ReplicaSet::CAPACITY {
@@ -202,10 +209,10 @@ impl Turn<'_> {
         }
     }
 
-    /// Offers every hint to its owner.
+    /// Tries to deliver every hint to its owner.
     ///
     /// # Rule 4.6: On timer `Handoff`
-    /// 1. Send each hint to its owner as `HandOver`. Arm the timer while any is left.
+    /// 1. Send each hint to its owner as `HandOver`. If any hint remains, arm `Handoff` again.
     pub(crate) fn on_handoff(&mut self) {
         for (hint, register) in self.hints() {
             let receiver = self.receiver(&hint);
@@ -227,7 +234,7 @@ impl Turn<'_> {
         hints.map(|(hint, register)| (hint.clone(), register.clone())).collect()
     }
 
-    /// The replica that a hint is handed to.
+    /// The replica that `hint` is delivered to. This is its owner, unless a scenario has switched that safeguard off.
     fn receiver(&self, hint: &Hint) -> ReplicaId {
         if self.policy.has(Safeguard::HintsGoToTheirOwner) {
             return hint.owner;
@@ -241,10 +248,10 @@ impl Turn<'_> {
         self.persist();
     }
 
-    /// Handles a stand-in's hint for this home.
+    /// Stores an update that a fallback replica has kept for this replica.
     ///
-    /// # Rule 4.7: On message `HandOver`, at a home
-    /// 1. Hold the register (1.2), and answer `HandedOver` with its versions.
+    /// # Rule 4.7: On message `HandOver`, at a replica of the key
+    /// 1. Hold `m.register` (1.2), and answer `HandedOver` with the versions of `m.register`.
     pub(crate) fn on_hand_over(&mut self, from: ReplicaId, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);
@@ -253,27 +260,28 @@ impl Turn<'_> {
         }
     }
 
-    /// A home has stored the hint that was kept for it.
+    /// Drops a hint that its owner has stored.
     ///
     /// # Rule 4.8: On message `HandedOver`
-    /// 1. Drop the sender's hint for the key if it has exactly these versions, and persist.
+    /// 1. If the hint for the sender and `m.key` has exactly `m.versions`, drop the hint, and persist. A hint with other versions
+    ///    has changed in the meantime, and still has to be delivered.
     pub(crate) fn on_handed_over(&mut self, from: ReplicaId, key: &Key, versions: &[Version]) {
         for (hint, register) in self.hints() {
             let is_meant = hint.key == *key && self.receiver(&hint) == from;
-            // A newer hint for the same home is still to be handed over.
+            // If the hint has changed since it was sent, keep it: its owner does not have the newer version yet.
             if is_meant && register.versions() == versions {
                 self.drop_hint(&hint);
             }
         }
     }
 
-    /// Hints expire.
+    /// Drops all hints, if the configuration lets hints expire.
     ///
     /// # Rule 4.9: On timer `ExpireHints`
     /// 1. Drop all hints, and persist.
     ///
     /// # Other settings
-    /// - `hints expire`: whatever arms `Handoff` for a new hint, or at a start, also arms `ExpireHints` (4.9).
+    /// - `hints expire`: whenever a replica arms `Handoff` for a new hint or at a start, it also arms `ExpireHints` (4.9).
     pub(crate) fn on_expire_hints(&mut self) {
         if self.policy.hints == HintExpiry::Never {
             return;

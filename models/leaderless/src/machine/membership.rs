@@ -1,11 +1,13 @@
-//! Changes of homes, one at a time (Lynch & Shvartsman 2002, RAMBO).
+//! Membership changes, one replica at a time (Lynch & Shvartsman 2002, RAMBO). With this setting, every member stores every key.
+//! Identifiers call the members `homes`.
 //!
-//! Coordinators adopt new homes one by one, as they hear of them. A majority of a set intersects every
-//! majority of a set that differs by one replica, so it is safe if some coordinators still use the previous
-//! homes. After two changes this no longer holds. So the next change waits until no coordinator can use the
-//! homes before this one, and until a majority of the new homes holds what the old ones held. *Deviation:*
-//! RAMBO agrees on each change by Paxos; here one replica keeps the list, as Riak's claimant does. While it
-//! is down, only changes of the list wait.
+//! Coordinators learn of a new membership at different times. That is safe for one change, because any majority of the old
+//! members overlaps any majority of the new members if the two sets differ by one replica. After two changes, the majorities may
+//! be disjoint. The next change therefore waits until the current change is *settled*: no coordinator can reach a quorum with the
+//! old membership, and a majority of the new members has the old members' data.
+//!
+//! RAMBO agrees on each change by Paxos. Here one fixed replica manages the membership, like Riak's claimant. While that replica
+//! is down, reads and writes continue, and only membership changes have to wait.
 
 use super::step::Turn;
 use crate::{
@@ -15,11 +17,12 @@ use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request, majority,
 };
 
-/// The replica that keeps the list of homes, home or not: operators send it their changes.
+/// The replica that manages the membership, whether or not it is a member itself. Operators send their membership changes to it.
 pub const KEEPER: ReplicaId = ReplicaId(0);
 
 impl Leaderless {
-    /// The homes before any change; empty where homes depend on the key.
+    /// The initial members. The set is empty if the membership is fixed, because the ring then decides which replicas store each
+    /// key.
     pub(crate) const fn first_homes(&self) -> ReplicaSet {
         match self.membership {
             Membership::Configured => ReplicaSet::EMPTY,
@@ -27,7 +30,7 @@ impl Leaderless {
         }
     }
 
-    /// The quorum among `homes` that corresponds to a quorum of `configured` among the configured ones.
+    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of the members `homes`.
     pub(crate) fn enough(&self, configured: u8, homes: ReplicaSet) -> u8 {
         match self.membership {
             Membership::Configured => configured,
@@ -39,7 +42,8 @@ impl Leaderless {
 }
 
 impl Durable {
-    /// Whether `homes` are later than those that it knows of, and can be.
+    /// Whether the membership `homes` is newer than the one that this replica knows, and is valid: not empty, and of existing
+    /// replicas.
     pub(crate) fn is_news(&self, policy: &Leaderless, homes: Homes) -> bool {
         let exist = homes.members.is_subset(ReplicaSet::first(policy.replicas));
         policy.membership == Membership::OneByOne
@@ -50,7 +54,7 @@ impl Durable {
 }
 
 impl Turn<'_> {
-    /// The homes of `key`, as far as this replica knows.
+    /// The replicas of `key`, according to the newest membership that this replica knows.
     pub(crate) fn homes(&self, key: &Key) -> ReplicaSet {
         match self.policy.membership {
             Membership::Configured => self.policy.homes(key),
@@ -58,26 +62,27 @@ impl Turn<'_> {
         }
     }
 
-    /// The quorum among the current homes that corresponds to a quorum of `configured` among the
-    /// configured ones.
+    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of the current members.
     pub(crate) fn enough(&self, configured: u8) -> u8 {
         self.policy.enough(configured, self.replica.durable.homes.members)
     }
 
-    /// Handles an operator's change of homes, or a repetition of one that is not settled yet.
+    /// Handles an operator's request to add or remove a member. Repeating the request resumes a change that is not settled yet.
     ///
-    /// # Rule 7.1: Change the homes
-    /// 1. Refuse with `ChangeImpossible` if a replica to add is not in the configuration, or no home would be left.
-    ///    Replicas other than 0 refuse with `NotLeader`.
-    /// 2. If the homes are as asked, answer `Done`; or, while they are `unsettled`, gather again. Stop in both cases.
-    ///    Refuse another change with `ChangeUnderWay` while one is `unsettled`.
-    /// 3. Set `unsettled` to the old homes, adopt the new ones (7.6) with the next number, and send `Gather` to both
-    ///    sets.
+    /// # Rule 7.1: Change the membership
+    /// 1. Refuse with `ChangeImpossible` if the replica to add is not in the configuration, or if no member would be left. Only
+    ///    replica 0 manages the membership, so any other replica then refuses with `NotLeader`.
+    /// 2. If the members are already the requested ones, and `unsettled` is empty, reply `Done`, and stop. If they are the
+    ///    requested ones but `unsettled` is set, the data transfer is unfinished: send `Gather` again as in step 4, and stop.
+    /// 3. If `unsettled` is set, refuse the change with `ChangeUnderWay`.
+    /// 4. Set `unsettled` to the old members. Adopt the new members (7.6), with `changes := changes + 1`. Send `Gather` for the
+    ///    first range of keys to both the old and the new members.
     ///
     /// # Other settings
-    /// - `membership one-by-one`: the first n replicas are the homes of every key, quorums are majorities of `homes`,
-    ///   and 2.1 gives a change of members to 7.1. `Ask`, `Store`, `Gather` and `Settle` with later homes in their tag
-    ///   are adopted first (7.6); with earlier ones they are only answered with `Outdated`.
+    /// - `membership one-by-one`: the members in `homes` store every key, and are initially the first n replicas. Both quorums
+    ///   are majorities of the members. Rule 2.1 passes a membership change to rule 7.1. If the tag of an `Ask`, `Store`,
+    ///   `Gather` or `Settle` has a newer membership, the receiver adopts that membership (7.6) before it handles the message. If
+    ///   the tag has an older membership, the receiver only answers `Outdated`.
     pub(crate) fn on_change(&mut self, author: Author, request: &Request) {
         let wanted = match self.wanted_homes(&request.operation) {
             Ok(wanted) => wanted,
@@ -99,7 +104,7 @@ impl Turn<'_> {
         self.gather(author, request.operation.clone(), None);
     }
 
-    /// The homes that `operation` asks for.
+    /// The members that `operation` would lead to, or the reason for refusing the change.
     fn wanted_homes(&self, operation: &Operation) -> Result<ReplicaSet, Refusal> {
         let Durable { homes: Homes { members, .. }, unsettled, .. } = &self.replica.durable;
         let is_possible = self.policy.membership == Membership::OneByOne;
@@ -132,7 +137,7 @@ impl Turn<'_> {
         Ok(wanted)
     }
 
-    /// Adopts these homes.
+    /// Switches to the membership `homes`, and restarts the current phase of every pending request.
     fn adopt(&mut self, homes: Homes) {
         self.replica.durable.homes = homes;
         self.persist();
@@ -141,7 +146,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Restarts a request among the new homes: earlier answers do not count.
+    /// Restarts the current phase of a request with the new members. Answers under the old membership no longer count.
     fn start_again(&mut self, author: Author) {
         let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author).cloned()
         else {
@@ -156,14 +161,14 @@ impl Turn<'_> {
             (Stage::Gathering { .. } | Stage::Settling { .. }, _) => {
                 self.gather(author, operation, None);
             }
-            // Where replicas agree by Paxos, homes do not change.
+            // The Paxos stages cannot occur here, because a configuration with Paxos has a fixed membership.
             (Stage::Preparing { .. } | Stage::Accepting { .. }, _)
             | (Stage::Asking { .. } | Stage::Storing { .. }, None) => {}
         }
     }
 
-    /// Whether `tag` names the homes that this replica knows of. A coordinator that uses older ones is
-    /// told of these instead of an answer: an answer might be the last that it needs.
+    /// Returns whether a message with `tag` may be handled, and adopts the tag's membership if it is newer. If it is older, the
+    /// coordinator only gets `Outdated`, because a normal answer might complete a quorum of the old members.
     pub(crate) fn is_current(&mut self, from: ReplicaId, tag: Tag) -> bool {
         let durable = &self.replica.durable;
         let homes = durable.homes;
@@ -178,11 +183,11 @@ impl Turn<'_> {
         true
     }
 
-    /// Another replica knows of later homes.
+    /// Adopts a newer membership that another replica has reported.
     ///
-    /// # Rule 7.6: On message `Outdated`, with later homes
-    /// 1. Adopt them: persist them as `homes`, and begin the present stage of each request again. Earlier answers do
-    ///    not count.
+    /// # Rule 7.6: On message `Outdated`, with a newer membership
+    /// 1. Adopt the membership: set `homes := m.homes`, and persist. Restart the current stage of each pending request with the
+    ///    new members, and discard the answers that the stage has collected.
     pub(crate) fn on_outdated(&mut self, homes: Homes) {
         if self.replica.durable.is_news(self.policy, homes) {
             self.adopt(homes);

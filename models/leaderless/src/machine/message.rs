@@ -1,37 +1,40 @@
-//! Messages between replicas.
+//! The messages between replicas.
+//!
+//! In this overview, "replica" is a replica of the key, "fallback" is a replica that keeps hints, and "manager" is the replica
+//! that manages the membership (`KEEPER`).
 //!
 //! ```text
-//! asking        coordinator --Ask-->         home         what do you hold?
-//!               home        --Answer-->      coordinator
-//! storing       coordinator --Store-->       home         hold this
-//!               home        --Stored-->      coordinator
-//! repairing     replica     --Repair-->      home         hold this; no answer is expected
-//! standing in   coordinator --Keep-->        fallback     keep this for a home
-//!               fallback    --Kept-->        coordinator
-//!               fallback    --HandOver-->    home         this was meant for you
-//!               home        --HandedOver-->  fallback     I hold it
-//! deleting      coordinator --Reap-->        home         all homes hold this tombstone: drop it
-//! anti-entropy  home        --Compare-->     home         these are my digests of ranges of keys
-//!               home        --Compare-->     home         one of mine differs: these are those of its parts
-//!               home        --Summary-->     home         mine differs: these versions I hold
-//!               home        --Fetch-->       home         send me these
-//! agreement     coordinator --Prepare-->     home         promise me to ignore lower ballots
-//!               home        --Promise-->     coordinator  I do, and have accepted this
-//!               coordinator --Propose-->     home         accept this
-//!               home        --Accepted-->    coordinator
-//!               home        --Preempted-->   coordinator  I have promised a higher ballot
-//! changes       keeper      --Gather-->      home         these are the homes now; what do you hold?
-//!               home        --Gathered-->    keeper
-//!               keeper      --Settle-->      home         hold all this
-//!               home        --Settled-->     keeper
-//!               replica     --Outdated-->    coordinator  these are the homes now
-//! in doubt      one         --Disregard-->   others       my disk may have forgotten what I stored: do not count on it
-//!               others      --Disregarded--> one
-//!               one         --Recover-->     others       what do you hold?
-//!               others      --Recovered-->   one
+//! query phase   coordinator --Ask-->         replica      send me your register for this key
+//!               replica     --Answer-->      coordinator  here is my register
+//! store phase   coordinator --Store-->       replica      store this register, unless yours is newer
+//!               replica     --Stored-->      coordinator  I have that register or a newer one
+//! repair        any         --Repair-->      replica      like Store, but without an acknowledgement
+//! hints         coordinator --Keep-->        fallback     keep this update for an unreachable replica
+//!               fallback    --Kept-->        coordinator  the hint is on my disk
+//!               fallback    --HandOver-->    replica      here is an update that you missed
+//!               replica     --HandedOver-->  fallback     I have stored it, so you can drop the hint
+//! tombstones    coordinator --Reap-->        replica      all replicas have this tombstone, so drop it
+//! anti-entropy  replica     --Compare-->     replica      here are my digests of some ranges of keys
+//!               replica     --Compare-->     replica      a large range differs: here are digests of its parts
+//!               replica     --Summary-->     replica      a small range differs: here are my versions in it
+//!               replica     --Fetch-->       replica      send me your registers for these keys
+//! Paxos         coordinator --Prepare-->     replica      promise to reject lower ballots
+//!               replica     --Promise-->     coordinator  I promise, and here is what I have accepted
+//!               coordinator --Propose-->     replica      accept this value
+//!               replica     --Accepted-->    coordinator  I have accepted it
+//!               replica     --Preempted-->   coordinator  I have promised a higher ballot
+//! membership    manager     --Gather-->      member       here is the new membership; send me your registers
+//!               member      --Gathered-->    manager      here are my registers
+//!               manager     --Settle-->      member       store these registers of the old members
+//!               member      --Settled-->     manager      I have stored them
+//!               any         --Outdated-->    coordinator  your membership is outdated; here is a newer one
+//! recovery      recovering  --Disregard-->   others       I may have lost data; stop counting my acknowledgements
+//!               others      --Disregarded--> recovering   I no longer count them
+//!               recovering  --Recover-->     others       send me your registers
+//!               others      --Recovered-->   recovering   here are my registers
 //! ```
 //!
-//! A request carries a tag, and its answer echoes it.
+//! A message that belongs to a client's request carries a tag, and the answer repeats that tag.
 
 use serde::{Deserialize, Serialize};
 
@@ -42,215 +45,217 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 /// A message between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// Coordinator to home: what do you hold?
+    /// The coordinator asks a replica for its register of a key.
     Ask {
-        /// The question.
+        /// Identifies the request.
         tag: Tag,
-        /// At which key.
+        /// The key to read.
         key: Key,
     },
-    /// Home to coordinator: this.
+    /// A replica answers `Ask` with its register.
     Answer {
-        /// The question.
+        /// The tag of the `Ask`.
         tag: Tag,
-        /// The sender's versions.
+        /// The sender's register, which may be empty.
         register: Register,
     },
-    /// Coordinator to home: hold this, unless you hold something newer.
+    /// The coordinator asks a replica to store a register, unless the replica has a newer one.
     Store {
-        /// Which request wants it.
+        /// Identifies the request.
         tag: Tag,
-        /// Where.
+        /// The key to write.
         key: Key,
-        /// The versions.
+        /// The register to store.
         register: Register,
     },
-    /// Home to coordinator: I do.
+    /// A replica acknowledges `Store`: it has these versions, or newer ones, on disk.
     Stored {
-        /// Which request wanted it.
+        /// The tag of the `Store`.
         tag: Tag,
-        /// The versions that were to be held.
+        /// The versions of the register in the `Store`.
         versions: Vec<Version>,
     },
-    /// To a stale home: the same, without an answer.
+    /// Read repair or anti-entropy sends a register to a replica that may be stale. Unlike `Store`, it is not acknowledged.
     Repair {
-        /// Where.
+        /// The key to repair.
         key: Key,
-        /// The versions.
+        /// The register to store.
         register: Register,
     },
-    /// Coordinator to stand-in: keep this for a home.
+    /// The coordinator asks a fallback replica to keep an update as a hint for `owner`, which has not answered.
     Keep {
-        /// Which request wants it.
+        /// Identifies the request.
         tag: Tag,
-        /// The home.
+        /// The replica that the update is meant for.
         owner: ReplicaId,
-        /// Where.
+        /// The key that was updated.
         key: Key,
-        /// The versions.
+        /// The register to keep.
         register: Register,
     },
-    /// Stand-in to coordinator: I do.
+    /// A fallback replica acknowledges `Keep`: the hint is on its disk.
     Kept {
-        /// Which request wanted it.
+        /// The tag of the `Keep`.
         tag: Tag,
-        /// The home.
+        /// The replica that the update is meant for.
         owner: ReplicaId,
-        /// The versions that are kept.
+        /// The versions of the register in the `Keep`.
         versions: Vec<Version>,
     },
-    /// Stand-in to home: this was meant for you.
+    /// A fallback replica delivers a hint to the replica that it is meant for.
     HandOver {
-        /// Where.
+        /// The key that was updated.
         key: Key,
-        /// The versions.
+        /// The register to store.
         register: Register,
     },
-    /// Home to stand-in: I hold it.
+    /// A replica acknowledges `HandOver`, so that the fallback replica can drop the hint.
     HandedOver {
-        /// Where.
+        /// The key that was updated.
         key: Key,
-        /// The versions that were handed over.
+        /// The versions of the register in the `HandOver`.
         versions: Vec<Version>,
     },
-    /// Coordinator of a deletion to home: all homes hold this tombstone, so it can be dropped.
+    /// The coordinator of a deletion announces that all replicas of the key have stored the tombstone, so they can drop it.
     Reap {
-        /// Where.
+        /// The deleted key.
         key: Key,
-        /// Which tombstone.
+        /// The version of the tombstone.
         version: Version,
     },
-    /// Home to home: do you hold the same in each of these parts?
+    /// Anti-entropy: a replica sends digests of consecutive key ranges, which the receiver compares with its own.
     Compare {
-        /// Keys after this one; `None` is from the first on.
+        /// The first range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
-        /// One after the other.
+        /// The consecutive ranges, each with its digest.
         parts: Vec<Part>,
     },
-    /// Home to home: not here; this I hold.
+    /// Anti-entropy: a replica lists its versions in a small range whose digests differ.
     Summary {
-        /// Keys after this one.
+        /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
-        /// Up to this one.
+        /// The last key of the range, or `None` if the range extends to the end.
         last: Option<Key>,
         /// The sender's versions in that range.
         versions: Vec<(Key, Vec<Version>)>,
     },
-    /// Home to home: send me what you hold at these keys.
+    /// Anti-entropy: a replica asks for the receiver's registers of these keys, which come back as `Repair`.
     Fetch {
-        /// Which.
+        /// The keys whose versions differ.
         keys: Vec<Key>,
     },
-    /// Coordinator to home: promise me to ignore lower ballots.
+    /// Paxos phase 1: the coordinator asks a replica to promise that it will reject lower ballots.
     Prepare {
-        /// The question.
+        /// Identifies the request.
         tag: Tag,
-        /// For which register.
+        /// The key. Each key has its own instance of Paxos.
         key: Key,
-        /// The ballot.
-        ballot: Version,
-    },
-    /// Home to coordinator: I do.
-    Promise {
-        /// The question.
-        tag: Tag,
-        /// The ballot.
-        ballot: Version,
-        /// The value that the home has accepted.
-        register: Register,
-    },
-    /// Coordinator to home: accept this, unless you have promised a higher ballot.
-    Propose {
-        /// The question.
-        tag: Tag,
-        /// For which register.
-        key: Key,
-        /// One cell, whose version is the ballot.
-        register: Register,
-    },
-    /// Home to coordinator: I have.
-    Accepted {
-        /// The question.
-        tag: Tag,
-        /// The ballot.
-        ballot: Version,
-    },
-    /// Home to coordinator: I have promised a higher ballot.
-    Preempted {
-        /// The question.
-        tag: Tag,
         /// The coordinator's ballot.
         ballot: Version,
-        /// The higher one.
+    },
+    /// A replica answers `Prepare` with its promise, and with the register that it has accepted.
+    Promise {
+        /// The tag of the `Prepare`.
+        tag: Tag,
+        /// The ballot that the sender has promised.
+        ballot: Version,
+        /// The register that the sender has accepted.
+        register: Register,
+    },
+    /// Paxos phase 2: the coordinator asks a replica to accept a value, unless the replica has promised a higher ballot.
+    Propose {
+        /// Identifies the request.
+        tag: Tag,
+        /// The key to write.
+        key: Key,
+        /// The proposal: one cell, whose version is the ballot.
+        register: Register,
+    },
+    /// A replica has accepted the value of a `Propose`.
+    Accepted {
+        /// The tag of the `Propose`.
+        tag: Tag,
+        /// The ballot of the accepted proposal.
+        ballot: Version,
+    },
+    /// A replica rejects a `Prepare` or a `Propose`, because it has promised a higher ballot.
+    Preempted {
+        /// The tag of the rejected message.
+        tag: Tag,
+        /// The rejected ballot.
+        ballot: Version,
+        /// The higher ballot that the sender has promised.
         promised: Version,
     },
-    /// Keeper of the list of homes to homes before and after a change: the tag says which are the homes
-    /// now; what do you hold?
+    /// Replica 0, which manages the membership, asks the old and the new members for their registers in a range of keys. The tag
+    /// announces the new membership.
     Gather {
-        /// The question.
+        /// Identifies the membership change, and carries the new membership.
         tag: Tag,
-        /// At keys after this one; `None` is from the first on.
+        /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
     },
-    /// Home to keeper: this.
+    /// A member answers `Gather` with its registers.
     Gathered {
-        /// The question.
+        /// The tag of the `Gather`.
         tag: Tag,
-        /// At keys after this one.
+        /// The `after` of the `Gather`, which identifies the range.
         after: Option<Key>,
         /// The sender's registers.
         piece: Piece,
     },
-    /// Keeper to homes after a change: hold what those before it held.
+    /// Replica 0 asks a member of the new membership to store the merged registers of the old members.
     Settle {
-        /// Which change wants it.
+        /// Identifies the membership change.
         tag: Tag,
-        /// The registers of the old homes.
+        /// The merged registers of the old members, in one range of keys.
         piece: Piece,
     },
-    /// Home to keeper: I do.
+    /// A member acknowledges `Settle`: it has stored the registers.
     Settled {
-        /// Which change wanted it.
+        /// The tag of the `Settle`.
         tag: Tag,
-        /// Up to this key; `None` is to the end.
+        /// The last key of the stored range, or `None` if the range extends to the end.
         last: Option<Key>,
     },
-    /// To a coordinator that asks homes from before a change: these are the homes now.
+    /// A replica rejects a message whose tag has an outdated membership, and sends the newer membership to the coordinator.
     Outdated {
-        /// The homes.
+        /// The newest membership that the sender knows.
         homes: Homes,
     },
-    /// Replica in doubt: do not count on what I said before. With the nonce of its recovery.
+    /// A recovering replica asks another replica to stop counting its earlier acknowledgements. The number is the nonce of the
+    /// recovery.
     Disregard(u64),
-    /// Replica: I do not.
+    /// A replica confirms `Disregard`, with the same nonce.
     Disregarded(u64),
-    /// Replica in doubt, once no other counts on what it said before: what do you hold?
+    /// A recovering replica asks for the receiver's registers in a range of keys. It does so only after all other replicas have
+    /// confirmed `Disregard`.
     Recover {
-        /// The nonce of its recovery.
+        /// The nonce of the sender's recovery.
         nonce: u64,
-        /// At keys after this one; `None` is from the first on.
+        /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
     },
-    /// Replica: this.
+    /// A replica answers `Recover` with its registers and its promised ballots in that range.
     Recovered {
-        /// The nonce of the recovery.
+        /// The nonce of the `Recover`.
         nonce: u64,
-        /// At keys after this one.
+        /// The `after` of the `Recover`, which identifies the range.
         after: Option<Key>,
         /// The sender's registers.
         piece: Piece,
-        /// The ballots that it has promised in the same range.
+        /// The Paxos ballots that the sender has promised in the same range.
         promised: Vec<(Key, Version)>,
     },
 }
 
-/// A part of a range of keys, and the digest of what the sender holds in it.
+/// One range of keys in a `Compare` message, with a digest of the sender's versions in that range.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Part {
-    /// Its last key; `None` is to the end. It begins where the part before it ends.
+    /// The last key of the range, or `None` if the range extends to the end. The range starts where the previous part ends.
     pub last: Option<Key>,
-    /// How many keys in it belong to both replicas.
+    /// The number of keys that the sender has in the range, counting only keys that the receiver is a replica of, too.
     pub keys: u64,
-    /// A digest of those, and of their versions.
+    /// A hash of those keys and their versions.
     pub digest: u64,
 }

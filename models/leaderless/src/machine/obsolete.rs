@@ -1,9 +1,10 @@
-//! Obsolete messages: those that their receiver will never act on.
+//! Detects obsolete messages, which their receiver will never act on. The model checker need not distinguish states that differ
+//! only in such messages, so it has fewer states to explore.
 
 use crate::{Deletion, Leaderless, Message, Pending, Register, Replica, Safeguard, Stage, Tag};
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
-/// See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `receiver` will ignore `message` in every possible future. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(
     policy: &Leaderless,
     message: &Message,
@@ -19,8 +20,8 @@ pub(crate) fn is_obsolete(
             | Stage::Gathering { .. }
             | Stage::Settling { .. } => true,
         }),
-        // A coordinator of a deletion, or of an owed update, goes on counting homes after the
-        // acknowledgement.
+        // A coordinator still counts `Stored` after it has replied to the client, if it waits to garbage-collect a tombstone or
+        // has the update in `owed`.
         Message::Stored { tag, .. } => {
             policy.deletion != Deletion::ReapedEverywhere
                 && !receiver.owed.contains_key(&tag.author)
@@ -64,13 +65,13 @@ pub(crate) fn is_obsolete(
         Message::Disregarded(nonce) | Message::Recovered { nonce, .. } => {
             receiver.durable.doubt != Some(*nonce)
         }
-        // A message that is not named above is never obsolete, so a new one needs no line here.
+        // Other messages are never treated as obsolete. That is always safe, so a new kind of message needs no arm here.
         _ => false,
     }
 }
 
-/// Whether no request will ever wait for an answer to `tag`: its request is answered or was asked before a
-/// restart, or `is_counted` says that this answer has been counted.
+/// Whether `receiver` will never need an answer with `tag`. That is so if the tag is from an earlier incarnation or membership,
+/// if the request has ended, or if `is_counted` finds that the request's stage has already counted this answer.
 fn is_past(
     policy: &Leaderless,
     tag: Tag,
@@ -94,7 +95,7 @@ fn is_past(
     }
 }
 
-/// Whether a promise of `ballot` is counted, or no longer needed.
+/// Whether the promise of `ballot` by `from` has already been counted, or is no longer needed.
 fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     match stage {
         Stage::Preparing { promises, ballot: own } => {
@@ -108,7 +109,7 @@ fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     }
 }
 
-/// Whether a home's content after `after` is counted, or no longer needed.
+/// Whether the registers that `from` has sent for the range after `after` have already been counted, or are no longer needed.
 fn has_gathered(stage: &Stage, from: ReplicaId, after: &Option<Key>) -> bool {
     match stage {
         Stage::Gathering { after: own, pieces } => own == after && pieces.contains_key(&from),
@@ -120,7 +121,7 @@ fn has_gathered(stage: &Stage, from: ReplicaId, after: &Option<Key>) -> bool {
     }
 }
 
-/// Whether it is counted that a home holds everything up to `last`.
+/// Whether the acknowledgement by `from` of the range that ends at `last` has already been counted.
 fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     match stage {
         Stage::Settling { piece, holders } => piece.last == *last && holders.contains(from),
@@ -132,7 +133,7 @@ fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     }
 }
 
-/// Whether a replica holds `register` or something newer, and will not forget it.
+/// Whether `receiver` has `register` or a newer one, and will never drop it or go back to an older one.
 fn is_known(policy: &Leaderless, key: &Key, register: &Register, receiver: &Replica) -> bool {
     let keeps =
         policy.deletion == Deletion::Tombstone && policy.has(Safeguard::OlderContentsIgnored);

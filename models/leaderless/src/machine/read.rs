@@ -1,4 +1,4 @@
-//! Reads: the coordinator asks all homes, and waits for a read quorum.
+//! The query phase of reads and updates: the coordinator asks all replicas of the key, and waits for a read quorum.
 
 use std::collections::BTreeMap;
 
@@ -8,16 +8,16 @@ use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Value,
 };
 
-/// Result of an operation on the current value.
+/// The result of applying an operation to the current value of its key.
 pub(crate) enum Change {
-    /// Write this value, and tell the client that.
+    /// Write this value, or a tombstone for `None`, and reply with this outcome.
     Put(Option<Value>, Outcome),
-    /// Leave the value as it is, and tell the client that.
+    /// Write nothing, and reply with this outcome.
     Keep(Outcome),
 }
 
 impl Turn<'_> {
-    /// Asks all homes for their versions.
+    /// Starts the query phase: asks all replicas of `key` for their registers.
     pub(crate) fn ask(&mut self, author: Author, operation: Operation, key: &Key) {
         let mut answers = BTreeMap::new();
         if self.is_home(key) {
@@ -31,10 +31,10 @@ impl Turn<'_> {
         self.consider(author);
     }
 
-    /// Handles a coordinator's question.
+    /// Answers a coordinator's query.
     ///
     /// # Rule 2.2: On message `Ask`
-    /// 1. Send `Answer` with `m.tag` and the key's register, which may be empty.
+    /// 1. Send `Answer` back, with `m.tag` and this replica's register for the key. The register may be empty.
     ///
     /// On the first page.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
@@ -45,30 +45,36 @@ impl Turn<'_> {
         self.send(from, Message::Answer { tag, register });
     }
 
-    /// Handles a home's answer.
+    /// Handles a replica's answer in the query phase.
     ///
     /// # Rule 2.3: On message `Answer`, while the request is `Asking`
-    /// 1. Keep the first answer of each home. With r of them, the one with the highest version is *found*.
-    /// 2. A read has the outcome `Found` with the found value, which is none for a tombstone. Answer at once if the
-    ///    register is empty. Otherwise *store* it first, even if all answers agree (write-back).
-    /// 3. If the found version has this very update as its `author`, *store* that register again. The outcome is
-    ///    `Done`, or `Indeterminate` for `Take`.
-    /// 4. Otherwise a `Take` that finds no value is answered at once with an empty `Found`. `Write` *stores* its value,
-    ///    and `Delete` a tombstone, with the outcome `Done`. `Take` *stores* a tombstone, with the outcome `Found`. The
-    ///    new version has `time` = the found time + 1, `tick` = `incarnation`, the request as `author`, and this replica as
-    ///    `origin`. An empty register has the time 0.
+    /// 1. Record the answer, unless this sender has answered before. Stop if fewer than r replicas of the key have answered.
+    ///    Otherwise let `found` be the register with the highest version among the answers, and take the first of the following
+    ///    steps that applies.
+    /// 2. If the request is a read, its outcome is `Found` with the value of `found`, or with no value if `found` is empty or a
+    ///    tombstone. If `found` is empty, reply at once, since there is nothing to write back. Otherwise *store* `found` first
+    ///    (write-back), even if all answers agree.
+    /// 3. If the `author` of the version of `found` is this request, an earlier attempt has already written the update. *Store*
+    ///    `found` again, so that the update does not get a second version. The outcome is `Done`. For `Take` it is
+    ///    `Indeterminate`, because the value that was taken is no longer known.
+    /// 4. If the request is a `Take` and `found` has no value, reply at once with an empty `Found`.
+    /// 5. Otherwise *store* a register with a new version. For `Write` it has the written value, and for `Delete` and `Take` a
+    ///    tombstone. The outcome is `Done`, or for `Take` it is `Found` with the value of `found`. The new version has
+    ///    `time := found.time + 1`, where an empty register has the time 0, `tick := incarnation`, this request as `author`, and
+    ///    the coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted coordinator never
+    ///    issues the same version again.
     ///
     /// On the first page.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
-            // ignored: enough others were faster.
+            // ignored: the query phase of this request is already over.
             return;
         };
         answers.entry(from).or_insert(register);
         self.consider(tag.author);
     }
 
-    /// Continues once a read quorum has answered.
+    /// Ends the query phase if a read quorum has answered, and continues with the read or the update.
     fn consider(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Asking { answers }, .. }) =
             self.replica.pending.get(&author)
@@ -78,7 +84,8 @@ impl Turn<'_> {
         let Some(key) = operation.key() else { return };
         let homes = self.homes(key);
         let counts = |id: &&ReplicaId| self.policy.reads_from_stand_ins() || homes.contains(**id);
-        // A client's read quorum does not affect which version its updates get.
+        // An update waits for at least the configured read quorum. With fewer answers it could get too low a version, and be
+        // lost.
         let quorum = if operation.is_update() {
             self.read_quorum(author).max(self.enough(self.policy.read_quorum))
         } else {
@@ -102,13 +109,13 @@ impl Turn<'_> {
         }
     }
 
-    /// The merged register of several replicas.
+    /// Merges the registers that several replicas have answered with. The result has the newest cell, or all siblings.
     pub(crate) fn merged(&self, registers: &BTreeMap<ReplicaId, Register>) -> Register {
         let nothing = Register::default();
         registers.values().fold(nothing, |all, register| self.policy.merge(&all, register))
     }
 
-    /// Continues an update once the current value is known.
+    /// Continues an update after its query phase, which has found the register `found`.
     fn update(&mut self, author: Author, operation: Operation, key: &Key, found: &Register) {
         let wanted = Wanted::Homes(self.write_quorum(author));
         if let Some(outcome) = self.done_before(author, &operation, found) {
@@ -124,8 +131,8 @@ impl Turn<'_> {
         }
     }
 
-    /// The result of a repeated update that was already applied. Unknown once another update has replaced
-    /// it.
+    /// The outcome of a repeated update, if `found` shows that an earlier attempt has already applied it. Once another update has
+    /// overwritten the key, the earlier attempt can no longer be detected, and the result is `None`.
     pub(crate) fn done_before(
         &self,
         author: Author,
@@ -142,12 +149,11 @@ impl Turn<'_> {
             Operation::Add { .. } => {
                 cell.value.as_ref().and_then(Value::as_number).map(Outcome::Counted)
             }
-            // An empty cell of its own means that it found nothing to compare with, and changed
-            // nothing.
+            // If its own cell has no value, the earlier attempt failed on an absent key and changed nothing, so it can run again.
             Operation::CompareAndSet { .. } => {
                 cell.value.is_some().then_some(Outcome::Swapped(true))
             }
-            // It left nothing, not even what it took.
+            // The earlier attempt left only a tombstone, so the value that it took is no longer known.
             Operation::Take { .. } => Some(Outcome::Indeterminate),
             Operation::Read { .. }
             | Operation::AddReplica(_)
@@ -160,7 +166,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Applies `operation` to `found`.
+    /// Computes what `operation` writes and returns if the key's current register is `found`.
     pub(crate) fn change(&self, operation: &Operation, found: &Register) -> Change {
         let values = found.values();
         match operation {

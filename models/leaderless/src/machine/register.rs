@@ -1,4 +1,4 @@
-//! Conflict resolution: which version wins, and which are kept as siblings.
+//! Conflict resolution: which of two versions wins, and which versions are kept as siblings.
 
 use std::cmp::Ordering;
 
@@ -7,31 +7,31 @@ use crate::{Agreement, Cell, Deletion, Leaderless, Register, Safeguard, TieBreak
 use holdfast_contract::vocabulary::{Key, Value, Version};
 
 impl Register {
-    /// A register that holds `cell` and knows of nothing else.
+    /// A register with only `cell`, and an empty causal context.
     #[must_use]
     pub fn of(cell: Cell) -> Self {
         Self { cells: vec![cell], ..Self::default() }
     }
 
-    /// Whether it was never written, as far as it tells.
+    /// Whether the register has no cell, not even a tombstone, like that of a key that was never written.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.cells.is_empty()
     }
 
-    /// The cell of the highest version.
+    /// The cell with the highest version.
     #[must_use]
     pub fn latest(&self) -> Option<&Cell> {
         self.cells.last()
     }
 
-    /// The versions that it holds, in ascending order.
+    /// The versions of the cells, in ascending order.
     #[must_use]
     pub fn versions(&self) -> Vec<Version> {
         self.cells.iter().map(|cell| cell.version).collect()
     }
 
-    /// The values that it holds, in ascending order.
+    /// The distinct values of the cells, in ascending order. Tombstones are left out.
     #[must_use]
     pub fn values(&self) -> Vec<Value> {
         let mut values: Vec<_> = self.cells.iter().filter_map(|cell| cell.value.clone()).collect();
@@ -40,8 +40,8 @@ impl Register {
         values
     }
 
-    /// The union of two registers with siblings: a cell stays unless the other register has seen it and
-    /// no longer holds it (Preguiça et al. 2010).
+    /// Merges two registers with siblings. A cell is dropped if the other register has seen it and no longer contains it, because
+    /// a later update has then replaced it (Preguiça et al. 2010).
     fn union(&self, other: &Self) -> Self {
         let stays = |cell: &&Cell, there: &Self| {
             there.cells.contains(cell) || !there.seen.contains(cell.version.dot())
@@ -58,7 +58,7 @@ impl Register {
 }
 
 impl Leaderless {
-    /// Merges `heard`, which arrived later, into `held`.
+    /// Merges the incoming register `heard` into the stored register `held`. The result has the winning cell, or all siblings.
     #[must_use]
     pub fn merge(&self, held: &Register, heard: &Register) -> Register {
         if self.keeps_siblings() {
@@ -71,18 +71,19 @@ impl Leaderless {
         }
     }
 
-    /// Whether `new`, which came later, replaces `old`.
+    /// Whether the incoming cell `new` replaces the stored cell `old`.
     fn supersedes(&self, new: &Cell, old: &Cell) -> bool {
         let (at, was) = (new.version, old.version);
         let by_time = (at.time, at.tick).cmp(&(was.time, was.tick));
         let by_author = (at.author, at.origin).cmp(&(was.author, was.origin));
         let order = match (self.agreement, self.ties) {
-            // Versions are ballots, which no two proposers share.
+            // Versions are Paxos ballots here. No two proposers share a ballot, so the proposer (`origin`) breaks ties.
             (Agreement::Conditional | Agreement::Everything, _) => {
                 by_time.then(at.origin.cmp(&was.origin)).then(by_author)
             }
             (Agreement::Nothing, TieBreak::Author) => by_time.then(by_author),
-            // Equal values need an order too, or anti-entropy would find their versions different for ever.
+            // Cells with equal values need an order, too. Otherwise replicas could keep different versions of the same value, and
+            // anti-entropy would try to repair them forever.
             (Agreement::Nothing, TieBreak::Value) => {
                 by_time.then(new.value.cmp(&old.value)).then(by_author)
             }
@@ -94,7 +95,7 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// The versions of `key` on this replica, as a home or as a hint.
+    /// This replica's register for `key`. If it stores none, the result is the merge of its hints for `key`, which may be empty.
     pub(crate) fn held(&self, key: &Key) -> Register {
         let durable = &self.replica.durable;
         if let Some(register) = durable.registers.get(key) {
@@ -104,20 +105,21 @@ impl Turn<'_> {
         hints.fold(Register::default(), |all, (_, kept)| self.policy.merge(&all, kept))
     }
 
-    /// Merges `register` into what this home holds.
+    /// Merges `register` into this replica's register for `key`, and persists any change.
     ///
     /// # Rule 1.2: *Hold* a register
-    /// 1. Replace the key's register in `registers` if the new one has a higher version, and then persist. An empty
-    ///    register is below all others, and is never kept.
+    /// 1. If the given register has a higher version than `registers[key]`, set `registers[key]` to the given register, and
+    ///    persist. Otherwise change nothing. An empty register counts as older than any other, and is never put into `registers`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `ties value`, `ties arrival`: of two cells with the same `time` and `tick`, the greater value wins and then the
-    ///   higher version, or the cell that arrives later wins.
-    /// - `versions siblings`: a cell stays unless the other register has its dot in `seen` and does not hold it. `seen`
-    ///   is the union.
-    /// - `deletion erased`: 1.2 keeps no tombstone.
+    /// - `ties value`, `ties arrival`: these decide between two cells with the same `time` and `tick`. With `value`, the greater
+    ///   value wins, and if the values are equal, the higher version. With `arrival`, the cell that arrives later wins.
+    /// - `versions siblings`: rule 1.2 merges the two registers. It keeps each cell, unless the other register has the cell's dot
+    ///   in `seen` but no longer contains the cell. The new `seen` is the union of both.
+    /// - `deletion erased`: rule 1.2 keeps no tombstones. If a tombstone wins, the replica removes the value and stores nothing
+    ///   in its place.
     pub(crate) fn hold(&mut self, key: &Key, register: &Register) {
         let held = self.replica.durable.registers.get(key).cloned().unwrap_or_default();
         let mut next = if self.policy.has(Safeguard::OlderContentsIgnored) {

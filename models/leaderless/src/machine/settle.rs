@@ -1,5 +1,5 @@
-//! State transfer after a change of homes: the new homes receive what the old ones held, range of keys by
-//! range of keys, in messages of bounded size.
+//! State transfer after a membership change. Replica 0, which manages the membership, reads the registers of the old members and
+//! writes them to the new members. It does so one range of keys at a time, so that messages have a bounded size.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Durable {
-    /// The old homes, which hand over.
+    /// The members before the unsettled change, whose data is transferred. Without such a change, these are the current members.
     fn before(&self) -> ReplicaSet {
         self.unsettled.unwrap_or(self.homes.members)
     }
 }
 
 impl Piece {
-    /// The same up to and including `last`.
+    /// A copy of this piece that ends at the key `last`, inclusive.
     fn up_to(&self, last: Option<&Key>) -> Self {
         let registers = self.registers.iter();
         let registers = registers.filter(|(key, _)| last.is_none_or(|last| key <= last));
@@ -26,8 +26,8 @@ impl Piece {
 }
 
 impl Turn<'_> {
-    /// Asks old and new homes what they hold after a key. A home that answers knows of the change. So no
-    /// majority of old homes answers a coordinator that does not know of it.
+    /// Asks the old and the new members for their registers in the range after `after`. A member that answers has adopted the new
+    /// membership. So once a majority of the old members has answered, no coordinator can reach a quorum with the old membership.
     pub(crate) fn gather(&mut self, author: Author, operation: Operation, after: Option<Key>) {
         let asked = self.replica.durable.before().union(self.replica.durable.homes.members);
         let mut pieces = BTreeMap::new();
@@ -42,7 +42,7 @@ impl Turn<'_> {
         self.spread_if_gathered(author);
     }
 
-    /// This replica's registers after `after`, as many as one message covers.
+    /// This replica's next registers after the key `after`: at most `batch`, so that they fit into one message.
     pub(crate) fn piece(&self, after: Option<&Key>) -> Piece {
         let range = (after.cloned(), self.last_of(usize::from(self.policy.batch), after));
         let within = self.within(&range);
@@ -50,19 +50,19 @@ impl Turn<'_> {
         Piece { registers, last: range.1 }
     }
 
-    /// Whether the message is about the current change of homes.
+    /// Whether a message of the state transfer may be handled: the membership can change, and the one in `tag` is not outdated.
     fn is_about_changes(&mut self, from: ReplicaId, tag: Tag) -> bool {
         match self.policy.membership {
-            // ignored: the sender has another configuration.
+            // ignored: the membership is fixed here, so the sender must have a different configuration.
             Membership::Configured => false,
             Membership::OneByOne => self.is_current(from, tag),
         }
     }
 
-    /// The keeper asks for this replica's registers.
+    /// Sends one range of this replica's registers to the replica that manages the membership.
     ///
-    /// # Rule 7.2: On message `Gather`, unless it is in doubt
-    /// 1. Answer `Gathered` with the first `batch` registers after `m.after`.
+    /// # Rule 7.2: On message `Gather`, unless the replica is recovering
+    /// 1. Answer `Gathered` with a piece that has this replica's first `batch` registers after `m.after`, as in 3.4.
     pub(crate) fn on_gather(&mut self, from: ReplicaId, tag: Tag, after: Option<Key>) {
         if self.is_about_changes(from, tag) {
             let piece = self.piece(after.as_ref());
@@ -70,11 +70,14 @@ impl Turn<'_> {
         }
     }
 
-    /// A home has sent its registers.
+    /// Handles a member's registers in the range that is being transferred.
     ///
-    /// # Rule 7.3: On message `Gathered`, for the present range
-    /// 1. With a majority of the old homes, merge their registers up to the least `last`. Send them as `Settle` to the
-    ///    new homes that are not known to hold them, and go on with 7.5.
+    /// # Rule 7.3: On message `Gathered`, for the current range
+    /// 1. Record the sender's piece. Once a majority of the old members has answered, merge the registers of all pieces, up to
+    ///    the smallest `last` that is not empty.
+    /// 2. A new member counts as having stored the range if its own piece already equals the merged registers. If this replica is
+    ///    a new member, it holds the registers (1.2), and counts, too. Send the merged registers as `Settle` to the remaining new
+    ///    members, and continue with 7.5.
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,
@@ -87,7 +90,7 @@ impl Turn<'_> {
                 pieces.entry(from).or_insert(piece);
                 self.spread_if_gathered(tag.author);
             }
-            // ignored: enough others were faster.
+            // ignored: the change no longer waits for the registers of this range.
             Some(
                 Stage::Gathering { .. }
                 | Stage::Settling { .. }
@@ -100,7 +103,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends what a majority of the old homes holds to the new homes that lack some of it.
+    /// Once a majority of the old members has answered, sends their merged registers to the new members that may lack some of
+    /// them.
     fn spread_if_gathered(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Gathering { pieces, .. }, .. }) =
             self.replica.pending.get(&author)
@@ -132,7 +136,8 @@ impl Turn<'_> {
         self.go_on_if_spread(author);
     }
 
-    /// The merged registers of several replicas, up to the last key that all of them cover.
+    /// Merges the pieces of several replicas. The pieces may end at different keys, so the result ends where the shortest one
+    /// ends.
     pub(crate) fn together(&self, pieces: &BTreeMap<ReplicaId, Piece>) -> Piece {
         let last = pieces.values().filter_map(|piece| piece.last.clone()).min();
         let told = pieces.values().flat_map(|piece| piece.up_to(last.as_ref()).registers);
@@ -150,10 +155,10 @@ impl Turn<'_> {
         }
     }
 
-    /// The keeper sends this home what the old homes held.
+    /// Stores one range of the old members' registers.
     ///
     /// # Rule 7.4: On message `Settle`
-    /// 1. Hold each register (1.2), and answer `Settled`.
+    /// 1. Hold each register of `m.piece` (1.2), and answer `Settled` with the piece's `last`.
     pub(crate) fn on_settle(&mut self, from: ReplicaId, tag: Tag, piece: Piece) {
         if self.is_about_changes(from, tag) {
             self.hold_all(&piece);
@@ -161,18 +166,18 @@ impl Turn<'_> {
         }
     }
 
-    /// A home has stored it.
+    /// Counts a new member that has stored the range that is being transferred.
     ///
-    /// # Rule 7.5: On message `Settled`, for the present range
-    /// 1. Once a majority of the new homes holds it, gather the next range. After the last, clear `unsettled`, persist,
-    ///    and answer `Done`.
+    /// # Rule 7.5: On message `Settled`, for the current range
+    /// 1. Count the sender. Once a majority of the new members has stored the range, send `Gather` for the next range.
+    /// 2. If there is no next range, the change is settled: clear `unsettled`, persist, and reply `Done` to the operator.
     pub(crate) fn on_settled(&mut self, from: ReplicaId, tag: Tag, until: &Option<Key>) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {
                 *holders = holders.with(from);
                 self.go_on_if_spread(tag.author);
             }
-            // ignored: enough others were faster.
+            // ignored: the change no longer waits for acknowledgements of this range.
             Some(
                 Stage::Settling { .. }
                 | Stage::Gathering { .. }
@@ -185,7 +190,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Continues with the next range of keys once enough homes hold this one.
+    /// Once a majority of the new members has stored the current range, moves to the next range, or settles the change after the
+    /// last one.
     fn go_on_if_spread(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Settling { piece, holders }, .. }) =
             self.replica.pending.get(&author)
@@ -204,14 +210,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Settles the change: the homes may change again.
+    /// Completes the membership change, which allows the next change to begin.
     fn settle(&mut self, author: Author) {
         self.replica.durable.unsettled = None;
         self.persist();
         self.finish(author, Outcome::Done);
     }
 
-    /// Repeats messages about a change to homes that have not answered.
+    /// Resends the `Gather` or `Settle` of a membership change to the members that have not answered it.
     pub(crate) fn change_again(&mut self, author: Author, stage: &Stage) {
         let durable = &self.replica.durable;
         let members = durable.homes.members;
@@ -226,7 +232,7 @@ impl Turn<'_> {
                 let (tag, piece) = (self.tag(author), piece.clone());
                 (members.difference(*holders), Message::Settle { tag, piece })
             }
-            // Those are about one key.
+            // These stages belong to requests for a single key, which `ask_again` handles.
             Stage::Asking { .. }
             | Stage::Storing { .. }
             | Stage::Preparing { .. }

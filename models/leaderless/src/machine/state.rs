@@ -1,4 +1,7 @@
-//! State of replicas: registers, requests under way, and what is persisted.
+//! The state of a replica: its registers, the requests that it coordinates, and the part that it persists.
+//!
+//! In identifiers, the *homes* of a key are the n replicas that store the key, and `doubt` is the recovery from a loss of synced
+//! data.
 
 use std::collections::BTreeMap;
 
@@ -10,242 +13,249 @@ use holdfast_contract::vocabulary::{
     Timestamp, Value, Version,
 };
 
-/// One version of a register with its value.
+/// One version of a key, with its value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// Its version.
+    /// The version that the update's coordinator assigned.
     pub version: Version,
-    /// The value; `None` is a tombstone.
+    /// The value. `None` is a tombstone, which records a deletion.
     pub value: Option<Value>,
 }
 
-/// The versions at one key.
+/// What a replica stores for one key: the newest cell, or all concurrent cells if siblings are kept.
 ///
-/// At most one cell, unless siblings are kept. Every cell's dot is in `seen`. The reverse does not hold: most
-/// dots in `seen` belong to cells that have been replaced.
+/// With siblings, each update is identified by a dot: its coordinator and a counter. `seen` contains the dot of every cell, and
+/// also the dots of the cells that have been replaced.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register {
-    /// Concurrent values, by version.
+    /// The cells, sorted by version. There is at most one, unless siblings are kept.
     pub cells: Vec<Cell>,
-    /// Causal context: the updates that led here, cells included. Empty unless siblings are kept.
+    /// The causal context: the dots of the current cells and of all updates that they replaced. It is empty unless siblings are
+    /// kept.
     pub seen: Context,
 }
 
-/// Key of a hint: the home that an update is kept for.
+/// Identifies a hint, which is an update that a fallback replica keeps for an unreachable replica of the key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Hint {
-    /// The home that it is meant for.
+    /// The replica that the update is meant for.
     pub owner: ReplicaId,
-    /// Where it belongs.
+    /// The key that was updated.
     pub key: Key,
 }
 
-/// The current set of homes, where it may change.
+/// A numbered membership: the replicas that store all keys under `membership one-by-one`.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Homes {
-    /// How many changes led to them.
+    /// The number of membership changes so far. Of two memberships, the one with the higher number is newer.
     pub changes: u64,
-    /// The replicas. Empty where homes are configured.
+    /// The members. The set is empty if the configuration fixes the replicas of each key.
     pub members: ReplicaSet,
 }
 
-/// Registers of a replica in a range of keys.
+/// The registers in one range of keys, as they are sent during a recovery or a membership change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Piece {
-    /// Registers, by key.
+    /// The registers, sorted by key.
     pub registers: Vec<(Key, Register)>,
-    /// The last key of the range; `None` is to the end.
+    /// The last key of the range, or `None` if the range extends to the end of the key space.
     pub last: Option<Key>,
 }
 
-/// Durable state of a replica.
+/// The part of a replica's state that is on disk and survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The registers that it is a home of.
+    /// The data: a register for each key that this replica stores.
     pub registers: Map<Key, Register>,
-    /// Hints for homes that did not answer.
+    /// The updates that this replica keeps, as a fallback replica, for replicas that did not answer (hinted handoff).
     pub hints: Map<Hint, Register>,
-    /// Counter of the dots issued for each register.
+    /// For each key, the counter of the last dot (the id of an update) that this replica has issued. Used only with siblings.
     pub issued: Map<Key, u64>,
-    /// The highest ballot that it has promised for each register.
+    /// For each key, the highest Paxos ballot that this replica has promised.
     pub promised: Map<Key, Version>,
-    /// The highest time of a hybrid clock that it has issued or seen, and its counter.
+    /// The highest (time, counter) of the hybrid logical clock that this replica has issued or seen. Paxos uses the time to
+    /// choose ballots.
     pub clock: (u64, u64),
-    /// How often it has restarted.
+    /// A counter that grows with each restart of this replica.
     pub incarnation: u64,
-    /// The latest homes that it knows of.
+    /// The newest membership that this replica knows.
     pub homes: Homes,
-    /// The homes before a change that is not settled yet. Kept by the keeper of the list alone.
+    /// The previous members, while the data transfer of a membership change is unfinished. Only replica 0, which manages the
+    /// membership, sets this field.
     pub unsettled: Option<ReplicaSet>,
-    /// The nonce of its recovery, while it is in doubt whether its disk has forgotten registers or promises.
+    /// The nonce of the current recovery, or none if the replica is not recovering. A replica recovers if its disk may have lost
+    /// registers or Paxos promises.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// State of a replica.
+/// The whole state of a replica. A crash loses everything except `durable`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its durable state.
+    /// The state that is on disk.
     pub durable: Durable,
-    /// The requests that it coordinates.
+    /// The unfinished requests that this replica coordinates.
     pub pending: BTreeMap<Author, Pending>,
-    /// The last answer that it gave to each client: one that lost it may ask once more.
+    /// The last reply to each client, which is sent again if the client repeats its request.
     pub answered: BTreeMap<ClientId, Reply>,
-    /// The causal context that each client has been shown of each register, where siblings are kept.
+    /// For each client and key, the causal context of the values that the client has read or written here. Used only with
+    /// siblings.
     pub shown: BTreeMap<(ClientId, Key), Context>,
-    /// Deletions that it coordinated, and the homes that have stored them, until all have.
+    /// The deletions that this replica coordinated, and whose tombstones some replicas have yet to store. Used only with
+    /// `deletion reaped-everywhere`.
     pub reaping: BTreeMap<Key, Reaping>,
-    /// Updates that were acknowledged before every home had stored them, until stand-ins keep them for
-    /// the rest.
+    /// The acknowledged updates that some replicas of the key have yet to store. If those replicas do not answer in time, the
+    /// coordinator sends hints to fallback replicas.
     pub owed: BTreeMap<Author, Owed>,
-    /// The key after which the next comparison begins; from the first on if there is none.
+    /// The last key of the previous anti-entropy round. The next round starts after it, or at the first key if it is empty.
     pub compared: Option<Key>,
-    /// Progress of its recovery, while it is in doubt.
+    /// How far the current recovery has come.
     pub recovery: Recovery,
 }
 
-/// Progress of the recovery of a replica in doubt.
+/// The progress of a replica that is recovering from a loss of synced data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// The replicas that no longer count on what it said before.
+    /// The replicas that have confirmed that they no longer count this replica's earlier acknowledgements.
     pub disregarding: ReplicaSet,
-    /// The key after which the present range begins.
+    /// The range that is being copied starts after this key, or at the first key if this is `None`.
     pub after: Option<Key>,
-    /// What others hold in that range.
+    /// The registers that each other replica has sent for the current range.
     pub pieces: BTreeMap<ReplicaId, Piece>,
 }
 
-/// A request that a replica coordinates.
+/// An unfinished request at its coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending {
-    /// The operation.
+    /// The client's operation.
     pub operation: Operation,
-    /// Its quorums and causal context. The context grows by what the client is about to see.
+    /// The request's own quorums and causal context. The coordinator adds what the client is about to see to this context, and
+    /// returns it in the reply.
     pub terms: Terms,
-    /// When it began, if requests are timed one by one.
+    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
     pub since: Option<Timestamp>,
-    /// Its progress.
+    /// The phase that the request is in.
     pub stage: Stage,
 }
 
-/// Stage of a request: the answers that its coordinator waits for.
+/// The phase of a request, with the answers that the coordinator has collected in that phase.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
-    /// Answers to a question: what do you hold?
+    /// The query phase: the coordinator waits for the registers of a read quorum.
     Asking {
-        /// The answers so far.
+        /// The register that each replica has answered with so far.
         answers: BTreeMap<ReplicaId, Register>,
     },
-    /// Acknowledgements that something is stored.
+    /// The store phase: the coordinator waits until enough replicas have stored a register.
     Storing {
-        /// The versions to store.
+        /// The register to store.
         register: Register,
-        /// Homes that have stored it.
+        /// The replicas of the key that have stored the register.
         holders: ReplicaSet,
-        /// Homes that a stand-in keeps it for.
+        /// The replicas of the key for which a fallback replica keeps the register as a hint.
         hinted: ReplicaSet,
-        /// The homes that have to store it.
+        /// How many replicas, or which ones, must store the register.
         wanted: Wanted,
-        /// The reply to the client after that.
+        /// The outcome that the client gets when this phase ends.
         outcome: Outcome,
     },
-    /// Promises to ignore lower ballots.
+    /// Phase 1 of Paxos: the coordinator waits for promises to reject lower ballots.
     Preparing {
-        /// The ballot.
+        /// The coordinator's ballot.
         ballot: Version,
-        /// The homes that have promised, and what they had accepted.
+        /// The replicas that have promised, each with the register that it had accepted before.
         promises: BTreeMap<ReplicaId, Register>,
     },
-    /// Acknowledgements that a proposal is accepted.
+    /// Phase 2 of Paxos: the coordinator waits until enough replicas have accepted its proposal.
     Accepting {
         /// The proposal: one cell, whose version is the ballot.
         register: Register,
-        /// The homes that have accepted.
+        /// The replicas that have accepted the proposal.
         accepted: ReplicaSet,
-        /// The reply to the client after that.
+        /// The outcome that the client gets when this phase ends.
         outcome: Outcome,
     },
-    /// The registers of homes before a change, in a range of keys.
+    /// A membership change waits for the old members to send their registers in one range of keys.
     Gathering {
-        /// After this key; `None` is from the first on.
+        /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
-        /// The answers so far.
+        /// The registers that each replica has sent so far.
         pieces: BTreeMap<ReplicaId, Piece>,
     },
-    /// Acknowledgements that homes after a change hold that, too.
+    /// A membership change waits for the new members to store the registers of one range of keys.
     Settling {
-        /// The merged registers of the old homes.
+        /// The merged registers of the old members.
         piece: Piece,
-        /// The homes that hold it.
+        /// The new members that have stored these registers.
         holders: ReplicaSet,
     },
 }
 
-/// The homes that have to store an update before the client is told.
+/// How many replicas, or which ones, must store a register before the coordinator replies to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wanted {
-    /// This many homes.
+    /// Any replicas of the key, as long as there are this many.
     Homes(u8),
-    /// These.
+    /// Every replica in this set.
     All(ReplicaSet),
 }
 
-/// An acknowledged update that some homes have not stored.
+/// An acknowledged update that some replicas of the key have yet to store, so that they may need hints.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Owed {
-    /// Where it belongs.
+    /// The key that was updated.
     pub key: Key,
-    /// The versions to store.
+    /// The register to store.
     pub register: Register,
-    /// The homes that have not acknowledged it.
+    /// The replicas of the key that have not acknowledged the update.
     pub homes: ReplicaSet,
-    /// When it was sent, if requests are timed one by one.
+    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
     pub since: Option<Timestamp>,
 }
 
-/// A deletion that some homes have not stored yet.
+/// A deletion whose tombstone can be garbage-collected once all replicas of the key have stored it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reaping {
     /// The tombstone's version.
     pub version: Version,
-    /// The versions to store: the tombstone, and what it replaces.
+    /// The register to store: the tombstone, with the causal context of the values that it replaces.
     pub register: Register,
-    /// The homes that have stored it.
+    /// The replicas that have stored the tombstone.
     pub holders: ReplicaSet,
 }
 
-/// Correlation id of a question and its answers. After a coordinator's restart, no question has the tag of an
-/// earlier one.
+/// The correlation id that matches answers to a coordinator's messages. It includes the incarnation, so no tag is reused after a
+/// restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Tag {
-    /// The request.
+    /// The client's request.
     pub author: Author,
-    /// How often the coordinator had restarted.
+    /// The coordinator's incarnation, which grows with each restart.
     pub incarnation: u64,
-    /// The homes that are asked, where they may change.
+    /// The membership that the coordinator uses. It matters only if the membership can change.
     pub homes: Homes,
 }
 
-/// Timers of a replica.
+/// The timers of a replica.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::protocol::Kinds))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// A coordinator repeats messages to homes that have not answered.
+    /// The coordinator resends its messages to the replicas that have not answered.
     Resend,
-    /// A coordinator has waited long enough for homes, and turns to stand-ins.
+    /// The coordinator turns to fallback replicas in place of the key's replicas that have not answered in time.
     Fallback,
-    /// A coordinator gives up waiting.
+    /// The coordinator ends the requests that have timed out.
     Deadline,
-    /// A coordinator checks whether its clock has passed the version that it waits for.
+    /// The coordinator checks whether the commit wait of a request is over, so that it can reply.
     CommitWait,
-    /// A stand-in offers hints to their homes.
+    /// A fallback replica sends its hints to the replicas that they are meant for.
     Handoff,
-    /// Hints expire.
+    /// A fallback replica drops its hints, because they have expired.
     ExpireHints,
-    /// A replica compares the next range of keys.
+    /// The replica starts a round of anti-entropy for the next range of keys.
     Compare,
-    /// Tombstones expire.
+    /// The replica drops its tombstones, because they have expired.
     Reap,
 }

@@ -1,4 +1,4 @@
-//! Transitions of a replica: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine: starting a replica, and dispatching each input to its handler.
 
 use std::collections::BTreeMap;
 
@@ -30,16 +30,18 @@ impl Protocol for Leaderless {
     }
 
     /// # Rule 1.1: On start
-    /// 1. After a crash, add 1 to `incarnation`. Persist, also at the first start.
-    /// 2. With the default settings, arm no timer. Other settings arm those of hints, tombstones and anti-entropy.
+    /// 1. If this is a restart, set `incarnation := incarnation + 1`. Persist the durable state, also at the very first start.
+    /// 2. With the default settings, arm no timer. Other settings arm the timers for hints, tombstones and anti-entropy here.
     ///
     /// On the first page.
     ///
-    /// # Rule 3.6: Doubt the disk, at a start
-    /// 1. If something is missing that was synced, and there are other replicas: set `doubt` = a new nonce, and
-    ///    `incarnation` = max(`incarnation` + 1, the nonce). Then 1.1 adds 1 more. `doubt` stays through restarts.
-    /// 2. Every start in doubt *recovers*. In doubt, drop `Ask`, and refuse every request with `Behind` in place of
-    ///    2.1. That reply is kept in `answered`, too.
+    /// # Rule 3.6: Begin a recovery, at a start
+    /// 1. If synced data is missing from the disk, and the cluster has other replicas, set `doubt` to a new nonce, and
+    ///    `incarnation := max(incarnation + 1, nonce)`. The nonce is needed because the counter on the disk may be outdated. Rule
+    ///    1.1 then adds 1 more. `doubt` is durable, so a restart does not end the recovery.
+    /// 2. At every start with `doubt` set, *recover*.
+    /// 3. While `doubt` is set, drop every `Ask`, and refuse every client request with `Behind` instead of running 2.1. Record
+    ///    that reply in `answered`, like any other.
     fn start(
         &self,
         me: ReplicaId,
@@ -93,7 +95,7 @@ impl Protocol for Leaderless {
     }
 }
 
-/// One replica handling one input.
+/// The context in which one replica handles one input: its configuration, state and clock, and the effects that it produces.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Leaderless,
     pub(crate) me: ReplicaId,
@@ -117,7 +119,7 @@ impl Turn<'_> {
 
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
-            // ignored: there is no such replica.
+            // ignored: the sender is not another replica of this cluster.
             return;
         }
         match message {
@@ -130,7 +132,7 @@ impl Turn<'_> {
             | Message::Gather { .. }
                 if self.replica.durable.doubt.is_some() =>
             {
-                // ignored: this replica does not know what it held.
+                // ignored: this replica is recovering, so an answer could omit data that it has lost.
             }
             Message::Ask { tag, key } => self.on_ask(from, tag, &key),
             Message::Answer { tag, register } => self.on_answer(from, tag, register),
@@ -190,7 +192,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Persists the durable state before any message or reply is sent.
+    /// Has the durable state synced to disk before any message or reply of this step is sent.
     pub(crate) fn persist(&mut self) {
         let mut durable = self.replica.durable.clone();
         if !self.policy.has(Safeguard::LatestTimeKept) {
@@ -203,7 +205,7 @@ impl Turn<'_> {
         self.effects.send.push((to, message));
     }
 
-    /// The homes of `key` other than this replica.
+    /// The replicas of `key`, except this one.
     pub(crate) fn other_homes(&self, key: &Key) -> ReplicaSet {
         self.homes(key).without(self.me)
     }
@@ -212,7 +214,7 @@ impl Turn<'_> {
         self.homes(key).contains(self.me)
     }
 
-    /// The authors of the requests that it coordinates.
+    /// The ids of the pending requests that this replica coordinates.
     pub(crate) fn authors(&self) -> Vec<Author> {
         self.replica.pending.keys().copied().collect()
     }

@@ -1,12 +1,12 @@
-//! Garbage collection of tombstones.
+//! Garbage collection of tombstones, which identifiers call reaping.
 
 use super::step::Turn;
 use crate::{Cell, Deletion, Message, Reaping, Register, Timer};
 use holdfast_contract::vocabulary::{Author, Key, ReplicaId, ReplicaSet, Version};
 
 impl Turn<'_> {
-    /// Starts to track a deletion that is acknowledged: its coordinator counts the homes that have stored
-    /// it.
+    /// Starts to track which replicas have stored the tombstone of an acknowledged deletion, so that it can be dropped once all
+    /// have.
     pub(crate) fn begin_reaping(
         &mut self,
         author: Author,
@@ -14,7 +14,7 @@ impl Turn<'_> {
         register: Register,
         holders: ReplicaSet,
     ) {
-        // A repeated deletion may find siblings beside its tombstone.
+        // A repeated deletion may find siblings beside its tombstone, so look the tombstone up by its author.
         let mut versions = register.cells.iter().map(|cell| cell.version);
         let Some(version) = versions.find(|version| version.author == author) else { return };
         match self.policy.deletion {
@@ -27,12 +27,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Another home has stored a tombstone whose client has been answered.
+    /// Handles a replica's acknowledgement of a tombstone that arrives after the client got its reply.
     pub(crate) fn note_tombstone(&mut self, from: ReplicaId, versions: &[Version]) {
         let mut reaping = self.replica.reaping.iter_mut();
         let found = reaping.find(|(_, of)| of.register.versions() == versions);
         let Some((key, reaping)) = found else {
-            // ignored: enough others were faster.
+            // ignored: no deletion waits for this late acknowledgement.
             return;
         };
         reaping.holders = reaping.holders.with(from);
@@ -53,7 +53,7 @@ impl Turn<'_> {
         self.on_reap(key, version);
     }
 
-    /// Repeats the tombstone to homes that have not stored it.
+    /// Resends each tracked tombstone to the replicas that have not acknowledged it.
     pub(crate) fn reap_again(&mut self) {
         for (key, Reaping { version, register, holders }) in self.replica.reaping.clone() {
             let tag = self.tag(version.author);
@@ -64,14 +64,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops a tombstone that all homes hold. Siblings that it had not seen stay.
+    /// Drops a tombstone that all replicas of the key have stored. Siblings that are concurrent with the deletion are kept.
     ///
     /// # Rule 4.10: On message `Reap`
-    /// 1. Drop the tombstone of `m.version`, if the key has it, and persist.
+    /// 1. If the key's register has a tombstone with `m.version`, drop that tombstone, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-everywhere`: the coordinator of a deletion repeats `Store` in 2.7 until every home has
-    ///   answered. Then it sends them `Reap` (4.10).
+    /// - `deletion reaped-everywhere`: after it has replied to the client, the coordinator of a deletion keeps resending `Store`
+    ///   (2.7) until every replica of the key has acknowledged the tombstone. Then it sends `Reap` to these replicas (4.10).
     pub(crate) fn on_reap(&mut self, key: &Key, version: Version) {
         let registers = &mut self.replica.durable.registers;
         let Some(mut register) = registers.get(key).cloned() else { return };
@@ -106,13 +106,14 @@ impl Turn<'_> {
         registers.filter(move |(_, register)| is_dead(register)).map(|(key, _)| key)
     }
 
-    /// Tombstones expire on every replica that holds them.
+    /// Drops this replica's tombstones when their grace period ends, whether or not the other replicas have stored them.
     ///
     /// # Rule 4.11: On timer `Reap`
-    /// 1. Drop every register that has only tombstones, and persist.
+    /// 1. Drop every register that contains only tombstones, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-after-a-while`: each change in 1.2 arms `Reap` (4.11) if there are tombstones.
+    /// - `deletion reaped-after-a-while`: whenever rule 1.2 changes a register, it arms the timer `Reap` (4.11) if the replica
+    ///   has tombstones.
     pub(crate) fn on_reap_timer(&mut self) {
         if self.policy.deletion != Deletion::ReapedAfterAWhile {
             return;

@@ -1,33 +1,40 @@
-//! Versions of updates.
+//! How a coordinator chooses the version of an update.
 
 use super::step::Turn;
 use crate::{Register, Versions};
 use holdfast_contract::vocabulary::{Author, Key, LogPosition, Token, Version};
 
-/// A token holds a time and a counter below this (Kulkarni et al. 2014: 48 and 16 bits).
+/// A session token packs a hybrid clock's time and counter as `time * TICKS + counter`. The counter gets 16 bits and the time 48,
+/// as in Kulkarni et al. 2014.
 const TICKS: u64 = 1 << 16;
 
 impl Turn<'_> {
-    /// A version for an update of `key` by `author`, which has seen `found`.
+    /// Issues the version for the update `author` of `key`. `found` is the result of the query phase, and is empty if there was
+    /// none.
     ///
     /// # Other settings
-    /// - `versions single-writer`: `time` is the request's number, and `tick` 0. With any `versions` but `query`,
-    ///   `Write` and `Delete` store at once, without `Ask`.
-    /// - `versions wall-clock`: `time` is the coordinator's clock, and `tick` 0.
-    /// - `versions commit-wait=U`: as `wall-clock`, and 2.6 arms `CommitWait` instead of answering, until the clock is
-    ///   beyond `time` + U.
-    /// - `versions hybrid-clock`: (`time`, `tick`) is (the clock, 0) if that is above `clock`, otherwise `clock` with
-    ///   the next tick. `clock` is persisted, and rises to every version that the replica sees.
-    /// - `versions hybrid-clock-with-token`: as `hybrid-clock`, and tokens carry `clock`, as `time` × 2¹⁶ + `tick`.
-    /// - `versions siblings`: `time` is the next dot of this replica for the key, beyond `issued` and all that it or
-    ///   the client has seen. `issued` is persisted. `seen` is that dot with the client's context, and found's. A read
-    ///   shows all values, and adds found's `seen` to the client's context: that of the request, or else `shown`.
+    /// - `versions single-writer`: a new version has the client's request number as `time`, and `tick := 0`. With this and every
+    ///   other value of `versions` except `query`, `Write` and `Delete` skip the query phase and store at once.
+    /// - `versions wall-clock`: a new version has `time := now`, the coordinator's clock reading, and `tick := 0`.
+    /// - `versions commit-wait=U`: versions are chosen as with `wall-clock`. While `now ≤ time + U`, rule 2.6 arms `CommitWait`
+    ///   instead of replying, so that every clock has passed the version when the client gets the reply.
+    /// - `versions hybrid-clock`: the durable field `clock` is a hybrid logical clock, a pair `(time, tick)`. To issue a version,
+    ///   set `clock := (now, 0)` if `now > time`, and otherwise `clock := (time, tick + 1)`. The version gets the new pair. The
+    ///   replica also raises `clock` to every version that it sees, and persists each change of `clock`.
+    /// - `versions hybrid-clock-with-token`: versions are chosen as with `hybrid-clock`. In addition, each reply carries `clock`
+    ///   in its session token, as `time` × 2¹⁶ + `tick`, and a coordinator raises `clock` to the token of each request.
+    /// - `versions siblings`: each update is identified by a *dot*: its coordinator (`origin`) and a counter (`time`). The
+    ///   counter is 1 more than the highest of this coordinator's counters in `issued[key]`, in its own register, and in the
+    ///   client's causal context. Persist the counter as `issued[key]`. The new register's `seen` is the union of the new dot,
+    ///   the client's context, and `found.seen`. A read returns all values, and adds `found.seen` to the client's context. The
+    ///   client's context is the one in the request, or else the coordinator's entry in `shown`.
     pub(crate) fn issue(&mut self, author: Author, key: &Key, found: &Register) -> Version {
         let (time, tick) = match self.policy.versions {
             Versions::SingleWriter => (author.request.0, 0),
             Versions::Query => {
                 let highest = found.latest().map_or(0, |cell| cell.version.time);
-                // After a restart, the same request may find another version.
+                // After a restart, a repeated request may find another register and compute another value. The incarnation keeps
+                // the versions of the two attempts distinct.
                 (highest.saturating_add(1), self.replica.durable.incarnation)
             }
             Versions::WallClock | Versions::CommitWait { .. } => (self.now.0, 0),
@@ -37,7 +44,8 @@ impl Turn<'_> {
         Version { time, tick, author, origin: self.me }
     }
 
-    /// The later of two times: the physical clock's, and the one just after the latest time seen.
+    /// Advances the hybrid clock for a new version: to the physical clock if that is ahead, and otherwise by one step of the
+    /// counter.
     fn hybrid_time(&mut self) -> (u64, u64) {
         let (time, tick) = self.replica.durable.clock;
         let next = if self.now.0 > time { (self.now.0, 0) } else { (time, tick.saturating_add(1)) };
@@ -46,7 +54,7 @@ impl Turn<'_> {
         next
     }
 
-    /// Advances the hybrid clock to what it has seen.
+    /// Raises the hybrid clock to the highest version in `register`, so that this replica's later updates get higher versions.
     pub(crate) fn observe(&mut self, register: &Register) {
         let seen = register.cells.iter().map(|cell| (cell.version.time, cell.version.tick));
         self.observe_time(seen.max().unwrap_or_default());
@@ -68,14 +76,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Advances the hybrid clock to the latest time that a client was told, by this replica or another one.
+    /// Raises the hybrid clock to the time in a client's session token, which may come from another coordinator.
     pub(crate) fn observe_token(&mut self, Token(LogPosition(told)): Token) {
         if self.policy.versions == Versions::HybridClockWithToken {
             self.observe_time((told / TICKS, told % TICKS));
         }
     }
 
-    /// The latest time, for a client to hand on.
+    /// The session token for a reply. It carries the hybrid clock, which the client passes on to its next coordinator.
     pub(crate) fn token(&self) -> Token {
         if self.policy.versions != Versions::HybridClockWithToken {
             return Token::default();
@@ -84,8 +92,8 @@ impl Turn<'_> {
         Token(LogPosition(time.saturating_mul(TICKS).saturating_add(tick)))
     }
 
-    /// The next dot: beyond those that this replica has issued, and beyond any that a client claims to
-    /// have seen of it. An update that counted as seen would vanish.
+    /// Issues this replica's next dot counter for `key`. The counter exceeds those that the replica has issued, and also those in
+    /// the client's context: an update whose dot already counted as seen would be dropped in a merge.
     fn next_dot(&mut self, author: Author, key: &Key) -> u64 {
         let seen = self.held(key).seen.latest(self.me).max(self.known(author, key).latest(self.me));
         let durable = &mut self.replica.durable;

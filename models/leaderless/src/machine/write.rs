@@ -1,4 +1,4 @@
-//! Writes: the coordinator sends them to all homes, and waits for a write quorum.
+//! The store phase: the coordinator sends a register to all replicas of the key, and waits for a write quorum.
 
 use super::step::Turn;
 use crate::{
@@ -7,7 +7,7 @@ use crate::{
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaId, Value, Version};
 
 impl Turn<'_> {
-    /// Handles an update whose version needs no query.
+    /// Starts an update without a query phase. This is possible if versions come from a clock or a counter, for example.
     pub(crate) fn write(
         &mut self,
         author: Author,
@@ -20,7 +20,7 @@ impl Turn<'_> {
         self.store(author, operation, register, wanted, Outcome::Done);
     }
 
-    /// A register with the update's value, under a new version.
+    /// Builds the register that an update writes: its value under a new version.
     pub(crate) fn written(
         &mut self,
         author: Author,
@@ -31,7 +31,8 @@ impl Turn<'_> {
         let version = self.issue(author, key, found);
         let mut register = Register::of(Cell { version, value });
         if self.policy.keeps_siblings() {
-            // It replaces only what its client has been shown.
+            // The update replaces only the versions that its client has seen or its query phase has found. Others stay as
+            // siblings.
             register.seen = self.known(author, key);
             register.seen.merge(&found.seen);
             if !self.policy.has(Safeguard::DotsTellUpdatesApart) {
@@ -43,11 +44,13 @@ impl Turn<'_> {
         register
     }
 
-    /// Sends `register` to its homes, and tells the client `outcome` once enough homes have stored it.
+    /// Starts the store phase: sends `register` to the key's replicas. The client gets `outcome` once enough of them have stored
+    /// it.
     ///
     /// # Rule 2.4: *Store* a register
-    /// 1. The request is `Storing`. Send `Store` to the other homes, and arm `Resend` and `Deadline`. A coordinator
-    ///    that is a home *holds* the register, and counts that as a `Stored`.
+    /// 1. Set the request's `stage := Storing`, and remember the register and the outcome. Send `Store` to the other replicas of
+    ///    the key, and arm `Resend` and `Deadline`.
+    /// 2. If the coordinator is itself a replica of the key, it *holds* the register, and counts that as a `Stored` from itself.
     ///
     /// On the first page.
     pub(crate) fn store(
@@ -79,11 +82,12 @@ impl Turn<'_> {
         self.conclude(author);
     }
 
-    /// Handles a coordinator's write.
+    /// Stores a register that a coordinator has sent, and acknowledges it.
     ///
-    /// # Rule 2.5: On message `Store`, at a home
-    /// 1. *Hold* the register. Answer `Stored` with `m.tag` and the versions of the message, even if it holds a higher
-    ///    version.
+    /// # Rule 2.5: On message `Store`, at a replica of the key
+    /// 1. *Hold* `m.register`.
+    /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this replica has kept a higher
+    ///    version, since the coordinator only needs to know that the replica has nothing older.
     ///
     /// On the first page.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
@@ -91,17 +95,19 @@ impl Turn<'_> {
             return;
         }
         if !self.is_home(key) {
-            // ignored: the sender has another configuration.
+            // ignored: this replica does not store the key, so the sender must have a different configuration.
             return;
         }
         self.hold(key, register);
         self.send(from, Message::Stored { tag, versions: register.versions() });
     }
 
-    /// Handles a home's acknowledgement.
+    /// Handles a replica's acknowledgement in the store phase.
     ///
     /// # Rule 2.6: On message `Stored`, while the request is `Storing` these versions
-    /// 1. Count the sender. With w homes, answer the client, and move the request from `pending` to `answered`.
+    /// 1. Add the sender to `holders`, the set of replicas that have stored the register.
+    /// 2. Once `holders` has w replicas, reply to the client with the remembered outcome. Remove the request from `pending`, and
+    ///    record the reply in `answered`.
     ///
     /// On the first page.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
@@ -127,7 +133,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Answers the client if enough homes have acknowledged.
+    /// Replies to the client if enough replicas have stored the register, and any commit wait is over.
     pub(crate) fn conclude(&mut self, author: Author) {
         let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
             return;
@@ -163,7 +169,7 @@ impl Turn<'_> {
         self.finish(author, outcome);
     }
 
-    /// Whether the clock of some replica may not have reached the version yet, where commit wait is on.
+    /// Whether commit wait must delay the reply, because some replica's clock may not have passed the register's version yet.
     fn is_future(&self, register: &Register) -> bool {
         match self.policy.versions {
             Versions::CommitWait { uncertainty } => register
@@ -178,10 +184,10 @@ impl Turn<'_> {
         }
     }
 
-    /// Commit wait: the clock is checked again.
+    /// Replies to the requests whose commit wait is over.
     ///
     /// # Rule 4.2: On timer `CommitWait`
-    /// 1. Try 2.6 again for each request.
+    /// 1. For each request in the stage `Storing`, check again whether rule 2.6 allows the reply.
     pub(crate) fn on_commit_wait(&mut self) {
         for author in self.authors() {
             self.conclude(author);

@@ -1,4 +1,4 @@
-//! Read repair: updates of stale homes before a read is answered.
+//! Write-back, or read repair: a read sends the newest register that it has found to replicas that may be stale.
 
 use super::read::shown;
 use super::step::Turn;
@@ -6,15 +6,17 @@ use crate::{Message, Register, Wanted, WriteBack};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaSet};
 
 impl Turn<'_> {
-    /// Answers a read that found `found`, once the required homes hold it. Those in `behind` answered
-    /// with something else.
+    /// Continues a read whose query phase has found `found`: writes it back as the configuration demands, and replies. `behind`
+    /// has the stale replicas, whose answers differed from `found`.
     ///
     /// # Other settings
-    /// - `write-back nobody`: a read is answered at once.
-    /// - `write-back asynchronous`: a read is answered at once, and homes that answered with something else get
-    ///   `Repair`.
-    /// - `write-back contacted`: a read stores found at exactly those homes, and waits for all of them.
-    /// - `write-back unless-unanimous`: a read stores found only if some home answered with something else.
+    /// - `write-back nobody`: rule 2.3 replies to a read at once, and writes nothing back.
+    /// - `write-back asynchronous`: rule 2.3 replies to a read at once, and sends `found` as `Repair` to the replicas whose
+    ///   answers differed from it.
+    /// - `write-back contacted`: a read stores `found` only at the replicas whose answers differed from it, and waits for all of
+    ///   those replicas.
+    /// - `write-back unless-unanimous`: a read stores `found` only if the answer of some replica differed from it. Otherwise rule
+    ///   2.3 replies at once.
     pub(crate) fn answer(
         &mut self,
         author: Author,
@@ -44,7 +46,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Writes to stale homes, without waiting for them.
+    /// Sends `register` to the stale replicas in `behind`, without waiting for acknowledgements.
     fn repair(&mut self, key: &Key, register: &Register, behind: ReplicaSet) {
         if behind.contains(self.me) {
             self.hold(key, register);
@@ -54,10 +56,10 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a repair of this home.
+    /// Stores a register that read repair or anti-entropy has sent.
     ///
-    /// # Rule 4.1: On message `Repair`, at a home
-    /// 1. Hold the register (1.2).
+    /// # Rule 4.1: On message `Repair`, at a replica of the key
+    /// 1. Hold `m.register` (1.2). Send no answer.
     pub(crate) fn on_repair(&mut self, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);
