@@ -1,47 +1,55 @@
-//! Leaderless replication: a coordinator writes to several replicas and reads from several.
+//! Leaderless replication: a coordinator writes to a quorum of replicas, and reads from a quorum.
 //!
-//! No replica orders updates. The replica that a client asks coordinates the request: it sends an update to
-//! all homes of the key and waits for w of them; it asks all of them for a read and waits for r. Promises
-//! depend on how versions are chosen, what a read writes back, which replicas stand in for homes, and when
-//! deletions are forgotten. Document: `spec-docs/leaderless.md`.
+//! Each key is stored on n replicas, which identifiers call its *homes*. No replica orders the updates. The replica that receives
+//! a client's request coordinates it: it sends an update to all replicas of the key and waits for w of them, or it sends a read
+//! to all of them and waits for r. The guarantees depend on how versions are chosen, what a read writes back, whether hints count
+//! toward quorums, and when tombstones are dropped. The guide is `spec-docs/leaderless.md`.
 //!
-//! The tour follows the settings of nodes: majorities of three homes, with which this is the register of Attiya, Bar-Noy and Dolev
-//! (1995). A *home* is a replica of a key. Paths are below `machine/`.
+//! The following tour assumes the default settings of three nodes: n = 3 and w = r = 2. With these, the protocol is the atomic
+//! register of Attiya, Bar-Noy and Dolev (1995). The files are in `machine/`.
 //!
 //! # A write
 //!
-//! 1. `coordinate.rs`: `on_request` makes the asked replica the coordinator, unless it knows the request already.
-//! 2. `read.rs`: `ask` gets the versions of r homes, so that `version.rs` can choose a later one.
-//! 3. `write.rs`: `write` sends it to all homes. Each keeps the later version (`register.rs`) and syncs in `on_store`. After w
-//!    acknowledgements, `on_stored` answers.
+//! 1. In `coordinate.rs`, `on_request` accepts the client's request unless it is a duplicate. The receiving replica is the
+//!    coordinator.
+//! 2. In `read.rs`, `ask` queries the key's replicas for their versions. Once r have answered, `issue` in `version.rs` chooses a
+//!    higher version for the new value.
+//! 3. In `write.rs`, `store` sends the value to all replicas of the key. In `on_store`, each replica keeps whichever version is
+//!    newer (`register.rs`), syncs it to disk, and acknowledges.
+//! 4. After w acknowledgements, `on_stored` replies to the client.
 //!
 //! # A failure
 //!
-//! No replica takes over. `on_resend` repeats what a home has not answered, and `on_deadline` tells the client that the outcome is
-//! unknown. A home that returns gets what it missed from reads, and where they are set from `handoff.rs` and `anti_entropy.rs`. One
-//! whose disk has forgotten something first copies from the others (`doubt.rs`).
+//! There is no failover, because there is no leader. The coordinator's `on_resend` resends messages to replicas that have not
+//! answered. If no quorum answers in time, `on_deadline` ends the request. For a write that some replicas may have stored, it
+//! reports that the outcome is unknown.
+//!
+//! A replica that was down gets the writes that it missed when reads write them back. If they are enabled, hinted handoff
+//! (`handoff.rs`) and anti-entropy (`anti_entropy.rs`) deliver them, too. A replica whose disk has lost synced data copies the
+//! data of the other replicas before it answers queries again (`doubt.rs`).
 //!
 //! # A read
 //!
-//! `read.rs`: `on_answer` collects r answers and merges them. `write_back.rs` stores the result at w homes before the client gets it.
+//! In `read.rs`, `on_answer` collects r answers and picks the newest version. Before the client gets the value, `write_back.rs`
+//! stores it on w replicas, so that no later read can return an older value.
 //!
-//! | The paper's rule | Function |
+//! | Step in the paper | Functions |
 //! |---|---|
-//! | query phase: the greatest timestamp of a majority | `ask`, `on_answer` |
-//! | a replica adopts a greater timestamp | `on_store` |
-//! | propagation phase, also of a read | `write`, `on_stored` |
+//! | query phase: find the greatest timestamp among a majority | `ask`, `on_answer` |
+//! | a replica adopts a value with a greater timestamp | `on_store` |
+//! | propagation phase, of both writes and reads | `store`, `on_stored` |
 //!
 //! # Rooms
 //!
-//! | Folder | Holds |
+//! | Folder | Contents |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
-//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `config/` | the policies, their names as settings, the safeguards, and the configurations that nodes accept |
+//! | `machine/` | the state, the messages and the handlers; `step.rs` dispatches each input to its handler |
+//! | `check/` | the properties to check, the events that scenarios must reach (witnesses), and the wording of traces |
+//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping from the code to the theorems |
+//! | `alone/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
+//! | `scenarios/` | the scenarios, with their expected verdicts |
 
 mod config;
 mod machine;

@@ -1,4 +1,5 @@
-//! Under which settings and faults each property is promised, and what recovery means once faults end.
+//! The guarantees: the settings and faults under which each property must hold, and what the cluster must achieve once faults
+//! end.
 
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::{Moment, have_converged};

@@ -1,8 +1,8 @@
-//! One leaderless replica alone, against all that its peers may say.
+//! The single-replica check: it runs one leaderless replica against every message that its peers could send.
 //!
-//! `peers` has the versions that other coordinators have issued, and what follows from them for a replica to hear. `worlds` has
-//! the combinations that are explored. A step is right if the theorem allows it, and if it omits no obliged action and none of
-//! its `duties`.
+//! `peers` models the versions that other coordinators have issued, and derives from them the messages that the replica may
+//! receive. `worlds` lists the cases that are explored. A step is correct if the theorem allows it, if it omits no required
+//! action, and if it satisfies all postconditions in `duties`.
 
 mod duties;
 mod peers;

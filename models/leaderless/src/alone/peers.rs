@@ -1,4 +1,4 @@
-//! What the other replicas and the clients may say to one replica.
+//! The messages and requests that other replicas and clients may send to the replica under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;

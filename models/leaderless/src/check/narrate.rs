@@ -1,4 +1,4 @@
-//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+//! Describes messages, timeouts and changes of state in words, for traces and sequence diagrams.
 
 use super::predicates::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};

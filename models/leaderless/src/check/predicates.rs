@@ -1,4 +1,4 @@
-//! Predicates about replicas and their registers, for the properties.
+//! The predicates over replicas and their registers from which the properties are built.
 
 use crate::{
     AntiEntropy, Cell, Deletion, Durable, Fallback, Hint, HintExpiry, Homes, KEEPER, Leaderless,

@@ -1,4 +1,4 @@
-//! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
+//! Witnesses: events that a scenario must reach. They show that a property does not hold merely because nothing happened.
 
 use super::predicates::{have_converged, hints, is_deletion, known_homes, registers};
 use crate::{Leaderless, Stage};

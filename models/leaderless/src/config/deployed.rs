@@ -1,4 +1,5 @@
-//! What leaderless nodes run: their defaults, and the settings that they refuse.
+//! The configuration of real leaderless nodes: their defaults, the settings that they refuse, and the settings that give up a
+//! guarantee.
 
 use crate::{
     Agreement, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak, Versions,
@@ -8,7 +9,7 @@ use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
     const PROTOCOL: &'static str = "leaderless";
-    // The file lists the replicas, and the homes of nodes do not change.
+    // A cluster file cannot have these settings: it lists the replicas itself, and nodes do not support membership changes.
     const ABSENT: &'static [&'static str] = &["replicas", "membership"];
 
     fn of_nodes(nodes: u8) -> Self {
@@ -39,7 +40,7 @@ impl Deployed for Leaderless {
             }
             other => other,
         };
-        // Nodes take these from their timers. In a model, a request may be overdue at any moment.
+        // Nodes take these timeouts from their timer settings. In a model they are 0, so a request may time out at any moment.
         let patience = Some(Patience { fallback: 0, deadline: 0 });
         Self { versions, patience, batch: self.batch.min(2), ..self }
     }

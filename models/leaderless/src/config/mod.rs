@@ -1,4 +1,5 @@
-//! The configuration: policies, their names on command lines and in cluster files, and what nodes run.
+//! The configuration: the policies, their names on the command line and in cluster files, and the configurations that nodes
+//! accept.
 
 pub(crate) mod policy;
 pub mod spelling;

@@ -1,54 +1,54 @@
-//! The configuration: one policy for each decision. Policies are values, so that two configurations can
-//! differ in a single policy.
+//! The configuration, with one policy for each design decision. A scenario can change a single policy to show what that decision
+//! is for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use serde::Serialize;
 
-/// Registers with n replicas each, written to w of them and read from r (Dynamo style).
+/// The configuration of Dynamo-style replication: each key has n replicas, a write waits for w of them, and a read waits for r.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Leaderless {
-    /// The number of replicas.
+    /// The number of replicas in the cluster.
     pub replicas: u8,
-    /// How many of them are homes of each key: n.
+    /// The replication factor n: how many replicas store each key.
     pub copies: u8,
-    /// How many homes have to store an update before it is acknowledged: w.
+    /// The write quorum w: how many replicas of a key must store an update before it is acknowledged.
     pub write_quorum: u8,
-    /// How many homes have to answer before a read is: r.
+    /// The read quorum r: how many replicas of a key must answer a read.
     pub read_quorum: u8,
-    /// Which version an update gets.
+    /// How a coordinator chooses the version of an update.
     pub versions: Versions,
-    /// Which of two values wins if their versions differ in their authors alone.
+    /// Which of two values wins if their versions have the same timestamp.
     pub ties: TieBreak,
-    /// Read repair: what a read does about stale homes.
+    /// Read repair: where a read writes the newest value that it has found, and whether it waits for that.
     pub write_back: WriteBack,
-    /// Which replicas stand in for homes that do not answer.
+    /// Hinted handoff: whether fallback replicas keep updates for unreachable replicas, and whether they count toward quorums.
     pub fallback: Fallback,
-    /// Whether hints are kept until their owner has them.
+    /// Whether hints expire, or are kept until they are delivered.
     pub hints: HintExpiry,
-    /// Whether replicas compare what they hold.
+    /// Whether replicas compare their data in the background, and repair the differences.
     pub anti_entropy: AntiEntropy,
-    /// Outcome of an update that too few homes have stored in time.
+    /// What the client gets if fewer than w replicas have stored its update in time.
     pub partial: PartialWrite,
-    /// How a deletion is kept, and when it is forgotten.
+    /// Whether a deletion leaves a tombstone, and when the tombstone is dropped.
     pub deletion: Deletion,
-    /// Which operations replicas agree on.
+    /// Which operations go through Paxos.
     pub agreement: Agreement,
-    /// Whether the homes may change.
+    /// Whether operators can add and remove replicas.
     pub membership: Membership,
-    /// How many keys one message of anti-entropy, or of a change of homes, covers at most.
+    /// The maximum number of keys in one message of anti-entropy, of a recovery, or of a membership change.
     pub batch: u16,
-    /// How long a coordinator waits for each request by its own clock, where one timer serves all
-    /// requests. `None`: when a timer fires, the time of every request is up.
+    /// The timeouts of a request, measured by its coordinator's clock. All requests share the same timers, so each request's age
+    /// is checked when a timer fires. With `None`, every pending request times out whenever a timer fires.
     pub patience: Option<Patience>,
-    /// The safeguards that are on. A node has all of them.
+    /// The safeguards that are switched on. Nodes always have all of them.
     pub safeguards: Safeguards,
 }
 
 impl Leaderless {
-    /// Majorities write and read, versions come from a query, reads write back to w homes: the
-    /// linearizable register of Attiya, Bar-Noy & Dolev (1995) for several writers. Scenarios say
-    /// how they differ.
+    /// The linearizable multi-writer register of Attiya, Bar-Noy & Dolev (1995): both quorums are majorities, a write first
+    /// queries the highest version, and a read writes back to w replicas. Scenarios are described by how they differ from this
+    /// configuration.
     #[must_use]
     pub const fn majority(replicas: u8) -> Self {
         Self {
@@ -78,11 +78,10 @@ impl Leaderless {
         self.safeguards.contain(safeguard)
     }
 
-    /// Whether the configuration makes sense: whether there are as many homes as it waits for, and
-    /// whether its policies fit each other.
+    /// Checks that the configuration is usable: there are enough replicas for its quorums, and its policies are compatible.
     ///
     /// # Errors
-    /// With the setting that does not fit.
+    /// Returns the first setting that conflicts with the others.
     pub fn validate(&self) -> Result<(), Senseless> {
         let Self { replicas, copies, write_quorum, read_quorum, .. } = *self;
         let senseless = |setting, value, problem| Err(Senseless { setting, value, problem });
@@ -116,13 +115,13 @@ impl Leaderless {
         }
     }
 
-    /// Whether the other policies fit homes that change.
+    /// Checks that the other policies are compatible with membership changes.
     fn validate_for_changes(&self) -> Result<(), Senseless> {
         let usual = Self::majority(self.copies);
         let senseless = |setting, value, problem: &str| {
             Err(Senseless { setting, value, problem: problem.to_owned() })
         };
-        let problem = "homes change, and only majorities meet those of one home more or less";
+        let problem = "only majority quorums are sure to overlap across a membership change";
         if self.write_quorum != usual.write_quorum {
             return senseless("w", self.write_quorum.to_string(), problem);
         }
@@ -130,44 +129,44 @@ impl Leaderless {
             return senseless("r", self.read_quorum.to_string(), problem);
         }
         if self.fallback != usual.fallback {
-            let problem = "homes change, and a stand-in may become one";
+            let problem = "a membership change could turn a fallback replica into a member";
             return senseless("fallback", spelt(Fallback::CHOICES, self.fallback), problem);
         }
         if self.deletion != usual.deletion {
-            let problem = "homes change, and one that comes back may hold what was deleted";
+            let problem = "a removed replica that is added again could restore deleted values";
             return senseless("deletion", spelt(Deletion::CHOICES, self.deletion), problem);
         }
         if self.agreement != usual.agreement {
-            let problem = "homes change, and ballots are promised by those that were";
+            let problem = "a membership change does not transfer the promises of Paxos";
             return senseless("agreement", spelt(Agreement::CHOICES, self.agreement), problem);
         }
         Ok(())
     }
 
-    /// Whether concurrent values are all kept, as siblings.
+    /// Whether replicas keep all concurrent values as siblings, instead of choosing one.
     #[must_use]
     pub const fn keeps_siblings(&self) -> bool {
         matches!(self.versions, Versions::Siblings)
     }
 }
 
-/// How long a coordinator waits for homes, in ticks of its clock. This affects latency, not safety.
+/// The timeouts of a request, in ticks of its coordinator's clock. They affect latency, but not safety.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Patience {
-    /// Before it turns to stand-ins.
+    /// How long the coordinator waits for the key's replicas before it turns to fallback replicas.
     pub fallback: u64,
-    /// Before it gives up.
+    /// How long the coordinator waits for a quorum before it ends the request.
     pub deadline: u64,
 }
 
-/// A setting that does not fit the others.
+/// The error for a setting that conflicts with the other settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Senseless {
-    /// Its name, as it is written.
+    /// The setting's name, as a user writes it.
     pub setting: &'static str,
-    /// Its value, as it is written.
+    /// The setting's value, as a user writes it.
     pub value: String,
-    /// Why that does not fit.
+    /// Why the value conflicts with the other settings.
     pub problem: String,
 }
 
@@ -176,135 +175,135 @@ fn spelt<T: Copy + PartialEq>(choices: &[(&str, T)], wanted: T) -> String {
     found.map_or_else(String::new, |(name, _)| (*name).to_owned())
 }
 
-/// Which version an update gets.
+/// How a coordinator chooses the version of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Versions {
-    /// The number that its only writer gave the request.
+    /// The client's request number. This orders the writes correctly only if each key has a single writer.
     SingleWriter,
-    /// One more than the highest that r homes answer with (Lynch & Shvartsman 1997).
+    /// One more than the highest version that a query of r replicas finds (Lynch & Shvartsman 1997).
     Query,
     /// The coordinator's clock reading.
     WallClock,
-    /// The same, and the acknowledgement waits until every clock has passed it: until the
-    /// coordinator's is more than `uncertainty` ticks ahead of it (Corbett et al. 2012, commit
-    /// wait).
+    /// The coordinator's clock reading, with commit wait (Corbett et al. 2012). The coordinator delays the acknowledgement until
+    /// its clock is more than `uncertainty` ticks past the version, so that every other clock has passed the version, too.
     CommitWait {
-        /// By how many ticks two clocks may differ.
+        /// The assumed bound on clock skew, in ticks.
         uncertainty: u64,
     },
-    /// The coordinator's clock reading, or a little more than the highest that it has seen (Kulkarni et
-    /// al. 2014).
+    /// A hybrid logical clock: the coordinator's clock reading, or just above the highest version that the coordinator has seen
+    /// if that is later (Kulkarni et al. 2014).
     HybridClock,
-    /// A dot of the coordinator's: concurrent values are all kept.
+    /// A dot, which is the coordinator's id with a counter. Replicas keep all concurrent values as siblings (dotted version
+    /// vectors).
     Siblings,
-    /// As with [`Self::HybridClock`], and clients hand the latest time that they were told on to the next
-    /// coordinator.
+    /// Like [`Self::HybridClock`], and in addition each client passes the time from its last reply on to its next coordinator.
     HybridClockWithToken,
 }
 
-/// Which of two values wins if their versions differ in their authors alone.
+/// Which of two values wins if their versions have the same timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum TieBreak {
-    /// That of the greater author.
+    /// The value with the greater author, which is its client's id and request number.
     Author,
     /// The greater value.
     Value,
-    /// The one that arrives later.
+    /// The value that reaches the replica later. Different replicas may then choose different winners.
     Arrival,
 }
 
-/// Read repair: what a read does about stale homes.
+/// Read repair: where a read writes the newest value that it has found, and whether it waits for that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 #[doc(alias("read repair"))]
 pub enum WriteBack {
-    /// Nothing.
+    /// A read writes nothing back.
     Nobody,
-    /// Writes to those that answered with an older value, without waiting for them (read repair).
+    /// A read writes to the replicas that answered with an older value, and does not wait for them (background read repair).
     Asynchronous,
-    /// Writes to those that answered with an older value, and waits for them (blocking read repair).
+    /// A read writes to the replicas that answered with an older value, and waits for them (blocking read repair).
     Contacted,
-    /// Writes to all homes, and waits for w.
+    /// A read writes to all replicas of the key, and waits for w of them.
     WriteQuorum,
-    /// The same, unless all r answers agree.
+    /// Like `WriteQuorum`, but a read skips the write-back if all r answers agree.
     UnlessUnanimous,
 }
 
-/// Which replicas stand in for homes that do not answer: those after the homes on the ring, with a hint that
-/// names the home (DeCandia et al. 2007, sloppy quorum).
+/// What fallback replicas do when a replica of a key does not answer (DeCandia et al. 2007, hinted handoff and sloppy quorums).
+/// The fallback replicas of a key are those that follow its n replicas on the ring. They keep an update as a hint, which names
+/// the replica that the update is meant for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 #[doc(alias("sloppy quorum", "hinted handoff"))]
 pub enum Fallback {
-    /// No replica.
+    /// Fallback replicas are not used.
     Nobody,
-    /// Stand-ins keep the update for the home, and count for nothing.
+    /// Fallback replicas keep hints, but count toward neither quorum.
     KeepsHints,
-    /// Hints count for w.
+    /// Fallback replicas keep hints, and each hint counts toward w (a sloppy quorum).
     CountsForWrites,
-    /// Reads ask stand-ins too, and their answers count for r; hints count for nothing.
+    /// Reads also query the fallback replicas, and count their answers toward r. Hints do not count toward w.
     CountsForReads,
 }
 
-/// Whether hints are kept until their owner has them.
+/// Whether hints expire, or are kept until they are delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum HintExpiry {
-    /// They are.
+    /// A hint is kept until the replica that it is meant for has stored it.
     #[choice("never-expire")]
     Never,
-    /// They are dropped after a while.
+    /// Hints are dropped when a timer fires, even if they have not been delivered.
     #[choice("expire")]
     AfterAWhile,
 }
 
-/// Whether replicas compare what they hold.
+/// Whether replicas compare their data in the background, and repair the differences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum AntiEntropy {
-    /// They do not.
+    /// Replicas do not compare their data.
     Off,
-    /// Every now and then, range of keys by range of keys.
+    /// Replicas periodically compare their data, one range of keys at a time.
     Ranges,
 }
 
-/// Outcome of an update that too few homes have stored in time.
+/// What the client gets if fewer than w replicas have stored its update in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum PartialWrite {
-    /// That it may have taken effect.
+    /// A reply that the update may or may not take effect.
     Indeterminate,
-    /// That it has failed.
+    /// A reply that the update has failed, although a later read may still find it.
     Failed,
 }
 
-/// How a deletion is kept, and when it is forgotten.
+/// Whether a deletion leaves a tombstone, and when the tombstone is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Deletion {
-    /// As a tombstone, for ever.
+    /// The tombstone is kept forever.
     Tombstone,
-    /// As a tombstone, until every home has stored it.
+    /// The tombstone is dropped once every replica of the key has stored it.
     ReapedEverywhere,
-    /// As a tombstone, for a while (Cassandra's `gc_grace_seconds`).
+    /// The tombstone is dropped after a grace period, like Cassandra's `gc_grace_seconds`.
     ReapedAfterAWhile,
-    /// Not at all: the value is removed.
+    /// The value is removed, and leaves no tombstone.
     Erased,
 }
 
-/// Which operations replicas agree on, register by register, by Paxos (Rystsov 2018, CASPaxos). All others
-/// use quorums.
+/// Which operations go through Paxos, which runs separately for each key (Rystsov 2018, CASPaxos). The other operations use plain
+/// quorum reads and writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Agreement {
-    /// None: an addition or a compare-and-set reads, and then writes.
+    /// No operation uses Paxos. An addition or a compare-and-set reads and then writes, which is not atomic.
     Nothing,
-    /// Additions, compare-and-sets and reads. Plain writes and deletions bypass the agreement. One that
-    /// is stored during an agreement, even on a read, may be lost.
+    /// Additions, compare-and-sets and reads use Paxos, but plain writes and deletions bypass it. A plain write may be lost if it
+    /// is stored during a round of Paxos for the same key, even a round for a read.
     Conditional,
-    /// All of them.
+    /// Every operation uses Paxos.
     Everything,
 }
 
-/// Whether the homes may change.
+/// Whether operators can add and remove replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Membership {
-    /// They are configured, key by key.
+    /// The membership is fixed, and the hash ring decides which replicas store each key.
     Configured,
-    /// The first n replicas are homes of every key at first; an operator adds and removes homes, one at a
-    /// time. w and r are a majority of them.
+    /// Every member stores every key, and the first n replicas are the initial members. An operator adds or removes one member at
+    /// a time. Both w and r are a majority of the current members.
     OneByOne,
 }

@@ -1,31 +1,29 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards: mechanisms that a scenario can switch off, to show why the protocol needs them.
 
 holdfast_contract::safeguards! {
-    /// A replica keeps its version if the one that arrives is older.
+    /// A replica ignores an incoming version that is older than the one that it has.
     OlderContentsIgnored,
-    /// A repeated request is answered and not repeated, as far as its coordinator remembers it or
-    /// replicas still hold what it wrote.
+    /// A repeated request is not executed again, as long as its coordinator remembers the reply or the replicas still have the
+    /// version that it wrote.
     DuplicatesRecognised,
-    /// A hint goes to the home that it names.
+    /// A hint is delivered to the replica that it is meant for, and not to another replica of the key.
     HintsGoToTheirOwner,
-    /// A hint is kept until its owner has stored it.
+    /// A hint is kept until the replica that it is meant for has acknowledged it.
     HintsKeptUntilStored,
-    /// An update replaces only the versions that its client has seen, even if its coordinator holds
-    /// others.
+    /// An update replaces only the siblings that its client has seen, even if its coordinator has other siblings.
     DotsTellUpdatesApart,
-    /// A read proposes what it found before it answers, where replicas agree on reads.
+    /// With Paxos, a read proposes the value that it has found before it returns that value.
     SerialReadsPropose,
-    /// A home that has promised a ballot ignores lower ones.
+    /// A replica that has promised a Paxos ballot rejects lower ballots.
     PromisesKept,
-    /// Homes change again only once the last change is settled.
+    /// A membership change begins only after the previous change is complete.
     OneChangeAtATime,
-    /// A change of homes is settled only once a majority of the new homes holds what the old ones held.
+    /// A membership change is complete only once a majority of the new members has the data of the old members.
     ChangesHandOver,
-    /// A coordinator that uses homes from before a change is told of the change, and gets no other
-    /// answer.
+    /// A replica answers a coordinator whose membership is outdated only by sending it the newer membership.
     OutdatedHomesRefused,
-    /// The latest time of a hybrid clock is on disk.
+    /// The latest time of the hybrid logical clock is persisted, so that the clock does not go back after a restart.
     LatestTimeKept,
-    /// A replica whose disk may have forgotten registers recovers them before it answers.
+    /// A replica whose disk may have lost synced data copies the data of the other replicas before it answers queries.
     LostRegistersRecovered,
 }

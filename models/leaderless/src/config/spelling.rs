@@ -1,4 +1,4 @@
-//! Text form of the policies, on command lines and in cluster files.
+//! The names of the policies' values, as users write them on the command line and in cluster files.
 
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Membership, PartialWrite, TieBreak,
@@ -6,37 +6,37 @@ use crate::{
 };
 use holdfast_contract::protocol::Choices;
 
-/// Which of two values wins if their versions differ in their authors alone.
+/// The values of the setting `ties`, by name.
 pub const TIES: &[(&str, TieBreak)] = TieBreak::CHOICES;
 
-/// Read repair: the treatment of stale homes.
+/// The values of the setting `write-back`, by name.
 pub const WRITE_BACKS: &[(&str, WriteBack)] = WriteBack::CHOICES;
 
-/// Which replicas stand in for homes that do not answer.
+/// The values of the setting `fallback`, by name.
 pub const FALLBACKS: &[(&str, Fallback)] = Fallback::CHOICES;
 
-/// Whether hints are kept until their owner has them.
+/// The values of the setting `hints`, by name.
 pub const HINTS: &[(&str, HintExpiry)] = HintExpiry::CHOICES;
 
-/// Whether replicas compare what they hold.
+/// The values of the setting `anti-entropy`, by name.
 pub const ANTI_ENTROPIES: &[(&str, AntiEntropy)] = AntiEntropy::CHOICES;
 
-/// Outcome of an update that too few homes have stored in time.
+/// The values of the setting `partial`, by name.
 pub const PARTIAL_WRITES: &[(&str, PartialWrite)] = PartialWrite::CHOICES;
 
-/// How a deletion is kept.
+/// The values of the setting `deletion`, by name.
 pub const DELETIONS: &[(&str, Deletion)] = Deletion::CHOICES;
 
-/// Which operations replicas agree on.
+/// The values of the setting `agreement`, by name.
 pub const AGREEMENTS: &[(&str, Agreement)] = Agreement::CHOICES;
 
-/// Whether the homes may change.
+/// The values of the setting `membership`, by name.
 pub const MEMBERSHIPS: &[(&str, Membership)] = Membership::CHOICES;
 
-/// The rule for versions written as `text`.
+/// Parses a value of the setting `versions`, such as `query` or `commit-wait=5`.
 ///
 /// # Errors
-/// With what could have been written, if nothing is written so.
+/// If `text` is not a valid value. The message lists the valid values, or says why the number of ticks is invalid.
 pub fn versions(text: &str) -> Result<Versions, String> {
     let choices = "one of single-writer, query, wall-clock, commit-wait=TICKS, hybrid-clock, hybrid-clock-with-token, siblings";
     match text.split_once('=') {
@@ -54,7 +54,7 @@ pub fn versions(text: &str) -> Result<Versions, String> {
     }
 }
 
-/// How `versions` is written.
+/// Formats a value of the setting `versions` as a user would write it.
 #[must_use]
 pub fn versions_spelt(versions: Versions) -> String {
     match versions {

@@ -1,14 +1,17 @@
-//! Staleness of reads: how often a read misses an update that was acknowledged before it, without overlapping
-//! quorums and repair (Bailis et al. 2012, probabilistically bounded staleness).
+//! Calculates how often a read misses an update that was acknowledged before the read began, if quorums do not overlap and
+//! nothing is repaired (Bailis et al. 2012, probabilistically bounded staleness).
 //!
-//! There are two models. In the first, each request reaches exactly as many homes as it needs, all equally
-//! likely: the formula of the literature. In the second, coordinators ask all homes and take the first
-//! answers, as they do here, so that an acknowledged update goes on arriving. Each message takes a time that
-//! is drawn from the same exponential distribution. Nothing else takes time, any home is equally likely to
-//! coordinate, and its own answer is the first.
+//! There are two models:
+//!
+//! 1. Each request reaches exactly as many replicas as its quorum needs, chosen uniformly at random. This gives the formula of
+//!    the literature.
+//! 2. A coordinator sends each request to all replicas of the key and uses the first answers, as this protocol does. An update
+//!    therefore keeps spreading after it is acknowledged. All message delays are drawn from the same exponential distribution,
+//!    and nothing else takes time. Each replica is equally likely to be the coordinator, and a coordinator's own answer always
+//!    comes first.
 
-/// The share of reads that miss each of the last `updates`, where each request reaches exactly as many homes
-/// as it needs, drawn anew: a read misses one update in C(n − w, r) of C(n, r) cases.
+/// The probability that a read misses all of the last `updates` updates, if each request reaches its own random quorum and no
+/// other replica. A read misses one update with probability C(n − w, r) / C(n, r).
 #[must_use]
 pub fn missed_by_quorums_at_random(copies: u8, write: u8, read: u8, updates: u8) -> f64 {
     let drawn = 0..read;
@@ -19,10 +22,11 @@ pub fn missed_by_quorums_at_random(copies: u8, write: u8, read: u8, updates: u8)
     missed.product::<f64>().powi(updates.into())
 }
 
-/// The share of reads that miss an update that was acknowledged `since` earlier, where all homes are asked
-/// and messages take exponentially distributed times; `since` is in means of that distribution.
+/// The probability that a read misses an update that was acknowledged `since` earlier, if requests go to all replicas and message
+/// delays are exponentially distributed. The unit of `since` is the mean message delay.
 ///
-/// Exact: the distribution has no memory, so that only the numbers of messages count.
+/// The result is exact: the exponential distribution is memoryless, so only the number of messages in flight matters, and not
+/// their age.
 #[must_use]
 pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -> f64 {
     let stays_under_way = (-since).exp();
@@ -31,7 +35,8 @@ pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -
     for (lacked, share) in (0..).zip(at_acknowledgement) {
         for lacking in 1..=lacked {
             let share = share * binomial(lacked, lacking, stays_under_way);
-            // Any home is as likely to coordinate the read.
+            // Each replica is equally likely to coordinate the read, and the read can miss the update only if its coordinator
+            // lacks it.
             let coordinator_lacks = f64::from(lacking) / f64::from(copies);
             let others = Asked {
                 lacking: lacking - 1,
@@ -46,8 +51,9 @@ pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -
     missed
 }
 
-/// The distribution of how many homes lack an update at the moment of its acknowledgement, while `stores`
-/// messages carry it to homes and `acknowledgements` are on their way back.
+/// For each k, the probability that k replicas still lack an update when the client gets its acknowledgement. `stores` messages
+/// are carrying the update to replicas, `acknowledgements` are on their way back, and the coordinator needs `wanted` more of
+/// those.
 fn lacking_when_acknowledged(stores: u8, acknowledgements: u8, wanted: u8) -> Vec<f64> {
     let mut chances = vec![0.0; usize::from(stores) + 1];
     if wanted == 0 {
@@ -71,35 +77,36 @@ fn lacking_when_acknowledged(stores: u8, acknowledgements: u8, wanted: u8) -> Ve
     chances
 }
 
-/// Binomial distribution: the chance that exactly `some` of `all` succeed, each with `chance`.
+/// The binomial distribution: the probability that exactly `some` of `all` trials succeed, if each succeeds with probability
+/// `chance`.
 fn binomial(all: u8, some: u8, chance: f64) -> f64 {
     let choices = (0..some).map(|i| f64::from(all - i) / f64::from(i + 1)).product::<f64>();
     choices * chance.powi(some.into()) * (1.0 - chance).powi((all - some).into())
 }
 
-/// State of a read that has not found the update yet, at a coordinator that lacks it.
+/// The state of a read that has not found the update yet, and whose coordinator lacks the update.
 #[derive(Clone, Copy)]
 struct Asked {
-    /// Homes that neither the question nor the update has reached.
+    /// The number of replicas that have received neither the query nor the update.
     lacking: u8,
-    /// Homes that the update has reached, and the question has not.
+    /// The number of replicas that have received the update, but not the query.
     holding: u8,
-    /// Answers under way that lack the update.
+    /// The number of answers in flight that lack the update.
     missing: u8,
-    /// Answers under way that have it.
+    /// The number of answers in flight that contain the update.
     finding: u8,
-    /// Answers that the read still waits for.
+    /// The number of answers that the read still needs.
     wanted: u8,
 }
 
 impl Asked {
-    /// The chance that no answer has the update, by the message that arrives next.
+    /// The probability that the read completes without finding the update. It is summed over which message arrives next.
     fn misses(self) -> f64 {
         let Self { lacking, holding, missing, finding, wanted } = self;
         if wanted == 0 {
             return 1.0;
         }
-        // Homes that lack the update have it under way as well as the question.
+        // Two messages are in flight to each replica that lacks the update: the update and the query.
         let all = f64::from(2 * lacking + holding + missing + finding);
         let mut misses = 0.0;
         if lacking > 0 {

@@ -1,4 +1,5 @@
-//! The actions. The first argument of each is the replica that takes it.
+//! The actions of the theorems, which are the steps of the abstract protocol. The first argument of each action is the replica
+//! that takes it.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Which configurations the theorems are about, and which properties follow from them.
+//! Decides which configurations each theorem applies to, and which properties follow from it.
 
 use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind, Session, Step};
 use holdfast_contract::consistency::Guarantee;

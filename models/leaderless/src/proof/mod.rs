@@ -1,11 +1,12 @@
-//! Reads and writes by quorums are linearizable for any number of replicas, requests and versions: a proof for this protocol.
+//! A proof that this protocol's quorum reads and writes are linearizable, for any number of replicas, requests and versions.
 //!
-//! The proof follows Attiya, Bar-Noy & Dolev (*Sharing memory robustly in message-passing systems*, 1995), and Lynch &
-//! Shvartsman (1997) for several writers. Versions are ordered, and no two writes have the same. If reads and writes agree
-//! with the order of versions, then that order explains what clients see.
+//! The proof follows Attiya, Bar-Noy & Dolev (*Sharing memory robustly in message-passing systems*, 1995), and Lynch & Shvartsman
+//! (1997) for several writers. Versions are totally ordered, and no two writes have the same version. If every read and write
+//! respects the versions of the operations that ended before it began, the order of versions is a valid linearization.
 //!
-//! The theorems are about one key. `actions` has their steps, `statements` what those keep, and `refinement` judges the
-//! machine by the actions. `progress` proves that the obliged ones answer a request.
+//! The theorems are about one key. `actions` defines the steps of the abstract protocol, and `statements` the invariants that
+//! these steps preserve. `refinement` checks each step of the real state machine against the actions. `progress` proves that a
+//! request is answered if replicas take their required actions.
 
 mod actions;
 mod coverage;

@@ -1,6 +1,7 @@
-//! Requests are answered for any number of replicas: from every state of `quorum-register`, its obliged actions answer a new one.
+//! A proof of progress for any number of replicas: from every state of `quorum-register`, a new request is answered if replicas
+//! take their required actions.
 //!
-//! The coordinator is up, and so are a read quorum and a write quorum. Of timers it assumes that the deadline does not fire.
+//! The proof assumes that the coordinator, a read quorum and a write quorum are up, and that the request does not time out.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::progress::{Run, Stage, stage};

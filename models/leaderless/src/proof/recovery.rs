@@ -1,7 +1,8 @@
-//! Recovery of a replica in doubt: first no coordinator counts on what it has stored, then it takes what all others hold.
+//! A proof of the recovery of a replica that has lost synced data. First every coordinator stops counting the replica's earlier
+//! acknowledgements, and then the replica copies the data of all other replicas.
 //!
-//! So the write quorum of each acknowledged version is whole again, and meets every read quorum as before. A replica in doubt
-//! answers no question meanwhile.
+//! Afterwards, each acknowledged version is again stored on a whole write quorum, which overlaps every read quorum. The replica
+//! answers no queries until then.
 
 use holdfast_prove::prelude::*;
 

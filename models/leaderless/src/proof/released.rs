@@ -1,4 +1,4 @@
-//! A released type that the theorems no longer use.
+//! A public type that the theorems do not use. It is kept because an earlier release exported it.
 
 #![allow(deprecated)]
 

@@ -1,4 +1,4 @@
-//! The relations that actions change.
+//! The state of the abstract protocol: the relations that its actions change.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The statements: promises to clients, and the reasons why they hold.
+//! The invariants that the theorems prove: the guarantees to clients, and the auxiliary invariants that these depend on.
 
 use holdfast_prove::prelude::*;
 

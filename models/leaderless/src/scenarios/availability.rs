@@ -1,4 +1,4 @@
-//! Availability: which operation still completes with how many homes down or out of reach.
+//! Scenarios about availability: which operations still complete when some replicas are down or unreachable?
 
 use super::*;
 use crate::Fallback;

@@ -1,4 +1,4 @@
-//! Competing proposers, and what they know of each other's ballots.
+//! Scenarios about Paxos ballots: proposers compete, and each may or may not have seen the ballots of the others.
 
 use super::*;
 

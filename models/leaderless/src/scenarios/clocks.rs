@@ -1,4 +1,4 @@
-//! Versions from clocks: what skew does to them.
+//! Scenarios with versions from clocks: when does clock skew lose a write?
 
 use super::*;
 use crate::TieBreak;

@@ -1,4 +1,4 @@
-//! Additions and compare-and-sets: by reading and then writing, or by agreement.
+//! Scenarios with additions and compare-and-sets, which are executed either as a read followed by a write, or through Paxos.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Convergence: whether all homes end with the same versions.
+//! Scenarios about convergence: do all replicas of a key end up with the same versions?
 
 use super::membership::{add_home, changing};
 use super::*;

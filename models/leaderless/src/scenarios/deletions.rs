@@ -1,4 +1,4 @@
-//! Deletions: how they are kept, and whether deleted values come back.
+//! Scenarios about deletions: how long must tombstones be kept so that deleted values do not return?
 
 use super::*;
 use crate::{AntiEntropy, Deletion, Fallback};

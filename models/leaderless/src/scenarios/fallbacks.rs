@@ -1,4 +1,4 @@
-//! Sloppy quorums and hinted handoff.
+//! Scenarios with sloppy quorums and hinted handoff.
 
 use super::*;
 use crate::{Fallback, HintExpiry};

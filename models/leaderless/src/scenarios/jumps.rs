@@ -1,4 +1,4 @@
-//! Versions from clocks that are set back.
+//! Scenarios in which versions come from clocks, and a clock is set back.
 
 use super::clocks::ONE_COPY;
 use super::*;

@@ -1,4 +1,4 @@
-//! Changes of homes.
+//! Scenarios in which an operator adds or removes replicas.
 
 use super::*;
 use crate::Membership;

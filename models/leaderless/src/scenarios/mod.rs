@@ -1,9 +1,9 @@
-//! The table that `check` runs and that `spec-docs/leaderless.md` prints: configuration × faults ×
-//! property × verdict.
+//! The scenarios that `check` runs and `spec-docs/leaderless.md` cites. Each has a configuration, the faults that may occur, and
+//! the expected verdict for each property.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the smallest
-//! world that shows the answer. Unless it says otherwise, messages arrive at most once: datagrams may also
-//! arrive again.
+//! A scenario starts from a named configuration, and changes only what its question is about. It uses the fewest replicas,
+//! clients and faults that show the answer. Each message arrives at most once, unless the scenario uses a datagram network, which
+//! may also duplicate messages.
 
 mod availability;
 mod ballots;

@@ -1,4 +1,4 @@
-//! Partial writes: stored by some homes, but fewer than w.
+//! Scenarios with partial writes, which some replicas have stored, but fewer than w.
 
 use super::membership::{add_home, changing};
 use super::*;

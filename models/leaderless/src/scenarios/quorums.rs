@@ -1,4 +1,4 @@
-//! Strict quorums, one writer, and no repair: what w + r > n alone guarantees.
+//! Scenarios with strict quorums, one writer and no repair: what does w + r > n guarantee by itself?
 
 use super::*;
 use holdfast_cluster::Verdict;

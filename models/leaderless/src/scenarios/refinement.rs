@@ -1,4 +1,4 @@
-//! Refinement: the step at which a weaker machine leaves the theorems.
+//! Scenarios about refinement: with a weaker configuration, which step is the first that the theorems do not allow?
 
 use super::*;
 use crate::{Fallback, PartialWrite};

@@ -1,4 +1,4 @@
-//! Replicas that restart, with their disk or without it.
+//! Scenarios in which replicas restart, with their data intact or after losing some or all of it.
 
 use super::membership::{add_home, changing};
 use super::*;

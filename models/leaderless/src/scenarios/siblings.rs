@@ -1,4 +1,4 @@
-//! Siblings: concurrent values are kept beside each other.
+//! Scenarios in which replicas keep concurrent values as siblings.
 
 use super::*;
 use crate::Deletion;

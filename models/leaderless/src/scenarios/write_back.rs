@@ -1,4 +1,4 @@
-//! Read repair: what reads write back before they answer, and what that guarantees.
+//! Scenarios about read repair: where must a read write its value back, and what does each choice guarantee?
 
 use super::*;
 

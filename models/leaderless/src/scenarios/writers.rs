@@ -1,4 +1,4 @@
-//! Several writers, and how their updates are distinguished.
+//! Scenarios with several writers: how do their updates get distinct and correctly ordered versions?
 
 use super::*;
 use crate::{Fallback, TieBreak};

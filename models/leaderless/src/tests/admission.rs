@@ -1,4 +1,4 @@
-//! Which requests nodes accept.
+//! Tests of which requests nodes accept.
 
 use super::bench::write;
 use crate::{Leaderless, Versions};

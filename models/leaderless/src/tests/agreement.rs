@@ -1,4 +1,4 @@
-//! Agreement by Paxos: promises, proposals, and values of earlier ballots.
+//! Tests of Paxos: promises, proposals, and values that were accepted under earlier ballots.
 
 use super::bench::{Bench, register, replies, tag, version, write, x};
 use crate::{Agreement, Leaderless, Message};

@@ -1,4 +1,4 @@
-//! Anti-entropy: two replicas end with the same versions, in messages that cover few keys.
+//! Tests that anti-entropy leaves two replicas with the same versions, and that each of its messages covers only a few keys.
 
 use super::bench::{Bench, quorums, register, version};
 use crate::{AntiEntropy, Leaderless, Message, Timer};

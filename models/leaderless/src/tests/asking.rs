@@ -1,4 +1,4 @@
-//! Reads: answers, merging, and read repair.
+//! Tests of reads: collecting answers, merging them, and read repair.
 
 use super::bench::{Bench, quorums, read, receivers, register, replies, tag, version, x};
 use crate::{Leaderless, Message, WriteBack};

@@ -1,4 +1,4 @@
-//! The test bench of a replica, with short constructors of its inputs.
+//! A test harness that runs one replica, and helpers that build its inputs.
 
 use crate::{Cell, Homes, Leaderless, Register, Replica, Tag, Versions, WriteBack};
 pub(super) use holdfast_contract::bench::receivers;

@@ -1,4 +1,4 @@
-//! Coordination: duplicate requests, restarts, and updates that read first.
+//! Tests of the coordinator: duplicate requests, restarts, and updates that read before they write.
 
 use super::bench::{Bench, author, quorums, read, replies, tag, write, x};
 use crate::{Leaderless, Message, Register, Timer};

@@ -1,4 +1,4 @@
-//! Which settings the theorems cover.
+//! Tests of which settings the theorems cover.
 
 use holdfast_cluster::script::read;
 use holdfast_cluster::{Client, Environment, Session};

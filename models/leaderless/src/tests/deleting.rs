@@ -1,4 +1,4 @@
-//! Deletions: tombstones, and when they are dropped.
+//! Tests of deletions: when tombstones are stored, and when they are dropped.
 
 use super::bench::{
     Bench, delete, quorums, read, receivers, register, replies, tag, version, write, x,

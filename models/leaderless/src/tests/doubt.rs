@@ -1,4 +1,4 @@
-//! Recovery of a replica whose disk has forgotten registers and promises.
+//! Tests of the recovery of a replica whose disk has lost registers and Paxos promises.
 
 use super::bench::{Bench, delete, quorums, tag};
 use crate::{Agreement, Deletion, Durable, Leaderless, Message, Timer};

@@ -1,4 +1,4 @@
-//! Reductions change no verdict: every small scenario is explored in full as well.
+//! Tests that the model checker's state-space reductions change no verdict, by also exploring each small scenario without them.
 
 use crate::Leaderless;
 use crate::scenarios::SECTIONS;

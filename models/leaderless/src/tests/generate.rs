@@ -1,4 +1,4 @@
-//! Configurations and inputs of every kind, sensible or not.
+//! Generates arbitrary configurations and inputs for tests, including ones that make no sense.
 
 use holdfast_laws::Generate;
 use holdfast_laws::generate::{authors, choice, contents, keys, numbers, replicas};

@@ -1,4 +1,4 @@
-//! Changes of homes: validation, state transfer, outdated coordinators.
+//! Tests of membership changes: validation, state transfer, and coordinators with an outdated membership.
 
 use super::bench::{Bench, author, quorums, read, receivers, register, replies, version, write, x};
 use crate::{

@@ -1,6 +1,7 @@
-//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
+//! Unit tests of algebraic laws, safety arguments and edge cases. The exact output of each step is covered by the test vectors
+//! instead.
 //!
-//! `bench` runs one replica alone, `generate` makes up configurations and inputs.
+//! `bench` runs one replica in isolation, and `generate` produces arbitrary configurations and inputs.
 
 mod bench;
 mod generate;

@@ -1,4 +1,5 @@
-//! Obsolete messages, which their receiver will never act on, and messages that only look obsolete.
+//! Tests of which messages count as obsolete, meaning that their receiver will never act on them, and which only appear to be
+//! obsolete.
 
 use super::bench::{Bench, quorums, read, register, tag, version, write, x};
 use crate::{Deletion, Leaderless, Message, Register};

@@ -1,4 +1,4 @@
-//! Placement: which replicas are homes of a key.
+//! Tests of which replicas store a key.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Quorum intersection: as arithmetic for every small n, and in the behaviour of coordinators.
+//! Tests that read and write quorums overlap: by enumeration for every small n, and in the behaviour of coordinators.
 
 use super::bench::{Bench, quorums, read, register, replies, tag, version, write};
 use crate::config::staleness::{missed_by_quorums_at_random, missed_where_all_are_asked};

@@ -1,4 +1,4 @@
-//! Laws of merging registers, for every rule that claims them, over every small register.
+//! Tests the algebraic laws of merging on all small registers, for each policy that is meant to satisfy them.
 
 use super::bench::{register, version};
 use crate::{Cell, Leaderless, Register, TieBreak, Versions};

@@ -1,5 +1,5 @@
-//! Hinted handoff: which stand-in keeps hints for which home, and for how long. Of four replicas, the first
-//! three are homes of `z`.
+//! Tests of hinted handoff: which fallback replica keeps the hints for which replica, and for how long. The cluster has four
+//! replicas, and the first three store the key `z`.
 
 use super::bench::{Bench, quorums, receivers, register, replies, tag, version};
 use crate::{Fallback, HintExpiry, Leaderless, Message, Register, Timer};

@@ -1,4 +1,4 @@
-//! Writes: which homes store them, which are waited for, what is persisted.
+//! Tests of writes: which replicas store a write, which of them the coordinator waits for, and what is persisted.
 
 use super::bench::{Bench, on, quorums, register, replies, tag, version, write};
 use crate::{Leaderless, Message, Timer, Versions};

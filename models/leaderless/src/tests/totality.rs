@@ -1,4 +1,4 @@
-//! The laws of the contract, for any configuration and any inputs.
+//! Tests that the state machine obeys the general laws of the `Protocol` trait, for any configuration and any inputs.
 
 use crate::Leaderless;
 use holdfast_laws::lives;

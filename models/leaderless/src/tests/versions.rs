@@ -1,4 +1,4 @@
-//! Versions of updates.
+//! Tests of how updates get their versions.
 
 use super::bench::{Bench, author, on, quorums, read, register, replies, version, write, x};
 use crate::{Leaderless, Message, Register, Versions};

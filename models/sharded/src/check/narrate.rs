@@ -1,4 +1,4 @@
-//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+//! Describes messages, timeouts and changes of state in words, for traces and sequence diagrams.
 
 use super::properties::{NO_PART_IS_LOST, ONE_TIME_A_TRANSACTION};
 use crate::{Coordinated, Durable, Found, Message, Part, Replica, Sharded, Stamp, Timer};

@@ -1,4 +1,4 @@
-//! Properties of shards: invariants and liveness.
+//! The invariants and liveness properties of the shards' state.
 
 use crate::machine::part::Part;
 use crate::{Coordinated, Durable, Replica, Sharded};

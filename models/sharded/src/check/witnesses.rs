@@ -1,4 +1,4 @@
-//! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
+//! Witnesses: events that a scenario must reach. They show that a property does not hold merely because nothing happened.
 
 use super::properties::is_free;
 use crate::{Sharded, Stamp};

@@ -1,4 +1,4 @@
-//! The configuration: policies, and their names on command lines.
+//! The configuration: the policies, and their names on the command line.
 
 pub(crate) mod policy;
 mod settings;

@@ -1,29 +1,29 @@
-//! The configuration: one rule for each decision. Rules are values, so that two configurations can differ in a
-//! single rule.
+//! The configuration, with one field for each design decision. A scenario can change a single field to show what that decision is
+//! for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::{Key, ReplicaId};
 use serde::Serialize;
 
-/// Shards of one replica each, with transactions over several of them.
+/// The configuration of the sharded protocol, in which transactions span several shards and each shard is a single replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Sharded {
     /// The number of shards.
     pub replicas: u8,
-    /// Commit rule: the time at which a shard applies its part of a transaction.
+    /// The timestamp at which a shard commits its part of a transaction.
     pub commit: CommitRule,
-    /// Read rule: whether reads wait for prepared transactions.
+    /// Whether reads wait for prepared transactions.
     pub read: ReadRule,
-    /// By how many ticks two clocks may differ, as readers assume.
+    /// The bound on clock skew that reads assume, in ticks.
     pub uncertainty: u64,
-    /// The safeguards that are on.
+    /// The safeguards that are switched on.
     pub safeguards: Safeguards,
 }
 
 impl Sharded {
-    /// One commit time for all shards, readers that wait, and clocks that differ by at most one tick. Scenarios say
-    /// how they differ.
+    /// The correct configuration, from which scenarios deviate: all shards commit at the same timestamp, reads wait for prepared
+    /// transactions, and clocks are assumed to differ by at most one tick.
     #[must_use]
     pub const fn one_time(replicas: u8) -> Self {
         Self {
@@ -35,7 +35,8 @@ impl Sharded {
         }
     }
 
-    /// The shard of `key`. Keys that end in neighbouring letters are on different shards.
+    /// The shard that stores `key`, chosen by the key's last byte. With several shards, `x` and `y` are therefore on different
+    /// ones.
     #[must_use]
     pub fn shard(&self, key: &Key) -> ReplicaId {
         ReplicaId(key.as_bytes().last().map_or(0, |last| last % self.replicas))
@@ -48,20 +49,20 @@ impl Sharded {
     }
 }
 
-/// Commit rule: the time at which a shard applies its part of a transaction.
+/// The timestamp at which a shard commits its part of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum CommitRule {
-    /// The latest time that a shard of the transaction has proposed.
+    /// The highest timestamp that any shard of the transaction has proposed.
     Latest,
-    /// The time that this shard has proposed.
+    /// The timestamp that the shard itself has proposed. A reader may then see only part of a transaction.
     Own,
 }
 
-/// Read rule: whether reads wait for prepared transactions.
+/// Whether reads wait for prepared transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum ReadRule {
-    /// They wait for every transaction that may commit at a time that they have to see.
+    /// A read waits for every prepared transaction that may commit early enough to be visible to it.
     Waits,
-    /// They show what is committed.
+    /// A read ignores prepared transactions, and returns what the shard has committed so far.
     Heedless,
 }

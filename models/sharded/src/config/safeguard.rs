@@ -1,10 +1,10 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards: mechanisms that a scenario can switch off, to show why the protocol needs them.
 
 holdfast_contract::safeguards! {
-    /// A shard proposes a commit time after every read that it has served.
+    /// A shard proposes only commit timestamps that are later than every read that it has served.
     ReadsRemembered,
-    /// A prepared transaction is on disk before the coordinator hears of it.
+    /// A shard syncs a prepared transaction to disk before it answers the coordinator.
     PreparedKept,
-    /// A decision is on disk before a client or another shard hears of it.
+    /// A coordinator syncs its decision to disk before it sends the decision to the client or to a shard.
     DecisionsKept,
 }

@@ -1,4 +1,4 @@
-//! The settings of sharded transactions by name: on command lines and in reports.
+//! The names and help texts of the sharded protocol's settings, for the command line and for reports.
 
 use crate::Sharded;
 use holdfast_contract::settings;
@@ -9,12 +9,12 @@ impl Configured for Sharded {
         let settings = settings![
             /// The number of shards, each with one replica.
             replicas: "replicas <N>" in 1..=16,
-            /// The time at which a shard applies its part of a transaction: the latest that a shard has proposed, or
-            /// its own.
+            /// The timestamp at which a shard commits its part of a transaction: the latest that any shard has proposed, or its
+            /// own proposal.
             commit: "commit <RULE>",
             /// Whether reads wait for prepared transactions.
             read: "read <RULE>",
-            /// By how many ticks two clocks may differ, as readers assume.
+            /// The bound on clock skew that reads assume, in ticks.
             uncertainty: "uncertainty <TICKS>",
         ];
         Table::new(Self::one_time, 2, settings)

@@ -1,4 +1,4 @@
-//! Sharded transactions, on the command line.
+//! Makes the sharded protocol available to the commands of `check`.
 
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST};

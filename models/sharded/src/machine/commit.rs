@@ -1,4 +1,5 @@
-//! Two-phase commit: every shard of a transaction prepares it and proposes a time, and it commits at the latest.
+//! Two-phase commit. Each shard of a transaction locks its keys and proposes a timestamp, and the transaction commits at the
+//! highest proposal.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +9,12 @@ use crate::{CommitRule, Coordinated, Found, Message, Part, Prepared, Stamp, Tran
 use holdfast_contract::vocabulary::{Author, Operation, Outcome, Refusal, ReplicaId};
 
 impl Turn<'_> {
-    /// Coordinator: handles a client's update. A duplicate gets the same reply.
+    /// On the coordinator: starts two-phase commit for a client's update. If the update is already decided, repeats the reply
+    /// instead.
     pub(crate) fn begin_update(&mut self, author: Author, operation: Operation) {
         match self.replica.durable.coordinated.get(&author) {
             Some(Coordinated::Preparing { .. }) => {
-                // ignored: it is under way.
+                // ignored: this is a duplicate of an update that is still being prepared.
             }
             Some(Coordinated::Committed { outcome, .. } | Coordinated::Aborted(outcome)) => {
                 self.reply(author, outcome.clone());
@@ -26,7 +28,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Coordinator: asks the shards that are not prepared.
+    /// On the coordinator: sends `Prepare` to each shard of the transaction that has not proposed a timestamp yet.
     pub(crate) fn ask_to_prepare(&mut self, author: Author) {
         let Some(Coordinated::Preparing { operation, proposed, .. }) =
             self.replica.durable.coordinated.get(&author)
@@ -40,14 +42,16 @@ impl Turn<'_> {
         }
     }
 
-    /// Shard: locks the keys and proposes a time, unless another transaction holds a lock or this one was decided.
+    /// On a shard: locks the transaction's keys and proposes a commit timestamp. The shard refuses if another transaction holds
+    /// one of the locks, or if the same request is already prepared for another coordinator or has been decided here.
     pub(crate) fn on_prepare(&mut self, coordinator: ReplicaId, author: Author, part: Part) {
         let transaction = Transaction { author, coordinator };
         let prepared = &self.replica.durable.prepared;
         if prepared.get(&transaction).is_none() {
             let is_late = self.replica.durable.decided.get(&author.client) >= Some(&author.request);
             if is_late || prepared.iter().any(|(other, _)| other.author == author) {
-                // The client has asked another coordinator, too, which may commit it.
+                // The client may have sent this request to another coordinator, too. That one may commit it, so the outcome is
+                // unknown.
                 return self.send(coordinator, Message::Refused(author, Outcome::Indeterminate));
             }
             if prepared.iter().any(|(_, other)| other.part.meets(&part)) {
@@ -60,8 +64,8 @@ impl Turn<'_> {
         self.tell_prepared(transaction);
     }
 
-    /// Shard: tells the coordinator the proposed time and what the transaction reads here. Until it is decided, the
-    /// locks keep both as they are.
+    /// On a shard: sends the coordinator the proposed timestamp, and the values that the transaction reads on this shard. The
+    /// locks keep these values unchanged until the decision, so the message can safely be repeated.
     pub(crate) fn tell_prepared(&mut self, transaction: Transaction) {
         let durable = &self.replica.durable;
         let Some(Prepared { stamp, part }) = durable.prepared.get(&transaction) else { return };
@@ -70,7 +74,8 @@ impl Turn<'_> {
         self.send(transaction.coordinator, message);
     }
 
-    /// Coordinator: commits once every shard is prepared. A shard that asks later is told the decision.
+    /// On the coordinator: records a shard's proposal, and commits once all shards are prepared. If the transaction is already
+    /// decided, sends the decision to that shard again.
     pub(crate) fn on_prepared(
         &mut self,
         from: ReplicaId,
@@ -85,7 +90,8 @@ impl Turn<'_> {
                 return self.conclude(author, operation, proposed, found);
             }
             Some(Coordinated::Committed { at, .. }) => Some(at),
-            // An unknown transaction was never decided (presumed abort).
+            // The coordinator persists every commit, so a transaction that it does not know cannot have committed (presumed
+            // abort).
             Some(Coordinated::Aborted(_)) | None => None,
         };
         self.send(from, Message::Decided(author, at));
@@ -113,11 +119,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Coordinator: aborts a transaction that a shard refuses.
+    /// On the coordinator: aborts a transaction that a shard has refused to prepare.
     pub(crate) fn on_refused(&mut self, author: Author, outcome: Outcome) {
         let update = self.replica.durable.coordinated.get(&author);
         let Some(Coordinated::Preparing { operation, .. }) = update else {
-            // ignored: it is decided.
+            // ignored: the transaction is no longer being prepared.
             return;
         };
         let parts = Part::by_shard(operation, self.policy);
@@ -128,11 +134,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Shard: applies the writes at the commit time, or forgets them, and frees the keys.
+    /// On a shard: releases the transaction's locks. Applies its writes at the commit timestamp `at`, or discards them if `at` is
+    /// `None`.
     pub(crate) fn on_decided(&mut self, coordinator: ReplicaId, author: Author, at: Option<Stamp>) {
         let durable = &mut self.replica.durable;
         let Some(prepared) = durable.prepared.take(&Transaction { author, coordinator }) else {
-            // ignored: it has heard the decision before.
+            // ignored: the transaction is not prepared here, for example because the decision has arrived before.
             return;
         };
         let last = durable.decided.get(&author.client).copied().max(Some(author.request));

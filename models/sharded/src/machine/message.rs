@@ -1,12 +1,12 @@
-//! Messages between shards, and from a coordinator to itself.
+//! The messages between shards. A coordinator is itself a shard, so it also sends these messages to itself.
 //!
 //! ```text
-//! coordinator --Prepare-->  shard         lock these keys, and propose a commit time
-//! shard       --Prepared--> coordinator   I will apply it at this time or later
-//! shard       --Refused-->  coordinator   another transaction holds a lock, or another coordinator asks for this one
-//! coordinator --Decided-->  shard         apply it at this time; or forget it
-//! coordinator --Read-->     shard         what do these keys hold at this time?
-//! shard       --Found-->    coordinator   this, at that time or at a later one
+//! coordinator --Prepare-->  shard         lock these keys, and propose a commit timestamp
+//! shard       --Prepared--> coordinator   I can commit at this timestamp or a later one
+//! shard       --Refused-->  coordinator   a key is locked, or another coordinator has the same request
+//! coordinator --Decided-->  shard         commit at this timestamp, or abort
+//! coordinator --Read-->     shard         send me the values of these keys at this timestamp
+//! shard       --Found-->    coordinator   here are the values, at that timestamp or a later one
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -18,30 +18,31 @@ use holdfast_contract::vocabulary::{Author, Outcome};
 /// A message between shards.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// Coordinator: prepare your part of this transaction.
+    /// The coordinator asks a shard to prepare its part of a transaction.
     Prepare(Author, Part),
-    /// Shard: I am prepared.
+    /// A shard has locked its keys, and votes to commit.
     Prepared {
-        /// The transaction.
+        /// The client's request, which identifies the transaction.
         author: Author,
-        /// The proposed commit time.
+        /// The commit timestamp that the shard proposes.
         stamp: Stamp,
-        /// The values that it reads here.
+        /// The values that the transaction reads on this shard.
         found: Found,
     },
-    /// Shard: another transaction holds a lock, or another coordinator has asked for this one. With the reply to the client.
+    /// A shard votes to abort, because a key is locked or another coordinator has the same request. The outcome is the reply for
+    /// the client.
     Refused(Author, Outcome),
-    /// Coordinator: the transaction commits at this time, or is aborted.
+    /// The coordinator's decision: commit at this timestamp, or abort if there is none.
     Decided(Author, Option<Stamp>),
-    /// Coordinator: read this.
+    /// The coordinator asks a shard for the values of some keys in a snapshot.
     Read(Read),
-    /// Shard: the values at a time.
+    /// A shard answers `Read` with the values at a timestamp.
     Found {
         /// The read-only transaction.
         author: Author,
-        /// The time: that of the question, or of a later write that the read has to see.
+        /// The timestamp of the values: the requested one, or that of a later write that the read has to see.
         at: Stamp,
-        /// The values.
+        /// The value of each requested key.
         found: Found,
     },
 }

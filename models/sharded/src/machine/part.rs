@@ -1,4 +1,4 @@
-//! Transactions as sets of keys: what is read and written, at one shard or at all.
+//! The read set and the write set of a transaction, and how they are split among shards.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 use crate::Sharded;
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
 
-/// The values that a transaction has read.
+/// The value that a transaction has read for each key. `None` means that the key is absent.
 pub type Found = BTreeMap<Key, Option<Value>>;
 
-/// The reads and writes of a transaction.
+/// The reads and writes of a transaction: either all of them, or those on one shard.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Part {
     /// The keys to read.
@@ -20,7 +20,7 @@ pub struct Part {
 }
 
 impl Part {
-    /// The whole transaction of a client; `None` if the operation is not supported.
+    /// All reads and writes of a client's operation, or `None` if this protocol does not support the operation.
     pub(crate) fn of(operation: &Operation) -> Option<Self> {
         let (reads, writes) = match operation {
             Operation::Read { key } => (vec![key.clone()], Vec::new()),
@@ -45,7 +45,7 @@ impl Part {
         Some(Self { reads, writes })
     }
 
-    /// The parts of a client's transaction, by shard.
+    /// Splits the reads and writes of a client's operation by the shard that stores each key.
     pub(crate) fn by_shard(operation: &Operation, policy: &Sharded) -> BTreeMap<ReplicaId, Self> {
         let mut parts = BTreeMap::<_, Self>::new();
         let whole = Self::of(operation).unwrap_or_default();
@@ -62,18 +62,18 @@ impl Part {
         self.reads.iter().chain(self.writes.iter().map(|(key, _)| key))
     }
 
-    /// Whether both lock a key.
+    /// Whether the two parts conflict: they have a key in common. Reads lock their keys just as writes do.
     pub(crate) fn meets(&self, other: &Self) -> bool {
         self.keys().any(|key| other.keys().any(|locked| locked == key))
     }
 
-    /// Whether it writes one of `keys`.
+    /// Whether this part writes any of `keys`.
     pub(crate) fn writes_any(&self, keys: &[Key]) -> bool {
         self.writes.iter().any(|(key, _)| keys.contains(key))
     }
 }
 
-/// The reply to `operation`, which has read `found`.
+/// The outcome of a successful `operation` that has read the values in `found`.
 pub(crate) fn outcome(operation: &Operation, found: &Found) -> Outcome {
     let value = |key: &Key| found.get(key).cloned().flatten();
     match operation {

@@ -1,4 +1,4 @@
-//! Read-only transactions: all shards are read at one time, without locks.
+//! Read-only transactions, which read all their shards at the same timestamp and take no locks.
 
 use std::cmp::Ordering;
 
@@ -8,11 +8,11 @@ use crate::{Found, Message, Part, Read, ReadRule, Reading, Safeguard, Stamp};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId};
 
 impl Turn<'_> {
-    /// Coordinator: handles a client's read. It reads at its clock reading, and has to see writes up to the highest
-    /// reading that another clock may show.
+    /// On the coordinator: starts a client's read, with the current clock reading as its snapshot. Other clocks may be up to
+    /// `uncertainty` ahead, so the read must also see writes with timestamps up to that much later.
     pub(crate) fn begin_read(&mut self, author: Author, operation: Operation) {
         if self.replica.reading.contains_key(&author) {
-            // ignored: it is under way.
+            // ignored: this is a duplicate of a read that is still in progress.
             return;
         }
         let at = Stamp { time: self.now, count: 0 };
@@ -23,7 +23,7 @@ impl Turn<'_> {
         self.answer_read(author);
     }
 
-    /// Coordinator: the reads whose answers are missing, by shard.
+    /// On the coordinator: the `Read` for each shard that has not yet answered at the current snapshot.
     fn missing(&self, author: Author) -> Vec<(ReplicaId, Read)> {
         let Some(reading) = self.replica.reading.get(&author) else { return Vec::new() };
         let Reading { operation, at, until, found } = reading;
@@ -34,14 +34,14 @@ impl Turn<'_> {
         unread.map(|(shard, part)| (shard, read(part))).collect()
     }
 
-    /// Coordinator: asks the shards whose answers are missing.
+    /// On the coordinator: sends `Read` to each shard that has not yet answered at the current snapshot.
     pub(crate) fn ask_to_read(&mut self, author: Author) {
         for (shard, read) in self.missing(author) {
             self.send(shard, Message::Read(read));
         }
     }
 
-    /// Coordinator: answers the client once all shards were read at the same time.
+    /// On the coordinator: replies to the client once all shards have answered at the same timestamp.
     fn answer_read(&mut self, author: Author) {
         if self.missing(author).is_empty()
             && let Some(Reading { operation, found, .. }) = self.replica.reading.remove(&author)
@@ -50,12 +50,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Coordinator: takes the values of a shard. If that was read at a later time, the others are read again.
+    /// On the coordinator: records the values from one shard. If the shard has answered at a later timestamp, the snapshot moves
+    /// to that timestamp, and the other shards are read again.
     pub(crate) fn on_found(&mut self, author: Author, at: Stamp, found: Found) {
         let Some(reading) = self.replica.reading.get_mut(&author) else { return };
         match at.cmp(&reading.at) {
             Ordering::Less => {
-                // ignored: the snapshot is a later one by now.
+                // ignored: the snapshot has moved to a later timestamp since this shard was asked.
             }
             Ordering::Equal => reading.found.extend(found),
             Ordering::Greater => {
@@ -66,7 +67,7 @@ impl Turn<'_> {
         self.answer_read(author);
     }
 
-    /// Shard: answers the reads that wait for no prepared transaction.
+    /// On a shard: answers each waiting read that is not blocked by a prepared transaction.
     pub(crate) fn serve(&mut self) {
         let waiting = std::mem::take(&mut self.replica.waiting);
         let (blocked, ready) = waiting.into_iter().partition(|(_, read)| self.is_blocked(read));
@@ -82,7 +83,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether a read may have to see a transaction that is prepared here.
+    /// Whether `read` must wait, because a transaction that is prepared here writes one of its keys and may commit early enough
+    /// to be visible to it.
     fn is_blocked(&self, read: &Read) -> bool {
         let mut prepared = self.replica.durable.prepared.iter().map(|(_, prepared)| prepared);
         match self.policy.read {

@@ -1,4 +1,4 @@
-//! Transitions of a shard: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine: starting a shard, and dispatching each input to its handler.
 
 use std::collections::VecDeque;
 
@@ -47,14 +47,14 @@ impl Protocol for Sharded {
     }
 }
 
-/// One shard handling one input.
+/// The context in which one shard handles one input: its configuration, state and clock, and the effects that it produces.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Sharded,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     effects: &'a mut Effects<Sharded>,
-    /// Messages to itself, handled before the step ends.
+    /// The messages that the shard has sent to itself. They bypass the network, and are handled before the step ends.
     own: VecDeque<Message>,
 }
 
@@ -66,7 +66,7 @@ impl Turn<'_> {
                 self.on_request(Author { client, request: request.id }, request.operation);
             }
             Input::Message { from, .. } if from.0 >= self.policy.replicas => {
-                // ignored: there is no such shard.
+                // ignored: the sender is not a shard of this cluster.
             }
             Input::Message { from, message } => self.on_message(from, message),
             Input::Timeout(Timer::Repeat) => self.on_repeat(),
@@ -106,7 +106,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Asks again where an answer may have been lost.
+    /// Resends each `Prepare`, `Prepared` and `Read` that is still unanswered, because the message or its answer may have been
+    /// lost.
     fn on_repeat(&mut self) {
         self.effects.arm.push(Timer::Repeat);
         let coordinated = self.replica.durable.coordinated.clone();

@@ -1,4 +1,4 @@
-//! Clocks that differ: whether a reader sees what was acknowledged before it began.
+//! Scenarios with clock skew: does a reader see every write that was acknowledged before the read began?
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Crashes between prepare and commit.
+//! Scenarios in which a shard or a coordinator crashes between the two phases of a commit.
 
 use super::*;
 

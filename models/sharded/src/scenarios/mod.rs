@@ -1,7 +1,8 @@
-//! The table that `check` runs and that `spec-docs/sharded.md` prints: configuration × faults × property × verdict.
+//! The scenarios that `check` runs and `spec-docs/sharded.md` cites. Each has a configuration, the faults that may occur, and the
+//! expected verdict for each property.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the smallest world
-//! that shows the answer.
+//! A scenario starts from a named configuration, and changes only what its question is about. It uses the fewest shards, clients
+//! and faults that show the answer.
 
 mod clocks;
 mod crashes;

@@ -1,4 +1,4 @@
-//! The test bench of a shard, with short constructors of its messages. x is on shard 0, and y on shard 1.
+//! A test harness that runs one shard, and helpers that build its messages. The key x is on shard 0, and y is on shard 1.
 
 use crate::{Found, Message, Part, Read, Sharded, Stamp, Timer};
 use holdfast_contract::bench::{self, Invariants};

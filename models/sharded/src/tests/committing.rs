@@ -1,4 +1,4 @@
-//! Two-phase commit, at the coordinator and at a shard.
+//! Tests of two-phase commit, on the coordinator and on a shard.
 
 use super::bench::{Bench, at, author, prepare, prepared, sent, write_both};
 use crate::{Message, Sharded};

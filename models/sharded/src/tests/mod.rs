@@ -1,4 +1,4 @@
-//! The protocol, rule by rule and as a whole.
+//! Unit tests of the protocol's individual rules, and tests of the state machine as a whole.
 
 mod bench;
 

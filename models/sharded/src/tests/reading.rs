@@ -1,4 +1,4 @@
-//! Read-only transactions, at the coordinator and at a shard.
+//! Tests of read-only transactions, on the coordinator and on a shard.
 
 use super::bench::{Bench, at, author, found, prepare, read, read_both, sent};
 use crate::{Message, ReadRule, Sharded};

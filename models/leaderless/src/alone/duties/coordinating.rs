@@ -1,4 +1,4 @@
-//! Duties of a coordinator.
+//! The postconditions that the steps of a coordinator must satisfy.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

@@ -1,5 +1,6 @@
-//! What the rules demand of a step beyond the theorem's actions: whom it tells, what it counts, and all of recovery, hints,
-//! anti-entropy and agreement.
+//! Postconditions (`duties` in the code): what the specification's rules require of a step beyond the theorem's actions. They
+//! cover to whom a replica sends messages and which answers it counts, and all of recovery, hinted handoff, anti-entropy and
+//! Paxos.
 
 mod coordinating;
 mod recovering;

@@ -1,4 +1,4 @@
-//! Duties of a replica in doubt, and of those that it recovers from.
+//! The postconditions for a recovering replica, and for the replicas that it copies data from.
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;

@@ -1,4 +1,4 @@
-//! Duties of a home and of a stand-in.
+//! The postconditions for a replica that stores a key, and for a fallback replica that keeps hints.
 
 use std::mem::discriminant;
 

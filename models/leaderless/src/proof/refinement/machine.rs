@@ -1,4 +1,4 @@
-//! A step of the machine, as the mapping reads it.
+//! Extracts from a step of the real state machine the facts that the refinement mapping needs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,8 +1,10 @@
-//! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
+//! The refinement mapping, which translates a step of the real state machine into the theorem's actions. The theorem then decides
+//! whether these actions are allowed.
 //!
-//! The theorems are about one register, so a step has an account for each key that it concerns. `machine` reads a step,
-//! `things` names versions, requests and quorums, and `shown` says what states and messages mean. `obliged` has the
-//! actions that a step must not omit, and `results` the values of updates.
+//! The theorems are about one key, so a step gets a separate translation (an `Account`) for each key that it touches. `machine`
+//! extracts the facts of a step, `things` maps its versions, requests and quorums to the theorem's objects, and `shown`
+//! translates states and messages into the theorem's relations. `obliged` lists the required actions, which a step must not omit,
+//! and `results` checks the values that requests write and return.
 
 mod machine;
 mod obliged;

@@ -1,5 +1,5 @@
-//! The obliged actions that the input of a step calls for, and that the step does not take. The theorem says whether their
-//! guards are false.
+//! Finds the required actions that a step's input calls for, but that the step has not taken. Omitting such an action is correct
+//! only if its guard in the theorem is false.
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Author, ReplicaId, Version};

@@ -1,4 +1,5 @@
-//! The values of requests. The theorems let a request write any value; a store with the value that it has found says which.
+//! Checks the values that requests write and return. The theorems allow a request to write any value, so this module executes the
+//! operation on the value that the request has found, and compares the results.
 
 use std::collections::BTreeMap;
 

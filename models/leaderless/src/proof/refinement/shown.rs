@@ -1,4 +1,5 @@
-//! The meaning of states and messages: what a replica may rely on before a step, and what it claims after it.
+//! Translates states and messages into the theorem's relations: the facts that a replica may assume before a step, and those that
+//! it asserts after the step.
 
 use holdfast_contract::vocabulary::{Outcome, ReplicaId};
 use holdfast_prove::refinement::{Side, Thing};

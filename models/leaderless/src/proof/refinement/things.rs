@@ -1,4 +1,5 @@
-//! The things of an account, and the relations among them that no action changes. The theorems trust these.
+//! Maps the replicas, versions, requests and quorums of a step to the theorem's objects, and states the fixed relations among
+//! them, such as the order of versions. The theorems assume that these relations are right.
 
 use std::collections::BTreeMap;
 use std::fmt;
