@@ -1,39 +1,45 @@
-//! Multi-leader replication with convergence: every replica accepts updates and answers at once.
+//! Convergent multi-leader replication: every replica accepts updates, and answers without waiting for the others.
 //!
-//! No replica waits for another, so updates may be concurrent. Each replica resolves conflicts by the same
-//! rule: by arrival, timestamps, replica ids, causal context or data type. The rules differ in whether
-//! replicas converge, and in whether acknowledged updates survive (Shapiro et al. 2011, *Conflict-free
-//! replicated data types*). Document: `spec-docs/multi-leader.md`.
+//! Because replicas do not coordinate, two of them can update the same key concurrently. All replicas resolve such conflicts by
+//! the same configurable rule, which may use the order of arrival, timestamps, replica ids, causal context or the data type. With
+//! some rules the replicas converge and keep every acknowledged update, and with others they do not (Shapiro et al. 2011,
+//! *Conflict-free replicated data types*). The guide for users is `spec-docs/multi-leader.md`.
 //!
-//! The tour follows the settings of nodes: operations are delivered in causal order. Paths are below `machine/`.
+//! The following tour assumes the default settings of nodes, under which replicas exchange single updates and apply them in
+//! causal order. File names are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `update.rs`: `on_update` turns the request into an event with a new dot and its causal context (the paper's *prepare*), applies
-//!    it, syncs and answers.
-//! 2. `delivery.rs`: `tell` sends it to the neighbours. There `on_events` holds it back until its causes have arrived, and `apply` gives
-//!    it to the key's data type (the paper's *effect*): `register.rs`, `counter.rs`, `set.rs` or `text.rs`.
+//! 1. `on_update` (`update.rs`) turns the client's request into an *event*, which has a new unique id (its *dot*) and lists the
+//!    updates that the replica has seen (its *causal past*). The paper calls this step *prepare*. The replica applies the event,
+//!    syncs its disk and answers the client.
+//! 2. `tell` (`delivery.rs`) sends the event to the other replicas. There, `on_events` holds it back until its causal past has
+//!    been applied.
+//! 3. `apply` passes the event to the key's data type: `register.rs`, `counter.rs`, `set.rs` or `text.rs`. The paper calls this
+//!    step *effect*.
 //!
 //! # A failure
 //!
-//! No replica waits for another. `gossip.rs`: each says from time to time what it has, and gets what it lacks in `on_have`. A replica
-//! whose disk has forgotten something first merges the states of all others (`doubt.rs`).
+//! A failed replica does not block the others, because no replica waits for another. Lost messages are repaired by gossip
+//! (`gossip.rs`): each replica periodically reports which updates it has, and its peers send the missing ones in `on_have`. A
+//! replica whose disk has lost synced data merges the states of all other replicas before it serves clients again (`doubt.rs`).
 //!
 //! # A read
 //!
-//! `update.rs`: `on_read` answers from this replica's state, with the causal context that a later write can replace.
+//! `on_read` (`update.rs`) answers from the replica's own state. The reply can include a causal context. If the client sends that
+//! context with its next write, the write replaces only the versions that the client has read.
 //!
 //! # Rooms
 //!
-//! | Folder | Holds |
+//! | Folder | Contents |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
+//! | `config/` | the settings, the safeguards that scenarios can switch off, and the defaults of nodes |
+//! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
+//! | `check/` | the properties that the model checker checks, and the wording of its traces |
+//! | `promises.rs` | the settings and faults under which each property is guaranteed |
 //! | `proof/` | the theorem, the configurations that it covers, and the refinement mapping |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `alone/` | the single-replica check: the inputs that peers may send to one replica, and what that replica must do |
+//! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
 
 mod config;
 mod machine;

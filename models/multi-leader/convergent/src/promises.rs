@@ -1,4 +1,5 @@
-//! Under which settings and faults each property is promised, and what recovery means once faults end.
+//! The guarantees of this protocol: the settings and faults under which each property must hold, and what the replicas must
+//! achieve once the faults have ended.
 
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;

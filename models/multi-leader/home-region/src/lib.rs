@@ -1,41 +1,51 @@
-//! Home regions: one region accepts the updates of a key, and the others hold copies.
+//! Home regions: each key has one region, its *home*, that accepts its updates. The other regions hold copies.
 //!
-//! Updates of one key never conflict, because one region orders them. Updates of different keys are accepted
-//! in different regions, near their writers. A home may move to its writers. Then the old home has to stop
-//! before the new one starts, and the new one has to have everything by then (Cooper et al. 2008, *PNUTS*).
-//! Every region keeps several versions, so that it can serve a consistent snapshot of the past where it lacks
-//! the latest updates (Bernstein & Goodman 1983, multiversion concurrency control; Du et al. 2014,
-//! *GentleRain*). Document: `spec-docs/multi-leader-home-region.md`.
+//! Updates of one key never conflict, because its home orders them. Different keys can have different homes, so updates can be
+//! accepted near their writers. A key's home may also move to the region that writes it. The old home must then stop before the
+//! new home starts, and the new home must first have all updates of the key (Cooper et al. 2008, *PNUTS*).
 //!
-//! The tour follows the settings of nodes. Paths are below `machine/`.
+//! With snapshot reads, each region keeps several versions of a key. It can then serve a consistent snapshot of the recent past
+//! even while it lacks the latest updates (Bernstein & Goodman 1983, multiversion concurrency control; Du et al. 2014,
+//! *GentleRain*). The guide for users is `spec-docs/multi-leader-home-region.md`.
+//!
+//! The following tour assumes the default settings of nodes. File names are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `step.rs`: `on_request` looks up the key's home, and another region sends the client there.
-//! 2. `update.rs`: `on_update` decides at the home. `make` in `replication.rs` appends the change to the region's own log and syncs.
-//! 3. `replication.rs`: `tell` sends the entry to the other regions, which apply each log in order in `on_entries`.
+//! 1. A client's request arrives at any region, in `on_request` (`step.rs`). `on_update` (`update.rs`) looks up the key's home.
+//!    If that is another region, `forward` sends the request there.
+//! 2. At the home, `decide` executes the operation, and `make` (`replication.rs`) appends the result to the region's own log. The
+//!    home syncs its disk and answers, without waiting for other regions.
+//! 3. `tell` (`replication.rs`) sends the new entry to the other regions. They apply each region's log in order, in `on_entries`.
 //!
 //! # A failure
 //!
-//! The keys of a home that is down take no updates. `on_gossip` and `on_have` repeat the entries that a region lacks, and
-//! `relay.rs` passes on those of a silent one. Where a region may take over, `on_silence` in `relocation.rs` does that, and entries that only the old home had are lost. A region whose disk has
-//! forgotten something first copies from the others (`doubt.rs`).
+//! While a key's home is down, the key accepts no updates. Lost messages are repaired in the background: each region periodically
+//! reports its progress in `on_gossip`, and its peers resend the missing entries in `on_have`. If a region falls silent, the
+//! others pass its last entries on among themselves (`relay.rs`).
+//!
+//! Optionally, a region can take keys over from a silent home. `on_silence` (`relocation.rs`) marks the home as suspected, and
+//! the next update of one of its keys calls `take_over`. Updates that only the old home had are then lost.
+//!
+//! A region whose disk has lost synced data merges the states of all other regions before it serves clients again (`doubt.rs`).
 //!
 //! # A read
 //!
-//! `read.rs`: `on_read` answers by the policy: `read_at_home`, `read_copy` or `read_snapshot`.
+//! `on_read` (`read.rs`) calls one of three functions, depending on the settings. `read_copy`, the default, answers from the
+//! local copy. `read_at_home` forwards the read to the key's home. `read_snapshot` answers from a consistent snapshot of the
+//! recent past.
 //!
 //! # Rooms
 //!
-//! | Folder | Holds |
+//! | Folder | Contents |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
-//! | `proof/` | the theorem, and its link to the machine |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `config/` | the settings, the safeguards that scenarios can switch off, and the defaults of nodes |
+//! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
+//! | `check/` | the properties that the model checker checks, and the wording of its traces |
+//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `proof/` | the theorem, and the refinement mapping that connects the state machine to it |
+//! | `alone/` | the single-replica check: the inputs that peers may send to one region, and what that region must do |
+//! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
 
 mod config;
 mod machine;

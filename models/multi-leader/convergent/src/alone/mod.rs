@@ -1,7 +1,8 @@
-//! One convergent replica alone, against all that its peers may say.
+//! The single-replica check for convergent replication: it runs one replica in isolation against every input that its peers may
+//! send.
 //!
-//! `peers` has the updates of other replicas, and `worlds` the combinations that are explored. A step is right if the theorem
-//! allows it, and if it omits no obliged action and none of its `duties`.
+//! `peers` generates the updates of the other replicas, and `worlds` lists the cases that are explored. A step is correct if the
+//! theorem allows it, it takes every action that the theorem requires, and it meets the postconditions in `duties`.
 
 mod duties;
 mod peers;

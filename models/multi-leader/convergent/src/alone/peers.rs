@@ -1,4 +1,5 @@
-//! What the other replicas and the clients may say to one replica.
+//! The inputs of the single-replica check: the messages and requests that other replicas and clients may send to the replica
+//! under test.
 
 use holdfast_cluster::{Ask, Peers, Scripts};
 use holdfast_contract::protocol::{Effects, Input, Protocol};

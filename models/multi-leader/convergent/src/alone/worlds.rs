@@ -1,4 +1,4 @@
-//! The worlds in which a replica is alone: each type of data, with each size and each setting.
+//! The cases of the single-replica check: each data type, combined with each cluster size and each setting.
 
 use holdfast_cluster::Ask::{
     self, Add, CompareAndSet, Delete, Erase, Exclude, Include, Insert, Read, Take, Write,

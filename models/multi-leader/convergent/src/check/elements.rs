@@ -1,4 +1,4 @@
-//! Predicates about sets and texts, for properties and witnesses.
+//! Predicates on the elements of sets and texts, from which the properties and witnesses are built.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,4 +1,4 @@
-//! Predicates about replicas, for properties and witnesses.
+//! Predicates on the states of replicas, from which the properties and witnesses are built.
 
 use crate::machine::event::{Change, Event};
 use crate::machine::register::Version;

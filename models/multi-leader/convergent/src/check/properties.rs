@@ -1,4 +1,4 @@
-//! Properties of replicas: invariants, transition invariants and liveness.
+//! The properties that the model checker checks for this protocol: invariants of states, invariants of transitions, and liveness.
 
 use std::collections::BTreeSet;
 

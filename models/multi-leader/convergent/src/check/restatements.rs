@@ -1,4 +1,5 @@
-//! The properties that restate this protocol's rules or representation. See `Narrate::RESTATEMENTS`.
+//! The properties that only restate how this protocol works or stores its state, and are not guarantees to clients. A correct
+//! change of the protocol may violate them. See `Narrate::RESTATEMENTS`.
 
 use super::properties;
 use crate::Convergent;

@@ -1,4 +1,5 @@
-//! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
+//! Witnesses: situations that a scenario must reach. They show that its properties do not hold merely because nothing interesting
+//! happened.
 
 use super::elements::{outlives_a_removal, texts};
 use super::predicates::{all_cells, cells, given_out};

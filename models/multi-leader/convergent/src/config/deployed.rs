@@ -1,4 +1,5 @@
-//! What convergent nodes run: their defaults, and the settings that they refuse.
+//! The default settings of convergent nodes, the combinations of settings that nodes refuse, and the guarantees that other
+//! settings give up.
 
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, Ties,
@@ -6,7 +7,7 @@ use crate::{
 };
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
-/// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
+/// The default for the maximum number of updates in one message. It is large, so that a lagging replica catches up quickly.
 const BATCH: u16 = 1_024;
 
 impl Deployed for Convergent {
@@ -64,7 +65,8 @@ impl Deployed for Convergent {
     }
 }
 
-/// A policy that is named and has no effect together with the others, if there is one.
+/// Finds a setting that the user chose explicitly (it is in `chosen`) and that cannot work together with the other settings.
+/// Returns its name and the reason.
 fn misfit(policy: &Convergent, chosen: &[&str]) -> Option<(&'static str, &'static str)> {
     let totals = [CounterRule::LargerTotal, CounterRule::SumOfTotals].contains(&policy.counter);
     let collects = policy.collection != Collection::Never;

@@ -1,43 +1,44 @@
-//! The configuration: one rule for each decision. Rules are values, so that two configurations can differ in a
-//! single rule.
+//! The settings of the protocol. Each design decision is a separate value, so that scenarios can compare two configurations that
+//! differ in only one decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::ReplicaId;
 use serde::Serialize;
 
-/// Replicas that all accept updates, and converge (CRDTs and last writer wins).
+/// The configuration of convergent replication, in which every replica accepts updates, and conflicts are resolved by CRDTs or by
+/// last writer wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Convergent {
     /// The number of replicas.
     pub replicas: u8,
-    /// Which of several writes to a register stays.
+    /// How conflicts between concurrent writes to a register are resolved.
     pub register: RegisterRule,
-    /// How counters are sent and merged.
+    /// How updates of a counter are replicated and merged.
     pub counter: CounterRule,
-    /// Whether a counter may fall below zero.
+    /// Whether and how a counter is kept from falling below zero.
     pub limit: Limit,
-    /// How sets distinguish removed elements.
+    /// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
     pub set: SetRule,
-    /// The order of concurrent insertions at one place of a text.
+    /// How concurrent insertions at the same position of a text are ordered.
     pub text: TextRule,
-    /// When tombstones are dropped.
+    /// When the tombstones of removed set elements are garbage-collected.
     pub collection: Collection,
-    /// Propagation: updates or complete states.
+    /// Whether replicas send each other single updates or their complete states.
     pub propagation: Propagation,
-    /// In which order a replica applies the updates of others.
+    /// The order in which a replica applies the updates of other replicas.
     pub delivery: Delivery,
-    /// Which replicas send to which.
+    /// To which other replicas each replica sends updates.
     pub topology: Topology,
-    /// How many updates one message carries at most.
+    /// The maximum number of updates in one message.
     pub batch: u16,
-    /// The safeguards that are on. A node has all of them.
+    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of them.
     pub safeguards: Safeguards,
 }
 
 impl Convergent {
-    /// Every replica sends to every other, delivery is causal, and a write replaces only versions that it
-    /// has seen. Scenarios say how they differ.
+    /// The base configuration, which scenarios modify: every replica sends to all others, delivery is causal, and a write
+    /// replaces only the versions that it has seen.
     #[must_use]
     pub const fn keeping_all(replicas: u8) -> Self {
         Self {
@@ -68,138 +69,142 @@ impl Convergent {
     }
 }
 
-/// Conflict resolution between writes to a register.
+/// How conflicts between concurrent writes to a register are resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RegisterRule {
-    /// The one that arrived last.
+    /// Each replica keeps the write that reached it last, so replicas can diverge.
     LastArrived,
-    /// The one with the latest timestamp (Thomas 1979; last writer wins).
+    /// Last writer wins: the write with the highest timestamp is kept (Thomas 1979).
     LastWriter {
-        /// The clock of the timestamps.
+        /// The clock from which timestamps are taken.
         clock: Clock,
-        /// The winner of two writes with the same time.
+        /// Which of two writes wins if their timestamps have the same time.
         ties: Ties,
     },
-    /// That of the replica with the highest id; its own latest among several.
+    /// The write from the replica with the highest id wins. Among writes from the same replica, the latest one wins.
     HighestReplica,
-    /// One that had seen the others; if none had, that of the replica with the highest id. Only the
-    /// winner is kept.
+    /// A write wins over the writes that it had seen. Of concurrent writes, the one from the replica with the highest id wins.
+    /// Only the winner is stored.
     KeepWinner,
-    /// All that no other write has seen (Dynamo's siblings). Readers see one of them, the same at every
-    /// replica.
+    /// All concurrent writes are kept, like Dynamo's siblings, until a write that has seen them replaces them. A reader that
+    /// expects a single value gets the same sibling at every replica.
     KeepAll,
 }
 
 /// Where the timestamps of writes come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Clock {
-    /// The replica's own clock.
+    /// The wall clock of the replica that accepts the write.
     Wall,
-    /// A counter that is ahead of every timestamp seen (Lamport 1978).
+    /// A Lamport clock: a counter that is higher than every timestamp that the replica has seen (Lamport 1978).
     Lamport,
-    /// The replica's own clock, but ahead of every timestamp seen (Kulkarni et al. 2014, hybrid logical
-    /// clocks).
+    /// A hybrid logical clock: the replica's wall clock, raised if necessary above every timestamp that the replica has seen
+    /// (Kulkarni et al. 2014).
     Hybrid,
 }
 
-/// The winner of two writes with the same time.
+/// Which of two writes wins if their timestamps have the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ties {
-    /// The one that arrived later.
+    /// The write that arrived later wins, so replicas can diverge.
     LaterArrival,
-    /// That of the replica with the higher id.
+    /// The write from the replica with the higher id wins.
     HigherReplica,
 }
 
-/// How counters are sent and merged.
+/// How updates of a counter are replicated and merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum CounterRule {
-    /// Each replica's own sum, of which the largest is the latest (Shapiro et al. 2011, PN-counter).
+    /// A PN-counter: each replica sends the running totals of its own increments and decrements. These only grow, so a receiver
+    /// keeps the largest that it has seen (Shapiro et al. 2011).
     PerReplica,
-    /// Each addition by itself. A receiver has to recognise duplicates.
+    /// Each increment or decrement is sent as a separate amount, so a receiver must recognise duplicates.
     Additions,
-    /// The larger of two totals.
+    /// Merging two states keeps the counter with the larger total, which loses concurrent increments.
     LargerTotal,
-    /// The sum of two totals.
+    /// Merging two states adds their totals, which counts increments more than once.
     SumOfTotals,
 }
 
-/// Whether a counter may fall below zero.
+/// Whether and how a counter is kept from falling below zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Limit {
-    /// It may.
+    /// There is no limit, so the counter may become negative.
     None,
-    /// A replica takes away no more than there is, as far as it knows.
+    /// A replica refuses a decrement that would make its own copy negative. Concurrent decrements can still take the total below
+    /// zero.
     Checked,
-    /// A replica takes away no more than it has put there itself or was given (O'Neil 1986, escrow;
-    /// Balegas et al. 2015, bounded counter).
+    /// Escrow: a replica may subtract only what it has added itself, or what other replicas have transferred to it (O'Neil 1986;
+    /// the bounded counter of Balegas et al. 2015).
     Escrow,
 }
 
-/// How sets distinguish removed elements from unknown ones.
+/// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum SetRule {
-    /// Not at all: a removal takes the element away, no matter which addition it came from. Merging two
-    /// states keeps the elements of both (Dynamo's shopping cart).
+    /// The set does not distinguish them. A removal deletes the element even if it was added concurrently, and merging two states
+    /// takes their union, like Dynamo's shopping cart.
     Elements,
-    /// A removal takes away the additions that it had seen, and is forgotten (Shapiro et al. 2011,
-    /// operation-based OR-set).
+    /// A removal deletes only the additions that it had seen, and leaves no tombstone (the operation-based OR-set of Shapiro et
+    /// al. 2011).
     Additions,
-    /// The same, and a tombstone is kept for each addition that was removed (Shapiro et al. 2011,
-    /// state-based OR-set).
+    /// A removal deletes only the additions that it had seen, and leaves a tombstone for each of them (the state-based OR-set of
+    /// Shapiro et al. 2011).
     Tombstones,
-    /// A replica that has seen an addition and does not have it has seen its removal (Bieniusa et al.
-    /// 2012, optimised OR-set). A tombstone is kept only until the addition has arrived.
+    /// The causal context replaces most tombstones: if a replica has applied an addition that is not in its set, the addition was
+    /// removed (the optimised OR-set of Bieniusa et al. 2012). A tombstone is needed only while a removal has arrived and its
+    /// addition has not.
     Context,
 }
 
-/// The order of concurrent insertions at one place of a text.
+/// How concurrent insertions at the same position of a text are ordered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum TextRule {
-    /// The later name first (Roh et al. 2011, RGA).
+    /// The insertion with the higher timestamp comes first (RGA, Roh et al. 2011).
     LaterFirst,
-    /// Runs of insertions stay contiguous, in both directions (Weidner & Kleppmann 2023, FugueMax).
+    /// Concurrently typed passages do not interleave, whether they were typed forwards or backwards (FugueMax, Weidner &
+    /// Kleppmann 2023).
     RunsTogether,
 }
 
-/// When the tombstones of sets are dropped.
+/// When the tombstones of removed set elements are garbage-collected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Collection {
-    /// Never.
+    /// Tombstones are kept forever.
     Never,
-    /// After a while, even if some replicas have not heard of the removal.
+    /// Tombstones are dropped on a timer, even if some replicas have not received the removal yet.
     AfterAWhile,
-    /// Once all replicas have applied the removal, and the removed addition has arrived.
+    /// A tombstone is dropped once all replicas have applied the removal, and the removed addition has arrived at this replica.
     WhenAllHaveThem,
 }
 
-/// Propagation: what replicas send to each other.
+/// What replicas send to each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Propagation {
-    /// Updates, one by one (operation-based).
+    /// Operation-based replication: replicas send single updates.
     Events,
-    /// Their complete state (state-based).
+    /// State-based replication: replicas send their complete states.
     States,
 }
 
-/// The order in which a replica applies the updates of others.
+/// The order in which a replica applies the updates of other replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Delivery {
-    /// As they arrive.
+    /// Updates are applied in the order in which they arrive.
     Any,
-    /// FIFO: those of each replica in its order.
+    /// FIFO order: the updates of each replica are applied in the order in which that replica created them.
     Fifo,
-    /// Causal: each after everything that its replica had seen.
+    /// Causal order: an update is applied only after all updates that its replica had seen when creating it.
     Causal,
 }
 
-/// Which replicas send to which.
+/// To which other replicas each replica sends updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Topology {
-    /// Every replica to every other.
+    /// Every replica sends directly to every other replica.
     AllToAll,
-    /// Every replica to the next, which forwards.
+    /// Every replica sends to the replica with the next id, which forwards the update around the ring.
     Ring,
-    /// Every replica to replica 0, which forwards.
+    /// Every replica sends to replica 0, which forwards the update to all others.
     Star,
 }

@@ -1,22 +1,23 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards: mechanisms of the protocol that a scenario can switch off, so that the model checker shows what goes wrong without
+//! them.
 
 holdfast_contract::safeguards! {
-    /// A duplicate update changes nothing.
+    /// A replica ignores an update that it has already applied.
     EventsAppliedOnce,
-    /// A repeated request is answered and not repeated.
+    /// A retried request gets the recorded outcome, and is not executed again.
     RequestsRecognised,
-    /// A replica refuses an update of a client that has seen more than it has.
+    /// A replica refuses an update from a client that has seen updates which the replica lacks.
     ClientsAheadRefused,
-    /// An update replaces only the siblings that its client has seen.
+    /// A write replaces exactly the siblings that its client has seen, and keeps the others.
     VersionsToldApart,
-    /// A replica gives away no more rights than it has.
+    /// A replica never transfers more escrow rights than it has.
     OnlyOwnRightsGiven,
-    /// The name of an element is ahead of all names that its replica has seen.
+    /// A new element of a text gets a higher id than every element that its replica has seen.
     NamesAheadOfAllSeen,
-    /// An insertion goes after later ones at the same place.
+    /// With RGA, an insertion is placed after the insertions at the same position that have higher ids.
     LaterInsertionsSkipped,
-    /// An erased element keeps its place in the text.
+    /// An erased element stays in the text as a tombstone, so that other insertions can still refer to it.
     ErasedElementsKept,
-    /// A replica whose disk may have forgotten updates recovers them before it serves clients.
+    /// A replica whose disk may have lost updates recovers them from the other replicas before it serves clients.
     LostUpdatesRecovered,
 }

@@ -1,4 +1,4 @@
-//! The settings of convergent replication by name: on command lines, in cluster files and in reports.
+//! The settings of convergent replication, with the names and help texts that command lines, cluster files and reports use.
 
 use super::spelling::REGISTER_RULES;
 use crate::{Convergent, RegisterRule};
@@ -11,25 +11,25 @@ impl Configured for Convergent {
         let settings = settings![
             /// The number of replicas.
             replicas: "replicas <N>" in 1..=16,
-            /// Which of several writes to a register stays.
+            /// How conflicts between concurrent writes to a register are resolved.
             register: "register <RULE>",
-            /// How counters are told and put together.
+            /// How updates of a counter are replicated and merged.
             counter: "counter <RULE>",
-            /// Whether a counter may fall below zero.
+            /// Whether and how a counter is kept from falling below zero.
             limit: "limit <RULE>",
-            /// How sets distinguish removed elements from unknown ones.
+            /// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
             set: "set <RULE>",
-            /// The order of concurrent insertions at one place of a text.
+            /// How concurrent insertions at the same position of a text are ordered.
             text: "text <RULE>",
-            /// When the tombstones of sets are dropped.
+            /// When the tombstones of removed set elements are garbage-collected.
             collection: "collection <WHEN>",
-            /// What replicas send to each other: updates, or their complete state.
+            /// Whether replicas send each other single updates or their complete states.
             propagation: "propagation <WHAT>",
-            /// In which order a replica applies the updates of others.
+            /// The order in which a replica applies the updates of other replicas.
             delivery: "delivery <ORDER>",
-            /// Which replicas send to which.
+            /// To which other replicas each replica sends updates.
             topology: "topology <FORM>",
-            /// How many updates one message carries at most.
+            /// The maximum number of updates in one message.
             batch: "batch <N>" in 1..=65_535,
         ];
         Table::new(Self::keeping_all, 3, settings)

@@ -1,4 +1,4 @@
-//! Text form of the rules, on command lines and in cluster files.
+//! The names of each setting's values, as they are written on command lines and in cluster files.
 
 use crate::{
     Clock, Collection, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, TextRule,
@@ -6,7 +6,7 @@ use crate::{
 };
 use holdfast_contract::protocol::Choices;
 
-/// Which of several writes to a register stays.
+/// The values of the setting `register`: how conflicts between concurrent writes are resolved.
 pub const REGISTER_RULES: &[(&str, RegisterRule)] = &[
     ("last-arrived", RegisterRule::LastArrived),
     ("wall-clock", last_writer(Clock::Wall, Ties::HigherReplica)),
@@ -20,28 +20,28 @@ pub const REGISTER_RULES: &[(&str, RegisterRule)] = &[
     ("keep-all", RegisterRule::KeepAll),
 ];
 
-/// How counters are told and put together.
+/// The values of the setting `counter`: how updates of a counter are replicated and merged.
 pub const COUNTER_RULES: &[(&str, CounterRule)] = CounterRule::CHOICES;
 
-/// Whether a counter may fall below zero.
+/// The values of the setting `limit`: whether and how a counter is kept from falling below zero.
 pub const LIMITS: &[(&str, Limit)] = Limit::CHOICES;
 
-/// How sets tell what was removed from what they have not heard of.
+/// The values of the setting `set`: how a set distinguishes a removed element from one whose addition has not arrived yet.
 pub const SET_RULES: &[(&str, SetRule)] = SetRule::CHOICES;
 
-/// Where insertions at one place of a text stand that did not know of each other.
+/// The values of the setting `text`: how concurrent insertions at the same position are ordered.
 pub const TEXT_RULES: &[(&str, TextRule)] = TextRule::CHOICES;
 
-/// When the tombstones of sets are dropped.
+/// The values of the setting `collection`: when the tombstones of removed set elements are garbage-collected.
 pub const COLLECTIONS: &[(&str, Collection)] = Collection::CHOICES;
 
-/// Propagation: updates or complete states.
+/// The values of the setting `propagation`: whether replicas send single updates or complete states.
 pub const PROPAGATIONS: &[(&str, Propagation)] = Propagation::CHOICES;
 
-/// In which order a replica applies the updates of others.
+/// The values of the setting `delivery`: the order in which a replica applies the updates of other replicas.
 pub const DELIVERIES: &[(&str, Delivery)] = Delivery::CHOICES;
 
-/// Topologies: which replicas send to which.
+/// The values of the setting `topology`: to which other replicas each replica sends updates.
 pub const TOPOLOGIES: &[(&str, Topology)] = Topology::CHOICES;
 
 const fn last_writer(clock: Clock, ties: Ties) -> RegisterRule {

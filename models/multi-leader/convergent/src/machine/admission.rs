@@ -1,21 +1,24 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
 
 use holdfast_contract::vocabulary::{Edit, Operation, Request};
 
 use crate::{Convergent, Delivery, Propagation, RegisterRule};
 
 impl Convergent {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether a node passes `request` on to its replica, instead of refusing it as unsupported.
     ///
     /// # Rule 1.4: Before the rule of any request
-    /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could let conflicting updates pass at the same time.
-    ///    Refuse `Clear`, `Transact`, `Certify` and `Custom` in the same way, and any request whose `terms` have a quorum.
+    /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of two conflicting requests.
+    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose `terms` ask for a
+    ///    read or write quorum.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - Any rule but `register keep-all`: 1.4 also refuses a `Write`, `Delete` or `Take` with a context that is not empty.
-    /// - `delivery` other than `causal`: 1.4 also refuses `Insert` and `Erase`, unless replicas exchange states.
+    /// - Any rule but `register keep-all`: rule 1.4 also refuses a `Write`, `Delete` or `Take` whose context is not empty,
+    ///   because the register has no siblings for the context to select.
+    /// - `delivery` other than `causal`: rule 1.4 also refuses `Insert` and `Erase`, because an edit could arrive before the
+    ///   elements that it refers to. This does not apply if replicas exchange complete states.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
@@ -25,16 +28,17 @@ impl Convergent {
             | Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. }
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_) => true,
-            // Only siblings can be overwritten one by one.
+            // A context selects the siblings to overwrite, so it makes sense only if registers keep siblings.
             Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. } => {
                 !terms.have_context() || self.register == RegisterRule::KeepAll
             }
-            // Without causal delivery, an element would be dropped whose neighbours have not arrived.
+            // Without causal delivery, an insertion could arrive before its neighbours in the text, and would be dropped.
             Operation::Edit { edit: Edit::Insert { .. } | Edit::Erase { .. }, .. } => {
                 self.propagation == Propagation::States || self.delivery == Delivery::Causal
             }
             Operation::CompareAndSet { .. }
-            // No replica knows all keys, and each key is replicated by itself.
+            // `Clear` would have to know the keys of all replicas, and transactions are not atomic when keys replicate
+            // separately.
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_)

@@ -1,4 +1,4 @@
-//! Content of a key.
+//! Cells: the data stored at one key.
 
 use std::collections::BTreeSet;
 
@@ -9,35 +9,38 @@ use super::set::Memory;
 use crate::{Convergent, Counter, Element, Register, RegisterRule, Set, Text, Version};
 use holdfast_contract::vocabulary::{Context, Dot, Outcome, Value};
 
-/// Content of a key: a register, a counter, a set or a text. There may be several where replicas disagreed at
-/// first. Then readers see the last of them in the order of [`Kind`].
+/// The data stored at one key: a register, a counter, a set or a text. A cell can hold several of these if replicas concurrently
+/// used the key for different types. Readers then see only one type: a counter takes precedence over a text, a text over a set,
+/// and a set over a register.
+///
+/// [`Kind`] lists the types from the lowest precedence to the highest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// The register.
+    /// The key's data as a register; empty if it was never written as one.
     pub register: Register,
-    /// The counter.
+    /// The key's data as a counter; empty if nothing was ever added to it.
     pub counter: Counter,
-    /// The set.
+    /// The key's data as a set; empty if it has no elements.
     pub set: Set,
-    /// The text.
+    /// The key's data as a text; empty if nothing was ever inserted.
     pub text: Text,
 }
 
 /// The type of data at a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
-    /// One value.
+    /// A register, whose value is overwritten as a whole.
     Register,
-    /// A set.
+    /// A set of elements.
     Set,
-    /// A text.
+    /// A text: a sequence of elements, such as characters.
     Text,
-    /// A number.
+    /// A counter, which can be incremented and decremented.
     Counter,
 }
 
 impl Cell {
-    /// The type of data that readers see, if there is any.
+    /// The type of data that readers see at this key, or `None` if the key holds no data.
     #[must_use]
     pub fn kind(&self) -> Option<Kind> {
         let used = [
@@ -49,7 +52,7 @@ impl Cell {
         used.into_iter().find(|(is_used, _)| *is_used).map(|(_, kind)| kind)
     }
 
-    /// The single value that readers see, where there is one.
+    /// The value that readers see if the key is a register or a counter. Sets and texts have no single value.
     #[must_use]
     pub fn value(&self) -> Option<Value> {
         match self.kind() {
@@ -59,7 +62,7 @@ impl Cell {
         }
     }
 
-    /// The reply to a read.
+    /// The outcome of a read by a client that sends no causal context.
     #[must_use]
     pub fn shown(&self) -> Outcome {
         match self.kind() {
@@ -69,9 +72,10 @@ impl Cell {
         }
     }
 
-    /// The reply to a read by a client that tracks its causal context, at a replica that has applied
-    /// `delivered`: all siblings of a register, and the updates that the client has seen then. The
-    /// context is empty where the rule needs none.
+    /// The outcome of a read by a client that tracks its causal context, and the client's new context.
+    ///
+    /// Unlike `shown`, this returns all siblings of a register. The new context is `delivered`, the updates that the replica has
+    /// applied. It is empty if updates of this data type do not use a context.
     #[must_use]
     pub fn shown_whole(&self, policy: &Convergent, delivered: &Context) -> (Outcome, Context) {
         match self.kind() {
@@ -122,7 +126,7 @@ impl Cell {
         self.register.apply(policy.register, Version { dot, past, beside, stamp, author, value });
     }
 
-    /// Merges another replica's content of this key.
+    /// Merges another replica's cell for the same key into this cell.
     pub(crate) fn merge(
         &mut self,
         policy: &Convergent,

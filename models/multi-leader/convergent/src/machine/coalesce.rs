@@ -1,18 +1,19 @@
-//! Message coalescing: merges consecutive messages to the same replica.
+//! Message coalescing: a node combines consecutive messages to the same replica into one, to send fewer messages.
 
 use super::event::{Change, Event};
 use crate::{Convergent, Message};
 use holdfast_contract::vocabulary::{Context, Outcome, Value};
 
-/// Maximum size of an update without keys, values and names: numbers of up to ten bytes.
+/// An upper bound, in bytes, for an encoded event without its key, its values and its lists of dots. Each number takes up to ten
+/// bytes.
 const EVENT: usize = 96;
 
-/// Maximum size of an update's name.
+/// An upper bound, in bytes, for an encoded dot.
 const DOT: usize = 12;
 
 impl Convergent {
-    /// Merges `later` into `earlier`, the message that goes to the same replica just before it. Gives
-    /// `later` back if that is not possible, or if the result would exceed `room` bytes.
+    /// Merges `later` into `earlier`, the previous message to the same replica, and returns `None`. Returns `later` unchanged if
+    /// the two cannot be merged, or if the merged events would exceed `room` bytes.
     #[must_use]
     pub fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         match (earlier, later) {
@@ -23,7 +24,7 @@ impl Convergent {
                 events.append(&mut more);
                 None
             }
-            // The later context includes the earlier one.
+            // A replica's `delivered` only grows, so the later message supersedes the earlier one.
             (Message::Have(said), Message::Have(more)) => {
                 *said = more;
                 None
@@ -45,7 +46,7 @@ impl Convergent {
     }
 }
 
-/// How many bytes an encoding of `events` takes at most.
+/// An upper bound for the encoded size of `events`, in bytes.
 #[must_use]
 pub fn bytes_of(events: &[Event]) -> usize {
     events.iter().map(event_bytes).sum()
@@ -81,7 +82,7 @@ fn outcome_bytes(outcome: &Outcome) -> usize {
     }
 }
 
-/// Size of a value with its length.
+/// An upper bound for the encoded size of a value, including its length prefix.
 fn length(value: &Value) -> usize {
     value.as_bytes().len() + 5
 }

@@ -1,4 +1,4 @@
-//! Tombstones of sets: when removals are recorded, and when those records are dropped.
+//! Tombstones of sets: when a replica records that an addition was removed, and when it may garbage-collect that record.
 
 use super::event::Change;
 use super::step::Turn;
@@ -6,12 +6,13 @@ use crate::{Collection, Convergent, Event, SetRule};
 use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
 impl Convergent {
-    /// Whether the policy depends on which replicas have applied which removals.
+    /// Whether tombstones are dropped once all replicas have applied the removal, so that each replica must track what the others
+    /// have.
     pub(crate) fn collects_knowingly(&self) -> bool {
         self.set == SetRule::Tombstones && self.collection == Collection::WhenAllHaveThem
     }
 
-    /// Whether tombstones may be dropped.
+    /// Whether tombstones are kept forever.
     pub(crate) const fn keeps_tombstones(&self) -> bool {
         match self.collection {
             Collection::Never => true,
@@ -21,7 +22,7 @@ impl Convergent {
 }
 
 impl Turn<'_> {
-    /// Records what later updates have to know of one that was applied.
+    /// Updates the tombstones after `event` has been applied, so that a removed addition does not reappear if it arrives later.
     pub(crate) fn remember_removals(&mut self, event: &Event) {
         let durable = &mut self.replica.durable;
         match (&event.change, self.policy.set) {
@@ -37,7 +38,7 @@ impl Turn<'_> {
                     }
                 }
             }
-            // It has arrived.
+            // The addition has arrived, so its tombstone is no longer needed: `delivered` now identifies duplicates.
             (Change::Include(_), SetRule::Context) => durable.removed.remove(&event.dot),
             (Change::Exclude { .. }, SetRule::Elements | SetRule::Additions)
             | (Change::Include(_), SetRule::Elements | SetRule::Additions | SetRule::Tombstones)
@@ -54,11 +55,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops the tombstones that the policy no longer needs. Returns whether there were any.
+    /// Drops the tombstones that the setting `collection` allows to be dropped. Returns whether any were dropped.
     ///
     /// # Other settings
-    /// - `collection after-a-while`, `collection when-all-have-them`: 2.3 drops all of `removed`; or each addition that
-    ///   has arrived and whose removal every replica is known to have.
+    /// - `collection after-a-while`, `collection when-all-have-them`: the timer `Gossip` (rule 2.3) also drops tombstones from
+    ///   `removed`. With `after-a-while` it drops all of them. With `when-all-have-them` it drops a tombstone once the addition
+    ///   has arrived and every replica is known to have applied the removal.
     pub(crate) fn drop_tombstones(&mut self) -> bool {
         if self.policy.set != SetRule::Tombstones {
             return false;
@@ -70,7 +72,7 @@ impl Turn<'_> {
         let is_done = |addition: Dot, removal: Dot| match self.policy.collection {
             Collection::Never => false,
             Collection::AfterAWhile => true,
-            // A tombstone is kept until its addition has arrived.
+            // Keep the tombstone until the addition has arrived, or the late addition would bring the element back.
             Collection::WhenAllHaveThem => {
                 all_have(removal) && durable.delivered.contains(addition)
             }
@@ -85,8 +87,8 @@ impl Turn<'_> {
     }
 }
 
-/// Records that `removal` has removed `addition`. Of several removals the first in the order of names is
-/// kept, so that the order of arrival does not matter.
+/// Records a tombstone: the update `removal` has removed the update `addition`. If several updates removed the same addition, the
+/// lowest dot is kept, so that the result does not depend on the order of arrival.
 pub(crate) fn note_removal(removed: &mut Map<Dot, Dot>, addition: Dot, removal: Dot) {
     if removed.get(&addition).is_none_or(|known| removal < *known) {
         removed.insert(addition, removal);

@@ -1,4 +1,4 @@
-//! Counters: how concurrent additions are merged.
+//! Counters (PN-counters). Each replica's increments and decrements are summed separately, so concurrent updates do not conflict.
 
 use std::collections::BTreeMap;
 
@@ -7,27 +7,29 @@ use serde::{Deserialize, Serialize};
 use crate::CounterRule;
 use holdfast_contract::vocabulary::ReplicaId;
 
-/// Additions at a key, by the replica that accepted them.
+/// A PN-counter. `sums` has the increments and decrements that each replica has accepted. `given` has the escrow rights that were
+/// transferred between each pair of replicas.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counter {
     pub(crate) sums: BTreeMap<ReplicaId, Sum>,
-    /// Escrow rights to take away, by giver and receiver. Each number only grows.
+    /// The total of escrow rights (permission to decrement) transferred so far, for each pair of giver and receiver. Totals only
+    /// grow.
     pub(crate) given: BTreeMap<(ReplicaId, ReplicaId), u64>,
 }
 
-/// Sum of one replica's additions and removals, each of which only grows.
+/// One replica's share of a counter: the total of its increments, and the total of its decrements. Both totals only grow.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Sum {
-    /// Total of the additions.
+    /// The total of the increments.
     pub plus: u64,
-    /// Total of the removals.
+    /// The total of the decrements, as a positive number.
     pub minus: u64,
 }
 
 impl Sum {
-    /// The sum after another addition.
+    /// This sum after adding `amount`, which may be negative.
     #[must_use]
     pub const fn with(self, amount: i64) -> Self {
         let Self { plus, minus } = self;
@@ -38,7 +40,7 @@ impl Sum {
         }
     }
 
-    /// Additions less removals.
+    /// The increments minus the decrements.
     #[must_use]
     pub fn total(self) -> i128 {
         i128::from(self.plus) - i128::from(self.minus)
@@ -46,13 +48,13 @@ impl Sum {
 }
 
 impl Counter {
-    /// Whether the counter has any additions or removals.
+    /// Whether any replica has incremented or decremented the counter.
     #[must_use]
     pub fn is_used(&self) -> bool {
         !self.sums.is_empty()
     }
 
-    /// The number that readers see, clamped to its range.
+    /// The value that readers see: the total, clamped to the range of `i64`.
     #[must_use]
     pub fn value(&self) -> i64 {
         let total = self.total();
@@ -60,26 +62,27 @@ impl Counter {
         i64::try_from(total).unwrap_or(nearest)
     }
 
-    /// The sum over all replicas.
+    /// The increments minus the decrements, over all replicas.
     #[must_use]
     pub fn total(&self) -> i128 {
         self.sums.values().map(|sum| sum.total()).sum()
     }
 
-    /// The sum of `replica`.
+    /// The increments and decrements that `replica` has accepted.
     #[must_use]
     pub fn of(&self, replica: ReplicaId) -> Sum {
         self.sums.get(&replica).copied().unwrap_or_default()
     }
 
-    /// The total of rights that `from` has given to `to`.
+    /// The total of escrow rights that `from` has given to `to`.
     #[must_use]
     pub fn given(&self, from: ReplicaId, to: ReplicaId) -> u64 {
         self.given.get(&(from, to)).copied().unwrap_or_default()
     }
 
-    /// Escrow rights of `replica`: how much it may take away without asking. This is what it has added
-    /// and not taken, and what it was given and has not given away.
+    /// The escrow rights of `replica`: the amount by which it may decrement the counter without asking other replicas. They are
+    /// its own increments minus its own decrements, plus the rights that it has received, minus the rights that it has given
+    /// away.
     #[must_use]
     pub fn rights(&self, replica: ReplicaId) -> i128 {
         let moved = self.given.iter().map(|((from, to), rights)| {
@@ -88,31 +91,31 @@ impl Counter {
         self.of(replica).total() + moved.sum::<i128>()
     }
 
-    /// The replicas with additions, or with rights given or received.
+    /// The replicas that have updated the counter, or have given or received escrow rights. A replica may appear more than once.
     pub fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
         let gifts = self.given.keys().flat_map(|(from, to)| [*from, *to]);
         self.sums.keys().copied().chain(gifts)
     }
 
-    /// Records that `from` has given at least `rights` to `to` in all.
+    /// Records that `from` has given `to` a total of at least `rights` escrow rights.
     pub(crate) fn give(&mut self, from: ReplicaId, to: ReplicaId, rights: u64) {
         let rights = rights.max(self.given(from, to));
         self.given.insert((from, to), rights);
     }
 
-    /// Records an addition of `amount` by `replica`.
+    /// Adds `amount` to the sum of `replica`. This is not idempotent, so the caller must filter out duplicates.
     pub(crate) fn add(&mut self, replica: ReplicaId, amount: i64) {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
 
-    /// Records that the sum of `replica` has reached `sum`, or is beyond it.
+    /// Raises both totals of `replica` to those in `sum`. A duplicate or outdated `sum` changes nothing.
     pub(crate) fn bring(&mut self, replica: ReplicaId, sum: Sum) {
         let own = self.of(replica);
         let sum = Sum { plus: own.plus.max(sum.plus), minus: own.minus.max(sum.minus) };
         self.sums.insert(replica, sum);
     }
 
-    /// Merges another replica's counter.
+    /// Merges another replica's copy of this counter into this one.
     pub(crate) fn merge(&mut self, rule: CounterRule, other: &Self) {
         for ((from, to), rights) in &other.given {
             self.give(*from, *to, *rights);

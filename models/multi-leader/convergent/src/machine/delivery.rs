@@ -1,4 +1,5 @@
-//! Delivery of other replicas' updates: as they arrive, FIFO or causal.
+//! Delivery of updates from other replicas. Depending on the settings, a replica applies them in order of arrival, in FIFO order
+//! for each origin, or in causal order.
 
 use super::collection::note_removal;
 use super::event::Event;
@@ -11,27 +12,30 @@ use crate::{
 };
 use holdfast_contract::vocabulary::{ClientId, Dot, Map, ReplicaId, ReplicaSet};
 
-/// Limit of updates that wait for earlier ones. Those that are dropped are sent again.
+/// The maximum number of events that wait for their dependencies. Further ones are dropped, and gossip sends them again later.
 const MOST_WAITING: usize = 1 << 12;
 
 impl Turn<'_> {
-    /// Handles updates from another replica.
+    /// Handles updates that another replica has sent.
     ///
     /// # Rule 2.1: On message `Events`
-    /// 1. Skip each event that is in `delivered`. Keep in `waiting`, up to 4,096, each that is not its maker's next, or
-    ///    whose past is not within `delivered`.
-    /// 2. *Apply* the others, and each waiting event as soon as it is due.
-    /// 3. If any event was applied, persist. If the message also had `batch` events or more, answer `Have` with
-    ///    `delivered`.
+    /// 1. Go through the events in order, and skip those whose dots are already in `delivered`. An event is *deliverable* if it
+    ///    is the next update of its origin and its `past` is a subset of `delivered`.
+    /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are already waiting. Otherwise *apply*
+    ///    it, and then *apply* waiting events for as long as one of them is deliverable.
+    /// 3. If any event was applied, persist. If in addition the message had at least `batch` events, the sender may have more, so
+    ///    answer with `Have(delivered)`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `delivery fifo`, `delivery any`: an event waits only for its maker's earlier ones, or for none.
-    /// - `topology ring`, `topology star`: a replica sends to the next id; or to replica 0, which sends to all. It
-    ///   passes on what is new to it, except to the sender and the maker. `Have` goes to the replicas that send to this
-    ///   one, and 2.4 considers only those that this one sends to.
-    /// - `batch N`: the most events in one message.
+    /// - `delivery fifo`, `delivery any`: with `fifo`, an event waits only for earlier events of the same origin. With `any`, it
+    ///   never waits.
+    /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica
+    ///   0 sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
+    ///   sender and to the event's origin. It sends `Have` to the replicas that send events to it, and rule 2.4 considers only
+    ///   the replicas that it sends events to.
+    /// - `batch N`: the maximum number of events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
         let mut applied = Vec::new();
@@ -55,8 +59,7 @@ impl Turn<'_> {
             return;
         }
         self.persist();
-        // A replica that was away then need not wait for its timer after each message of missing
-        // updates.
+        // After a full batch, ask for more at once. Otherwise a replica that is catching up would get only one batch per timeout.
         if may_be_more {
             self.send(from, Message::Have(self.replica.durable.delivered.clone()));
         }
@@ -66,7 +69,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether another update has to be applied before `event`.
+    /// Whether `event` has to wait, because the delivery order requires another update to be applied first.
     fn is_early(&self, event: &Event) -> bool {
         let delivered = &self.replica.durable.delivered;
         let continues = event.dot.counter <= delivered.next(event.dot.replica).counter;
@@ -77,7 +80,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Applies waiting updates whose predecessors have been applied.
+    /// Applies waiting events for as long as one of them is deliverable, and appends them to `applied`.
     fn apply_what_waited(&mut self, applied: &mut Vec<Event>) {
         while let Some(dot) = self.ready() {
             if let Some(event) = self.replica.waiting.remove(&dot) {
@@ -87,20 +90,25 @@ impl Turn<'_> {
         }
     }
 
-    /// A waiting update that is due. Only the oldest of each maker can be: a replica that catches up has
-    /// thousands waiting, and asks this after every update.
+    /// The dot of a waiting event that can be applied, if there is one.
+    ///
+    /// Only the oldest waiting event of each origin can qualify, so the others are not checked. This matters for speed: a replica
+    /// that is catching up has thousands of waiting events, and calls this function after every update.
     fn ready(&self) -> Option<Dot> {
         let oldest = |replica| self.replica.waiting.range(Dot { replica, counter: 0 }..).next();
         let ready = self.policy.ids().filter_map(oldest).find(|(_, event)| !self.is_early(event));
         ready.map(|(dot, _)| *dot)
     }
 
-    /// Applies an update and records that.
+    /// Applies an update to its key, and records that it has been applied.
     ///
     /// # Rule 2.2: *Apply* an event
-    /// 1. Add its dot to `delivered`, and its dot and past to `seen`. An insertion raises `time` to its own.
-    /// 2. Change the key's cell, by the rule of its data type. Record its request, outcome and dot in `answered`,
-    ///    unless that request or a later one is there. If there are other replicas, keep the event in `events`.
+    /// 1. Add the event's dot to `delivered`. Add its dot and its `past` to `seen`. If the event is an insertion into a text, set
+    ///    `time := max(time, stamp.time)`.
+    /// 2. Apply the event's change to the key's cell, by the rule for the data type.
+    /// 3. Record the event's request, outcome and dot in `answered`, unless the client's entry already holds that request or a
+    ///    later one.
+    /// 4. If the cluster has other replicas, keep the event in `events` for retransmission.
     ///
     /// On the first page.
     pub(crate) fn apply(&mut self, event: &Event) {
@@ -129,10 +137,11 @@ impl Turn<'_> {
         self.remember_removals(event);
     }
 
-    /// Handles the complete state of another replica.
+    /// Handles the complete state of another replica, under state-based replication.
     ///
     /// # Rule 5.1: On message `State`
-    /// 1. Merge it (4.4). If that is a change, pass the own state on, as `topology` says.
+    /// 1. *Merge* the state (rule 4.4). If that changed anything, send this replica's new state to the replicas that it forwards
+    ///    to under the setting `topology`.
     pub(crate) fn on_state(&mut self, from: ReplicaId, told: &Told) {
         let has_changed = self.merge(told);
         if self.policy.collects_knowingly() {
@@ -145,29 +154,32 @@ impl Turn<'_> {
         }
     }
 
-    /// Merges the complete state of another replica. Returns whether that changes anything.
+    /// Merges the complete state of another replica into this replica's state. Returns whether anything changed.
     ///
     /// # Rule 4.4: *Merge* a state
-    /// 1. Apply each version of its registers (3.1), each sum (3.2) and gift, and each insertion and erasure in the
-    ///    order of stamps (3.4).
-    /// 2. An addition to a set stays unless one side has it in `delivered`, as before the merge, and not in the set.
-    /// 3. Add its `delivered` to `delivered` and `seen`. Take the later `time`, the later request of each client, and
-    ///    the union of `removed`. Drop waiting events that are delivered now. Persist if anything has changed.
+    /// 1. For each key of the received state, apply every version of its register (rule 3.1), and every sum of its counter (rule
+    ///    3.2). For each pair of replicas, keep the larger total of transferred escrow rights. Apply the insertions and erasures
+    ///    of its text in the order of the elements' stamps (rule 3.4).
+    /// 2. For each set, take the additions of both sides, except those that one side has removed. A side has removed an addition
+    ///    if the dot is in that side's `delivered`, as it was before the merge, but not in that side's set.
+    /// 3. Add the received `delivered` to both `delivered` and `seen`. Keep the higher `time`, the later request of each client
+    ///    in `answered`, and the union of both `removed` tables.
+    /// 4. Drop the events in `waiting` whose dots are now in `delivered`. Persist if the durable state has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;
-        // A complete state leaves no gaps.
+        // A complete state includes the causal past of all its updates, so its `delivered` also serves as its `seen`.
         durable.delivered.merge(&told.delivered);
         durable.seen.merge(&told.delivered);
         durable.time = durable.time.max(told.time);
         let theirs = Memory { delivered: &told.delivered, removed: &told.removed };
-        // If merging is idempotent, equal cells change nothing.
+        // If merging is idempotent, cells that are equal on both sides can be skipped.
         let settled = if self.policy.merges_once() { before.cells.clone() } else { Map::default() };
         for (key, other) in settled.differing(&told.cells) {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);
-            // Shared parts that are unchanged are skipped.
+            // Write the cell back only if it changed, so that the unchanged parts of the map stay shared with its earlier copies.
             if known != Some(&cell) {
                 durable.cells.insert(key.clone(), cell);
             }
@@ -183,7 +195,7 @@ impl Turn<'_> {
         *durable != before
     }
 
-    /// Sends a new update to the neighbours of this replica.
+    /// Sends a new update to this replica's neighbours in the topology, either as an event or as part of the complete state.
     pub(crate) fn tell(&mut self, event: Event) {
         let to = self.policy.neighbours(self.me);
         match self.policy.propagation {
@@ -207,12 +219,12 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// The replica's memory of additions to sets.
+    /// What this replica knows about past additions to sets: which it has applied, and which have tombstones.
     pub(crate) const fn memory(&self) -> Memory<'_> {
         Memory { delivered: &self.delivered, removed: &self.removed }
     }
 
-    /// The state that is sent to other replicas.
+    /// A snapshot of this state for other replicas to merge.
     pub(crate) fn told(&self) -> Told {
         Told {
             delivered: self.delivered.clone(),
@@ -224,7 +236,7 @@ impl Durable {
     }
 }
 
-/// Records the last update of a client.
+/// Records a client's request in the client table, unless the table already has that request or a later one.
 pub(crate) fn note(table: &mut Map<ClientId, Answered>, client: ClientId, answered: &Answered) {
     if table.get(&client).is_none_or(|last| last.request < answered.request) {
         table.insert(client, answered.clone());
@@ -232,7 +244,8 @@ pub(crate) fn note(table: &mut Map<ClientId, Answered>, client: ClientId, answer
 }
 
 impl Convergent {
-    /// Whether new timestamps must be later than all that were seen.
+    /// Whether registers use a logical or hybrid clock, so that a new timestamp must exceed every timestamp that the replica has
+    /// seen.
     const fn remembers_time(&self) -> bool {
         match self.register {
             RegisterRule::LastWriter { clock: Clock::Lamport | Clock::Hybrid, .. } => true,
@@ -244,7 +257,7 @@ impl Convergent {
         }
     }
 
-    /// Whether merging is idempotent.
+    /// Whether merging is idempotent under these settings: merging a state whose updates were already applied changes nothing.
     pub(crate) const fn merges_once(&self) -> bool {
         let registers = match self.register {
             RegisterRule::LastWriter { ties: Ties::HigherReplica, .. }

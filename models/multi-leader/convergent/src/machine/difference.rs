@@ -1,6 +1,6 @@
-//! Differences between two contents of a key, so that a disk need not store the whole.
+//! Deltas between two states of a cell, so that a node can write only the change to disk.
 //!
-//! A set or a text may be long, and an update changes one element of it.
+//! A set or a text may be large, while an update changes only one of its elements.
 
 use std::collections::BTreeSet;
 
@@ -9,32 +9,32 @@ use serde::{Deserialize, Serialize};
 use crate::{Cell, Counter, Element, Register, Set, Text};
 use holdfast_contract::vocabulary::{Dot, Value};
 
-/// The difference between two cells: each part that changed.
+/// The delta between two states of a cell. It contains only the parts that changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CellDifference {
-    /// The register, if it changed.
+    /// The new register, if it changed.
     register: Option<Register>,
-    /// The counter, if it changed.
+    /// The new counter, if it changed.
     counter: Option<Counter>,
-    /// The elements of the set whose additions differ, with the later additions.
+    /// Each changed element of the set, with the dots of its additions afterwards, or with `None` if the element was removed.
     set: Vec<(Value, Option<BTreeSet<Dot>>)>,
-    /// The difference of the texts.
+    /// The delta of the text, if it changed.
     text: Option<TextDifference>,
 }
 
-/// The difference between two texts.
+/// The delta between two states of a text: one range of elements is replaced.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct TextDifference {
-    /// How many elements at the beginning stay.
+    /// The number of unchanged elements at the beginning.
     kept: usize,
-    /// How many elements after those are removed.
+    /// The number of elements that are replaced, starting after the unchanged ones.
     dropped: usize,
-    /// The elements that replace them.
+    /// The elements that take the place of the replaced range.
     inserted: Vec<Element>,
 }
 
 impl Cell {
-    /// The difference from this to `later`.
+    /// The delta that turns this cell into `later`.
     #[must_use]
     pub fn difference(&self, later: &Self) -> CellDifference {
         let additions = self.set.0.differences(&later.set.0);
@@ -47,7 +47,7 @@ impl Cell {
         }
     }
 
-    /// Applies `difference` to this; nothing if it does not fit.
+    /// Applies `difference` to this cell. Returns `None` if the delta refers to elements beyond the end of the text.
     #[must_use]
     pub fn after_difference(self, difference: CellDifference) -> Option<Self> {
         let CellDifference { register, counter, set, text } = difference;
@@ -66,7 +66,8 @@ impl Cell {
 }
 
 impl Text {
-    /// The difference from this to `later`, if there is one: equal parts at both ends are left out.
+    /// The delta that turns this text into `later`, without their common prefix and suffix. Returns `None` if the texts are
+    /// equal.
     fn difference(&self, later: &Self) -> Option<TextDifference> {
         let (before, after) = (&self.0, &later.0);
         let kept = before.common_prefix(0, after);

@@ -1,9 +1,10 @@
-//! Recovery of a replica whose disk may have forgotten part of what was synced (Liskov & Cowling 2012, *Viewstamped
-//! Replication Revisited*, §4.3).
+//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov &
+//! Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a replica `doubt`.
 //!
-//! Such a replica would give names of updates a second time, and the others no longer keep what it said it had. So it is
-//! in doubt, and serves no client, until it has merged the states of all others and has shared the result: one of them
-//! may lack updates that this replica would have passed on.
+//! The replica cannot simply continue. It would reuse the dots of updates that it has lost, and the other replicas have already
+//! discarded the events that it once confirmed. So it serves no clients until it has completed two phases. First it merges the
+//! states of all other replicas. Then it sends them the merged state, because one of them may lack updates that the recovering
+//! replica would have sent to it.
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
@@ -11,14 +12,15 @@ use crate::{Convergent, Delivery, Message, Propagation, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl Convergent {
-    /// Whether a replica can recover what its disk has forgotten: it merges states of others.
+    /// Whether these settings allow a replica to recover lost data by merging the states of the other replicas.
     #[must_use]
     pub fn can_recover(&self) -> bool {
         let has_no_gaps = self.propagation == Propagation::States || self.delivery != Delivery::Any;
         self.replicas > 1 && self.merges_once() && has_no_gaps
     }
 
-    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// The durable state with which a replica begins a recovery, or `None` if it begins none. See
+    /// [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.can_recover() && self.has(Safeguard::LostUpdatesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -26,16 +28,18 @@ impl Convergent {
 }
 
 impl Turn<'_> {
-    /// Asks the replicas that have not answered, if this one is in doubt.
+    /// If this replica is recovering, sends `Recover` to the replicas that have not answered yet.
     ///
     /// # Rule 4.1: Recover
-    /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
-    ///    replicas and the rules merge states idempotently and without gaps. It stays through restarts: every start in
-    ///    doubt takes step 2.
-    /// 2. Send `Recover` to the other replicas that have not answered in this phase. The first phase sends no state.
-    ///    Once all have answered it, the second phase begins at once, and sends the own state.
-    /// 3. In doubt, refuse requests with `Behind` and their own context, and record nothing in `answered`. `Gossip`
-    ///    first repeats step 2.
+    /// 1. If a replica finds at its start that synced data is missing, it sets `doubt` to a new nonce and persists. It does so
+    ///    only if recovery is possible: there are other replicas, merging is idempotent, and each origin's updates are applied
+    ///    without gaps. The default settings meet the last two conditions.
+    /// 2. At every start at which `doubt` is set, begin phase 1: send `Recover` with the nonce and without a state to all other
+    ///    replicas. As soon as all have answered, begin phase 2: send them `Recover` with the nonce and this replica's state.
+    /// 3. While `doubt` is set, the timer `Gossip` first sends `Recover` again to the replicas that have not answered in the
+    ///    current phase.
+    /// 4. While `doubt` is set, refuse every request with `Behind` and the request's own context, and record nothing in
+    ///    `answered`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -49,21 +53,24 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// Another replica is in doubt.
+    /// Handles a message from a replica that is recovering.
     ///
     /// # Rule 4.2: On message `Recover`
-    /// 1. Forget the sender's `known`, and its events in `waiting`. *Merge* its state, if it has one.
-    /// 2. Answer `Recovered` with `m.nonce`. Include the own state if the message has no state, or if its `delivered`
-    ///    counts fewer of the sender's updates than the own does.
+    /// 1. Remove the sender's entry from `known`, because the sender may have lost updates that it had reported. Remove from
+    ///    `waiting` all events whose origin is the sender, because the sender may reuse their dots.
+    /// 2. If the message contains a state, *merge* it.
+    /// 3. Answer `Recovered` with `m.nonce`. Include this replica's state if the message contains no state. Also include it if
+    ///    this replica's `delivered` counts more of the sender's own updates than the `delivered` in the message does.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
-        // It may have forgotten what it said it had.
+        // The sender may have lost updates that it had reported as applied.
         self.replica.known.remove(&from);
-        // Its updates that wait here are in no state that it gets, so it may give their names to others.
+        // Waiting events are not part of the state that we send back, so the sender may reuse their dots for new updates.
         self.replica.waiting.retain(|dot, _| dot.replica != from);
         if told.is_some_and(|told| self.merge(told)) {
             self.persist();
         }
-        // They may have come since the first answer, from a replica that has forgotten them before it gave its own.
+        // More of the sender's updates may have reached us since our answer in phase 1, from a third replica that then lost them
+        // before it sent its own answer. In that case we send our state again.
         let has_more = |told: &Told| {
             told.delivered.counter(from) < self.replica.durable.delivered.counter(from)
         };
@@ -71,16 +78,17 @@ impl Turn<'_> {
         self.send(from, Message::Recovered { nonce, told });
     }
 
-    /// Another replica has answered.
+    /// Handles another replica's answer to `Recover`.
     ///
-    /// # Rule 4.3: On message `Recovered`, with its nonce
-    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase: the first with a state,
-    ///    and the second without one.
-    /// 2. Once all have answered the second phase, set `taken` to the own count in `delivered`, clear `doubt`, and
-    ///    persist.
+    /// # Rule 4.3: On message `Recovered`, if its nonce equals `doubt`
+    /// 1. If the message contains a state, *merge* it.
+    /// 2. Count the sender as having answered if the message fits the current phase. In phase 1 it must contain a state, and in
+    ///    phase 2 it must not.
+    /// 3. Once all other replicas have answered in phase 2, the recovery is complete. Set `taken` to the number of this replica's
+    ///    own updates in `delivered`, clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
-            // ignored: this replica is not in that doubt.
+            // ignored: the answer belongs to a recovery that is no longer in progress.
             return;
         }
         if told.is_some_and(|told| self.merge(told)) {
@@ -89,7 +97,7 @@ impl Turn<'_> {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         if recovery.is_sharing != told.is_none() {
-            // ignored: an answer of the phase before.
+            // ignored: only an answer with a state counts in phase 1, and only one without a state counts in phase 2.
             return;
         }
         recovery.answered = recovery.answered.with(from);

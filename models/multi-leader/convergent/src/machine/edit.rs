@@ -1,4 +1,4 @@
-//! Edits of sets and texts, at the replica that accepts them.
+//! Edits of sets and texts: how the replica that receives a client's edit turns it into a change that can be replicated.
 
 use super::event::Change;
 use super::step::Turn;
@@ -7,8 +7,8 @@ use crate::Kind;
 use holdfast_contract::vocabulary::{Context, Edit, Key, Outcome, Place, Refusal, Value};
 
 impl Turn<'_> {
-    /// The change that `edit` makes to `key` on this replica, and its result. Places in a text refer to
-    /// what a client with the context `known` sees, if the client sends one.
+    /// Decides what `edit` changes at `key`, and what the client is answered. If the client sent its causal context `known`,
+    /// positions refer to the text as the client saw it.
     pub(crate) fn decide_edit(&self, key: &Key, edit: &Edit, known: Option<&Context>) -> Decision {
         let kind = match edit {
             Edit::Include(_) | Edit::Exclude(_) => Kind::Set,
@@ -35,16 +35,20 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.3: Sets
-    /// 1. `Include` has the outcome `Done`. To apply it, add its dot to the element's additions, unless the dot is in
-    ///    `removed`; then that entry is dropped. An element is in the set while it has an addition.
-    /// 2. `Exclude` names the element's additions in ascending order, and has the outcome `Found` with the element. If
-    ///    there are none, it changes nothing and finds nothing. To apply it, remove these additions. Keep in `removed`
-    ///    those that are not in `delivered`, each with the least dot that has removed it.
+    /// 1. For each element, a set stores the dots of the updates that added the element, called its *additions*. An element is in
+    ///    the set as long as it has at least one addition.
+    /// 2. `Include` adds an element, and has the outcome `Done`. To apply it, add the event's dot to the element's additions. But
+    ///    if the dot is in `removed`, the removal has arrived first: delete that entry of `removed` instead.
+    /// 3. `Exclude` removes an element. Its change lists the element's current additions in ascending order, and its outcome is
+    ///    `Found` with the element. If the element has no additions, nothing changes, and the outcome is `Found` without a value.
+    /// 4. To apply `Exclude`, remove the listed additions, so that a concurrent addition survives. Record in `removed` each
+    ///    listed addition that is not in `delivered` yet, with the lowest dot of any event that has removed it.
     ///
     /// # Other settings
-    /// - `set additions`: nothing is kept in `removed`, and 5.1 takes the union.
-    /// - `set elements`: as `additions`, and `Exclude` removes all additions.
-    /// - `set tombstones`: `removed` keeps every removed addition, and 5.1 decides by it.
+    /// - `set additions`: no tombstones are kept in `removed`, and rule 5.1 merges two sets by taking their union.
+    /// - `set elements`: like `additions`, but applying `Exclude` removes all additions of the element, even concurrent ones.
+    /// - `set tombstones`: `removed` keeps a tombstone for every removed addition. When rule 5.1 merges two sets, it drops an
+    ///   addition if the other side has a tombstone for it.
     fn decide_exclusion(&self, key: &Key, element: &Value) -> Decision {
         let additions = self.cell(key).set.additions_of(element);
         if additions.is_empty() {
@@ -54,7 +58,8 @@ impl Turn<'_> {
         Ok((key.clone(), change, Outcome::Found(Some(element.clone()))))
     }
 
-    /// Whether this replica has applied everything that a client has seen of a text.
+    /// Whether this replica has applied every update in the client's context `known`. If not, it cannot interpret the client's
+    /// positions.
     fn has_applied(&self, known: Option<&Context>) -> bool {
         known.is_none_or(|known| known.is_subset(&self.replica.durable.delivered))
     }

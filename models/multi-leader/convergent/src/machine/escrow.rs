@@ -1,6 +1,8 @@
-//! Escrow: a replica may take from a counter what it has rights to, without asking other replicas (O'Neil
-//! 1986). One that lacks rights refuses, and asks others for some of theirs (Balegas et al. 2015, *Extending
-//! Eventually Consistent Cloud Databases for Enforcing Numeric Invariants*). Its client retries.
+//! Escrow keeps a counter from falling below zero without coordination (O'Neil 1986). The counter's value is divided among the
+//! replicas as *rights*, and each replica may decrement the counter by at most its own rights.
+//!
+//! A replica with too few rights refuses the request, and asks other replicas for some of theirs, so that the client's retry can
+//! succeed (Balegas et al. 2015, *Extending Eventually Consistent Cloud Databases for Enforcing Numeric Invariants*).
 
 use super::event::Change;
 use super::step::Turn;
@@ -8,8 +10,10 @@ use crate::{Limit, Message, Safeguard, Want};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId};
 
 impl Turn<'_> {
-    /// Asks for rights after `amount` was refused to `author`. The request goes to every replica that has
-    /// some, of those that send updates to this one. The replica with the most rights may be down.
+    /// Asks other replicas for rights, after this replica has refused the request `author` to add the negative `amount`.
+    ///
+    /// It asks every replica that has rights and sends updates to this one. Asking only the replica with the most rights would
+    /// not be enough, because that replica may be down.
     pub(crate) fn ask_for_rights(&mut self, author: Author, key: &Key, amount: i64) {
         let counter = self.cell(key).counter;
         let missing = -(counter.rights(self.me) + i128::from(amount));
@@ -22,20 +26,20 @@ impl Turn<'_> {
         }
     }
 
-    /// Another replica lacks rights: it gets as many as it lacks, or half of the local ones if that is
-    /// more, so that it need not ask each time.
+    /// Handles another replica's request for rights. It gets as many as it lacks, or half of this replica's rights if that is
+    /// more, so that it does not have to ask again for every decrement.
     ///
-    /// # Rule 5.2: On message `Want`, unless it is in doubt
-    /// 1. Drop it if this replica has given the sender more than `m.given`, or has no rights.
-    /// 2. Give `m.lacking` rights, or half of its own if that is more, and at most all. Make an event `Give` with the
-    ///    total given, as 1.3 does.
+    /// # Rule 5.2: On message `Want`, unless the replica is recovering
+    /// 1. Drop the message if this replica has already given the sender a total of more than `m.given` rights, or if it has no
+    ///    rights.
+    /// 2. Let `rights` be this replica's rights. Give the sender `min(rights, max(m.lacking, rights / 2))` of them. To do so,
+    ///    create and send an event as in rule 1.3. Its change is `Give`, with the new total of rights given to the sender.
     pub(crate) fn on_want(&mut self, from: ReplicaId, want: Want) {
         let Want { key, lacking, given, author } = want;
         let counter = self.cell(&key).counter;
         let is_known = counter.given(self.me, from) > given;
         if is_known || !self.policy.neighbours(self.me).contains(from) {
-            // ignored: it has learnt of the rights that it was given, or does not hear from this
-            // replica.
+            // ignored: more rights are already on their way to the sender, or this replica sends no updates to the sender.
             return;
         }
         let own = u64::try_from(counter.rights(self.me)).unwrap_or_default();
@@ -43,7 +47,7 @@ impl Turn<'_> {
         let rights =
             if self.policy.has(Safeguard::OnlyOwnRightsGiven) { wanted.min(own) } else { wanted };
         if rights == 0 {
-            // ignored: it will hear who has taken what it wants.
+            // ignored: there are no rights to give. Replication will show the sender where they went.
             return;
         }
         let rights = counter.given(self.me, from).saturating_add(rights);

@@ -1,4 +1,4 @@
-//! Updates, as replicas exchange them.
+//! Events: updates in the form in which replicas send them to each other.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -8,71 +8,71 @@ use serde::{Deserialize, Serialize};
 use crate::Sum;
 use holdfast_contract::vocabulary::{Author, Context, Dot, Key, Outcome, ReplicaId, Value};
 
-/// One update, as replicas exchange it.
+/// One update, in the form in which replicas send it to each other.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Event {
-    /// Its name.
+    /// The unique id of the update: its origin (the replica that created it) and a counter.
     pub dot: Dot,
-    /// Causal context: everything that its replica had seen.
+    /// The causal past: all updates that the origin had seen when it created this one.
     pub past: Context,
-    /// When it was made.
+    /// The timestamp of the update.
     pub stamp: Stamp,
-    /// The client's request.
+    /// The client and the request that caused the update.
     pub author: Author,
-    /// The reply to the client.
+    /// The outcome that the origin sent to the client.
     pub outcome: Outcome,
-    /// The key.
+    /// The key that is updated.
     pub key: Key,
-    /// The change of the key.
+    /// What the update does to the key.
     pub change: Change,
 }
 
 /// The change that an update makes to its key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Change {
-    /// It puts a value there, or takes away what is there.
+    /// Writes a value to a register, or deletes the register if the value is `None`.
     Write(Option<Value>),
-    /// It adds this to the number there.
+    /// Adds this amount to a counter.
     Add(i64),
-    /// It brings the sum of the replica that made it to this.
+    /// Raises the origin's share of a counter to this sum. Unlike `Add`, this change is idempotent.
     Bring(Sum),
-    /// It adds this element to the set there.
+    /// Adds this element to a set.
     Include(Value),
-    /// It takes an element out of the set there.
+    /// Removes an element from a set.
     Exclude {
-        /// Which.
+        /// The element to remove.
         element: Value,
-        /// The additions that its replica showed.
+        /// The dots of the additions of this element that were in the origin's set at the time of the removal.
         additions: Vec<Dot>,
     },
-    /// It adds an element to the text there, whose name is its stamp.
+    /// Inserts an element into a text. The stamp of the event becomes the id of the element.
     Insert {
-        /// Its neighbours.
+        /// The two elements between which the new element was inserted.
         between: Between,
-        /// The element.
+        /// The content of the new element, for example a character.
         element: Value,
     },
-    /// It erases the element of this name from the text there.
+    /// Erases the element with this id from a text.
     Erase(Stamp),
-    /// It writes a value, or deletes, but keeps the siblings that its client had not seen.
+    /// Like `Write`, but keeps the siblings (concurrent versions) that the client had not seen.
     Replace {
-        /// The value.
+        /// The new value, or `None` for a deletion.
         value: Option<Value>,
-        /// The siblings that its client had not seen.
+        /// The dots of the siblings that stay because the client had not seen them.
         beside: BTreeSet<Dot>,
     },
-    /// It gives escrow rights of the counter there to another replica, which lacked them for the request
-    /// of its author.
+    /// Transfers escrow rights (permission to decrement a counter) to another replica. The author of the event is the request
+    /// that the other replica had to refuse for lack of rights.
     Give {
-        /// The replica that receives them.
+        /// The replica that receives the rights.
         to: ReplicaId,
-        /// The total of rights that the maker has given to that replica.
+        /// The total of all rights that the origin has ever given to that replica, this transfer included.
         rights: u64,
     },
 }
 
 impl Change {
-    /// Whether it inserts an element into a text.
+    /// Whether this change inserts an element into a text.
     #[must_use]
     pub const fn is_insertion(&self) -> bool {
         match self {
@@ -89,22 +89,23 @@ impl Change {
     }
 }
 
-/// The neighbours of an element at its insertion.
+/// The ids of the two elements of a text between which a new element was inserted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Between {
-    /// The visible element before it; `None` at the beginning.
+    /// The left neighbour: the visible element before the new one, or `None` at the beginning of the text.
     pub left: Option<Stamp>,
-    /// The element after that, visible or not; `None` at the end.
+    /// The right neighbour: the element that followed the left neighbour, even if it was erased, or `None` at the end of the
+    /// text.
     pub right: Option<Stamp>,
 }
 
-/// Timestamp of an update: by the clock that the rule names. Where it names an element of a text, it is ahead
-/// of every timestamp seen.
+/// The timestamp of an update. Last-writer-wins registers take the time from their configured clock. The stamp of an insertion
+/// into a text is also the id of the new element, and is higher than every timestamp that the replica has seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
-    /// The time.
+    /// The clock reading.
     pub time: u64,
-    /// The replica that made it.
+    /// The replica that created the update.
     pub replica: ReplicaId,
 }
 

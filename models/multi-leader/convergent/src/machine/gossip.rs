@@ -1,4 +1,4 @@
-//! Gossip: replicas repeat which updates they have, and receive those that they lack.
+//! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its peers send it the missing ones.
 
 use super::step::Turn;
 use crate::{Delivery, Durable, Event, Message, Propagation, Timer};
@@ -6,13 +6,13 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send `Have` with `delivered` to all other replicas, and arm the timer.
+    /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `propagation states`: 1.3 and 2.3 send `State` (5.1) in place of `Events` and `Have`, which are dropped. No
-    ///   events are kept.
+    /// - `propagation states`: rules 1.3 and 2.3 send the complete state in a `State` message (rule 5.1) instead of `Events` and
+    ///   `Have`. A replica drops any `Events` or `Have` that it receives, and keeps nothing in `events`.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         if self.drop_tombstones() {
@@ -40,19 +40,20 @@ impl Turn<'_> {
         self.policy.ids().filter(tells_me).collect()
     }
 
-    /// Another replica says which updates it has: it gets those that it lacks, oldest first.
+    /// Handles another replica's report of the updates that it has applied, and sends it the missing ones, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. Add the message's context to the sender's `known`. From `events`, choose up to `batch` that the context
-    ///    lacks: take each maker in turn, by id, and choose its events in order while their pasts are within `known`
-    ///    and the events chosen so far. Repeat that until no more are chosen.
-    /// 2. If any were chosen, answer `Events` with them, in the order of their dots.
-    /// 3. Drop from `events` those that are in the `known` of every other replica. Persist if there were any.
+    /// 1. Add the dots in the message to `known[sender]`.
+    /// 2. From `events`, choose up to `batch` events whose dots are not in the message. To choose them, go through the origins in
+    ///    the order of their ids. Take each origin's events in order, for as long as every dot in the event's `past` is in
+    ///    `known[sender]` or has already been chosen. Repeat this pass until it chooses nothing more.
+    /// 3. If any events were chosen, send them back in `Events`, sorted by dot.
+    /// 4. Remove from `events` each event that every other replica has, according to `known`. Persist if any event was removed.
     ///
     /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
-            // ignored: it receives updates from other replicas.
+            // ignored: in this topology, the sender gets its updates from other replicas.
             return;
         }
         let known = self.replica.known.entry(from).or_default();
@@ -65,9 +66,11 @@ impl Turn<'_> {
         }
     }
 
-    /// The updates to send to a replica that has `theirs`, and earlier said to have `known`: as many as
-    /// one message carries, and only those that it can apply. Under causal delivery an update without its
-    /// predecessors would only be in their way.
+    /// Chooses at most one batch of events for a replica that has just reported the updates `theirs`. `known` is everything that
+    /// the replica has reported so far.
+    ///
+    /// Under causal delivery, an event is chosen only if the replica will be able to apply it. Any other event would take up room
+    /// in the batch that its dependencies need.
     fn lacking(&self, theirs: &Context, mut known: Context) -> Vec<Event> {
         let durable = &self.replica.durable;
         let lacks = |event: &&Event| !theirs.contains(event.dot);
@@ -93,13 +96,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops updates that every receiver of this replica has.
+    /// Drops from `events` the updates that all neighbours have confirmed, since they never need to be sent again.
     fn drop_what_all_have(&mut self) {
         let neighbours = self.policy.neighbours(self.me);
         let known = &self.replica.known;
         let has = |to: ReplicaId, dot| known.get(&to).is_some_and(|dots| dots.contains(dot));
         let is_done = |event: &&Event| neighbours.iter().all(|to| has(to, event.dot));
-        // Without gaps, a replica that lacks one update of a maker lacks all that follow.
+        // If no context has gaps, a replica that lacks one update of an origin lacks all later ones too, so the scan can stop
+        // there.
         let has_gaps = known.values().any(Context::has_gaps);
         let done = self.policy.ids().flat_map(|maker| {
             let mut events = self.replica.durable.events_of(maker, 0);
@@ -119,7 +123,7 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// The updates of `maker` after the first `reached` that some replica may still lack, in order.
+    /// The events kept for retransmission that replica `maker` created and whose counters are above `reached`, in order.
     fn events_of(&self, maker: ReplicaId, reached: u64) -> impl Iterator<Item = &Event> {
         let events = self.events.after(Some(&Dot { replica: maker, counter: reached }));
         events.map(|(_, event)| event).take_while(move |event| event.dot.replica == maker)

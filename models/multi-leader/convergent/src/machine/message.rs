@@ -1,14 +1,19 @@
-//! Messages between replicas.
+//! The messages that replicas send to each other.
 //!
 //! ```text
-//! events   any --Events--> neighbour   after an update, and what the neighbour lacks
-//!          any --Have-->   neighbour   on a timer: I have these, tell me the others
-//! states   any --State-->  neighbour   after an update, and on a timer
+//! Operation-based replication (`propagation events`)
+//!   replica --Events--> neighbour   a new update, or updates that the neighbour is missing
+//!   replica --Have-->   neighbour   periodically: "I have applied these updates, send me the rest"
 //!
-//! escrow   any --Want-->   neighbour   I lack rights to take from a counter: give me some of yours
+//! State-based replication (`propagation states`)
+//!   replica --State-->  neighbour   the complete state, after each update and periodically
 //!
-//! doubt    one --Recover-->   others   my disk may have forgotten updates: what do you have? Then: take this
-//!          any --Recovered--> one      this; then: I have taken it
+//! Escrow
+//!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some of yours"
+//!
+//! Recovery after a disk has lost data
+//!   recovering --Recover-->   others       phase 1: "send me your state"; phase 2: "here is the merged state"
+//!   others     --Recovered--> recovering   phase 1: the state; phase 2: an acknowledgement
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -21,55 +26,55 @@ use holdfast_contract::vocabulary::{Author, ClientId, Context, Dot, Key, Map};
 /// A message between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// These updates, which the receiver may lack.
+    /// Updates that the receiver may not have yet.
     Events(Vec<Event>),
-    /// The updates that the sender has applied.
+    /// The dots of the updates that the sender has applied, so that the receiver can send the missing ones.
     Have(Context),
     /// The sender's complete state.
     State(Told),
-    /// A request for escrow rights.
+    /// A request for escrow rights, which allow the sender to decrement a counter.
     Want(Want),
-    /// A replica in doubt asks for the receiver's state, or shares its own once it has those of all.
+    /// Sent by a recovering replica: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
     Recover {
-        /// The nonce of its recovery.
+        /// The nonce that identifies this recovery.
         nonce: u64,
-        /// Its state, if it shares it.
+        /// The sender's merged state in phase 2, and `None` in phase 1.
         told: Option<Told>,
     },
-    /// The answer.
+    /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
-        /// The nonce of the recovery.
+        /// The nonce of the `Recover` message that this message answers.
         nonce: u64,
-        /// The sender's state, if it was asked for it.
+        /// The sender's state. In phase 2 it is `None`, unless the recovering replica still lacks some of its own updates.
         told: Option<Told>,
     },
 }
 
-/// Request for escrow rights that a replica lacks.
+/// A request for escrow rights, from a replica that had too few to decrement a counter.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Want {
-    /// The counter.
+    /// The key of the counter.
     pub key: Key,
-    /// The number of rights that it lacks.
+    /// How many more rights the sender would have needed.
     pub lacking: u64,
-    /// How many rights the receiver has given it so far. If it has given more, this request is a
-    /// duplicate.
+    /// The total of rights that the sender has received from the receiver so far. If the receiver has already given more than
+    /// that, it treats this request as a duplicate.
     pub given: u64,
-    /// The client's request that was refused.
+    /// The client request that the sender refused for lack of rights.
     pub author: Author,
 }
 
-/// State of a replica, as it is sent to others.
+/// A snapshot of a replica's state, which another replica can merge into its own.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Told {
-    /// The updates that are included.
+    /// The dots of the updates that the snapshot includes.
     pub delivered: Context,
-    /// The latest time on them.
+    /// The sender's logical clock.
     pub time: u64,
-    /// Content of each key.
+    /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// Additions to sets that were removed, each with a removal.
+    /// Tombstones of sets: maps the dot of a removed addition to the dot of its removal.
     pub removed: Map<Dot, Dot>,
-    /// The last update of each client.
+    /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,
 }

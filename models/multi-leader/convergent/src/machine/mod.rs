@@ -1,4 +1,6 @@
-//! The state machine: state, messages, and a handler for each input. Nodes compile this and the configuration alone.
+//! The state machine of one replica: its state, its messages, and a handler for each input.
+//!
+//! Nodes compile only this module and the configuration, without the code for model checking.
 
 pub(crate) mod state;
 pub(crate) mod message;

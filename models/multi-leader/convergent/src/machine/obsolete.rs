@@ -1,8 +1,9 @@
-//! Obsolete messages: those that their receiver will never act on, so that exploration may drop them.
+//! Detects obsolete messages: those that can never again have an effect on their receiver. The model checker drops them from the
+//! network, so that it has fewer states to explore.
 
 use crate::{Convergent, Message, Propagation, Replica, Safeguard};
 
-/// See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `message` can never again affect `receiver`. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Replica) -> bool {
     let delivered = &receiver.durable.delivered;
     match (message, policy.propagation) {
@@ -11,7 +12,7 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
                 && events.iter().all(|event| delivered.contains(event.dot))
         }
         (Message::State(told), Propagation::States) => {
-            // A refusal is an answer without an update.
+            // A refused request changes the client table without adding a dot, so comparing `delivered` alone is not enough.
             let mut answers = told.answered.iter();
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
@@ -21,7 +22,7 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
         (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
         (Message::State(_), Propagation::Events)
         | (Message::Events(_) | Message::Have(_), Propagation::States) => true,
-        // A message that is not named above is never obsolete, so a new one needs no line here.
+        // All other messages count as never obsolete. That is the safe default, so a new kind of message needs no arm here.
         _ => false,
     }
 }

@@ -1,4 +1,4 @@
-//! Registers: conflict resolution between writes.
+//! Registers, and the rules that resolve conflicts between concurrent writes to them.
 
 use std::collections::BTreeSet;
 
@@ -8,30 +8,30 @@ use super::event::Stamp;
 use crate::{RegisterRule, Ties};
 use holdfast_contract::vocabulary::{Author, Context, Dot, Outcome, Value};
 
-/// The versions of a key that no other write has replaced. One at most, unless the rule is
-/// [`RegisterRule::KeepAll`]; in the order of their dots.
+/// The versions of a register that no other write has replaced, sorted by dot. Only [`RegisterRule::KeepAll`] keeps several
+/// versions (siblings); every other rule keeps at most one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register(Vec<Version>);
 
 /// A version of a register: the result of one write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Version {
-    /// The name of the write.
+    /// The unique id of the write.
     pub dot: Dot,
-    /// Causal context: the updates that its replica had seen.
+    /// The causal past: the updates that the writing replica had seen.
     pub past: Context,
-    /// Of those, the versions that its client had not seen.
+    /// The versions in `past` that the client had not seen. This write does not replace them.
     pub beside: BTreeSet<Dot>,
-    /// When it was made.
+    /// The timestamp of the write.
     pub stamp: Stamp,
-    /// The client's request.
+    /// The client and the request that caused the write.
     pub author: Author,
     /// The written value; `None` for a deletion.
     pub value: Option<Value>,
 }
 
 impl Version {
-    /// Whether this write had seen the version that `dot` wrote, and replaced it.
+    /// Whether this version supersedes the version with the id `dot`, because the writer had seen that version.
     #[must_use]
     pub fn knows(&self, dot: Dot) -> bool {
         self.past.contains(dot) && !self.beside.contains(&dot)
@@ -39,19 +39,19 @@ impl Version {
 }
 
 impl Register {
-    /// The versions that are kept.
+    /// The current versions, sorted by dot.
     #[must_use]
     pub fn versions(&self) -> &[Version] {
         &self.0
     }
 
-    /// Whether it holds a value. A deleted register may become data of another type.
+    /// Whether any version has a value. If all versions are deletions, the key is free to be used for another data type.
     #[must_use]
     pub fn is_used(&self) -> bool {
         self.0.iter().any(|version| version.value.is_some())
     }
 
-    /// All siblings, as a reply.
+    /// The outcome of a read that returns all siblings: `Siblings` if they have different values, and `Found` otherwise.
     #[must_use]
     pub fn shown(&self) -> Outcome {
         let mut values: Vec<_> =
@@ -61,42 +61,46 @@ impl Register {
         if values.len() > 1 { Outcome::Siblings(values) } else { Outcome::Found(values.pop()) }
     }
 
-    /// The versions that a client with the context `known` has not seen.
+    /// The dots of the versions that a client with the causal context `known` has not seen.
     #[must_use]
     pub fn unknown_to(&self, known: &Context) -> BTreeSet<Dot> {
         self.0.iter().map(|version| version.dot).filter(|dot| !known.contains(*dot)).collect()
     }
 
-    /// The value that readers see. Among siblings that are no deletions, the one with the last dot, the
-    /// same at every replica (CouchDB's deterministic winner).
+    /// The value for readers that expect a single one: that of the sibling with the highest dot, ignoring deletions. Replicas
+    /// with the same siblings therefore return the same value, like CouchDB's deterministic winner.
     #[must_use]
     pub fn value(&self) -> Option<&Value> {
         self.0.iter().rev().find_map(|version| version.value.as_ref())
     }
 
-    /// Applies a write, perhaps a duplicate.
+    /// Applies a write, which may be a duplicate.
     ///
     /// # Rule 3.1: Registers
-    /// 1. `Write` and `Delete` make the change `Write`, with the outcome `Done`. They make `Replace` instead if the
-    ///    request has a context that lacks siblings: the dots of those siblings are `beside`.
-    /// 2. `Take` makes the change `Write` without a value, and has the outcome of a read. If it has a context and finds
-    ///    no value, it changes nothing.
-    /// 3. A version has the dot, past, stamp and author of its event. It knows the dots in its past that are not in
-    ///    `beside`. To apply one: skip it if a sibling is it or knows it. Otherwise drop the siblings that it knows,
-    ///    and add it. Siblings are kept in the order of their dots.
+    /// 1. The operations `Write` and `Delete` have the outcome `Done`, and normally create the change `Write`. But if the request
+    ///    has a context, and some siblings are not in that context, they create the change `Replace`. Its field `beside` lists
+    ///    the dots of those siblings, which must survive because the client has not seen them.
+    /// 2. `Take` reads and deletes. It creates the change `Write` without a value, and has the outcome that a read would have. If
+    ///    the request has a context and the read finds no value, nothing changes.
+    /// 3. To apply either change, build a version with the event's dot, past, stamp and author. A version *supersedes* every
+    ///    version whose dot is in its `past` and not in its `beside`.
+    /// 4. Skip the new version if it is already a sibling, or if a sibling supersedes it. Otherwise remove the siblings that it
+    ///    supersedes, and add it. Keep the siblings sorted by dot.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: one version is kept, that with the
-    ///   highest (stamp, dot). An event's time is the clock, `time` + 1, or the greater of the two; with the last two,
-    ///   every event raises `time`.
+    /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: the last writer wins, so a register keeps only
+    ///   the version with the highest `(stamp, dot)`. The time in an event's stamp is the replica's clock with `wall-clock`,
+    ///   `time + 1` with `lamport-clock`, and the greater of the two with `hybrid-clock`. With a Lamport or hybrid clock,
+    ///   applying any event sets `time := max(time, stamp.time)`.
     /// - `register wall-clock-ties-by-arrival`, `register lamport-clock-ties-by-arrival`,
-    ///   `register hybrid-clock-ties-by-arrival`: as with that clock, but of equal times the later arrival is kept.
-    /// - `register last-arrived`, `register highest-replica`: one version is kept: the last to arrive, or that with the
-    ///   highest dot.
-    /// - `register keep-winner`: one version is kept: that which has the other in its past, or else that with the
-    ///   higher dot.
+    ///   `register hybrid-clock-ties-by-arrival`: the last writer wins by the named clock, but of two versions with the same
+    ///   time, a replica keeps the one that arrived later.
+    /// - `register last-arrived`, `register highest-replica`: a register keeps only one version. With `last-arrived` it is the
+    ///   version that arrived last, and with `highest-replica` the version with the highest dot.
+    /// - `register keep-winner`: a register keeps only one version. Of two versions, it keeps the one that has the other in its
+    ///   `past`. If they are concurrent, it keeps the one with the higher dot.
     pub(crate) fn apply(&mut self, rule: RegisterRule, new: Version) {
         if rule == RegisterRule::KeepAll {
             return self.keep_all(new);
@@ -118,7 +122,7 @@ impl Register {
     }
 }
 
-/// Whether `new` replaces `old`.
+/// Whether version `new` replaces version `old`, under a rule that keeps only one version.
 fn wins(rule: RegisterRule, new: &Version, old: &Version) -> bool {
     match rule {
         RegisterRule::LastArrived => true,

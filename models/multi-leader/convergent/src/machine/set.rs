@@ -1,4 +1,4 @@
-//! Sets: how concurrent additions and removals are merged.
+//! Sets (observed-remove sets): how concurrent additions and removals are merged.
 
 use std::collections::BTreeSet;
 
@@ -7,21 +7,22 @@ use serde::{Deserialize, Serialize};
 use crate::SetRule;
 use holdfast_contract::vocabulary::{Context, Dot, Map, Value};
 
-/// The elements of a set, each with its additions that no removal has taken away.
+/// An observed-remove set. It maps each element to the dots of the updates that added the element and have not been removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
 
-/// Memory of additions, beside those that the replica's sets show.
+/// What a replica knows about past additions to sets. This distinguishes an addition that was removed from one that has not
+/// arrived.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Memory<'a> {
-    /// The updates that it has applied.
+    /// The dots of the updates that the replica has applied.
     pub(crate) delivered: &'a Context,
-    /// Additions that were removed, each with the first removal in the order of names.
+    /// Tombstones: maps the dot of a removed addition to the lowest dot of any update that removed it.
     pub(crate) removed: &'a Map<Dot, Dot>,
 }
 
 impl Set {
-    /// Whether it has an element.
+    /// Whether the set has at least one element.
     #[must_use]
     pub fn is_used(&self) -> bool {
         !self.0.is_empty()
@@ -32,25 +33,25 @@ impl Set {
         self.0.iter().map(|(element, _)| element)
     }
 
-    /// The additions of all its elements.
+    /// The dots of the updates that added the current elements.
     pub fn additions(&self) -> impl Iterator<Item = Dot> {
         self.0.iter().flat_map(|(_, additions)| additions.iter().copied())
     }
 
-    /// The additions of `element`.
+    /// The dots of the updates that added `element` and have not been removed, in ascending order.
     #[must_use]
     pub fn additions_of(&self, element: &Value) -> Vec<Dot> {
         self.0.get(element).into_iter().flatten().copied().collect()
     }
 
-    /// Applies an addition, which may arrive after its removal.
+    /// Applies an addition, unless a tombstone shows that its removal has arrived first.
     pub(crate) fn include(&mut self, element: &Value, addition: Dot, memory: Memory<'_>) {
         if memory.removed.get(&addition).is_none() {
             self.put(element, [addition]);
         }
     }
 
-    /// Applies a removal that had seen `additions`.
+    /// Applies a removal of `element`. `additions` are the dots of the element's additions that the removing replica had seen.
     pub(crate) fn exclude(&mut self, rule: SetRule, element: &Value, additions: &[Dot]) {
         let left: BTreeSet<_> = match rule {
             SetRule::Elements => BTreeSet::new(),
@@ -62,7 +63,8 @@ impl Set {
         self.0.set(element.clone(), (!left.is_empty()).then_some(left));
     }
 
-    /// Merges another replica's set. `mine` and `theirs` tell which additions have been removed.
+    /// Merges another replica's copy of this set into this one. `mine` and `theirs` determine which additions each side has
+    /// removed.
     pub(crate) fn merge(
         &mut self,
         rule: SetRule,
@@ -72,10 +74,10 @@ impl Set {
     ) {
         let own = std::mem::take(self);
         let is_gone = |set: &Self, memory: Memory<'_>, element, addition| match rule {
-            // Removals leave no trace.
+            // These rules keep no record of removals, so the merge is a plain union.
             SetRule::Elements | SetRule::Additions => false,
             SetRule::Tombstones => memory.removed.get(&addition).is_some(),
-            // A replica that has seen the addition and does not have it has seen its removal.
+            // If a replica has applied the addition but its set does not contain it, the replica must have applied a removal too.
             SetRule::Context => memory.delivered.contains(addition) && !set.has(element, addition),
         };
         for (element, additions) in own.0.iter() {

@@ -1,4 +1,4 @@
-//! State of replicas, and what they persist.
+//! The state of a replica, and the part of it that is stored on disk.
 
 use std::collections::BTreeMap;
 
@@ -10,71 +10,75 @@ use holdfast_contract::vocabulary::{
     ClientId, Context, Dot, Key, Map, Outcome, ReplicaId, ReplicaSet, RequestId,
 };
 
-/// State of a replica.
+/// The complete state of a replica. Only `durable` survives a crash.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its durable state.
+    /// The part of the state that is stored on disk.
     pub durable: Durable,
-    /// Updates that have arrived before their predecessors.
+    /// Events that arrived early, and wait until the updates that they causally depend on have been applied.
     pub waiting: BTreeMap<Dot, Event>,
-    /// The updates that other replicas said they have.
+    /// For each other replica, the updates that it has reported as applied.
     pub known: BTreeMap<ReplicaId, Context>,
-    /// Progress of its recovery, while it is in doubt.
+    /// How far this replica has got with its recovery after a loss of data.
     pub recovery: Recovery,
 }
 
-/// Progress of the recovery of a replica in doubt.
+/// The progress of a replica that is recovering after its disk lost data. In the first phase it collects the states of all other
+/// replicas, and in the second phase it sends them the merged state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether all others have sent their states, so that it shares the result.
+    /// Whether the second phase has begun: all other replicas have sent their states, and this replica is sending them the merged
+    /// state.
     pub is_sharing: bool,
-    /// The replicas that have answered in this phase.
+    /// The replicas that have answered in the current phase.
     pub answered: ReplicaSet,
 }
 
-/// Durable state of a replica.
+/// The part of a replica's state that is stored on disk.
 ///
-/// `delivered` holds the dot of every update that `cells` show, and `seen` all of those.
+/// Invariant: `delivered` contains the dot (the id) of every update that is visible in `cells`, and `seen` contains all of
+/// `delivered`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// How many updates it has taken. Its next dot comes after that.
+    /// The number of updates that this replica has created. The dot of its next update has the counter `taken + 1`.
     pub taken: u64,
-    /// The latest time it has given to an update or seen on one.
+    /// A logical clock: the highest timestamp that this replica has assigned to an update or seen on one.
     pub time: u64,
-    /// Causal context: the updates it has applied.
+    /// The dots of all updates that this replica has applied.
     pub delivered: Context,
-    /// The updates it has applied, and all that those had seen. This exceeds `delivered` where updates
-    /// are applied as they arrive.
+    /// The dots in `delivered`, plus the causal past of each of those updates. With causal delivery the two sets are equal.
+    /// `seen` can be larger if the replica applies updates before their dependencies have arrived.
     pub seen: Context,
-    /// Content of each key.
+    /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// Tombstones of sets, as far as the rule keeps them: additions that were removed, each with the
-    /// first of its removals in the order of names.
+    /// Tombstones of sets: maps the dot of a removed addition to the dot of its removal, or to the lowest such dot if there were
+    /// several removals. The set rule decides which tombstones are kept.
     pub removed: Map<Dot, Dot>,
-    /// The last applied update of each client, and its result.
+    /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// Applied updates that some neighbour may still lack.
+    /// Applied events that are kept for retransmission, because another replica may not have them yet.
     pub events: Map<Dot, Event>,
-    /// The nonce of its recovery, while it is in doubt whether its disk has forgotten updates.
+    /// Set while this replica is recovering because its disk may have lost updates, and holds the nonce that identifies this
+    /// recovery.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// The last update of one client, and its result at the replica that accepted it.
+/// An entry of the client table: a client's last update request, and the outcome at the replica that accepted it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
-    /// The request.
+    /// The id of the request.
     pub request: RequestId,
-    /// Its result.
+    /// The outcome that was sent to the client.
     pub outcome: Outcome,
-    /// The name of the update; none if it changed nothing.
+    /// The dot (the id) of the update, or `None` if the request changed nothing.
     pub dot: Option<Dot>,
 }
 
-/// Timers of a replica.
+/// The timers of a replica.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::protocol::Kinds))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// Gossip: time to repeat messages that may have been lost.
+    /// Fires periodically, so that the replica can make up for lost messages (anti-entropy).
     Gossip,
 }

@@ -1,4 +1,4 @@
-//! Transitions of a replica: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine: starting a replica, and passing each input to its handler.
 
 use super::state::{Durable, Replica};
 use crate::{Convergent, Message, Propagation, Timer};
@@ -24,7 +24,8 @@ impl Protocol for Convergent {
     }
 
     /// # Rule 1.1: On start
-    /// 1. At the first start, persist the empty state. At every start, arm `Gossip`.
+    /// 1. If this is the replica's first start, persist the empty state.
+    /// 2. Arm the timer `Gossip`.
     ///
     /// On the first page.
     fn start(
@@ -37,7 +38,7 @@ impl Protocol for Convergent {
         let mut replica = Replica::from_durable(durable.cloned().unwrap_or_default());
         let mut turn = Turn { policy: self, me, now, replica: &mut replica, effects };
         if durable.is_none() {
-            // A new disk is synced before anything else.
+            // On the first start, sync the empty state to disk before doing anything else.
             turn.persist();
         }
         turn.effects.arm.push(Timer::Gossip);
@@ -65,7 +66,7 @@ impl Protocol for Convergent {
     }
 }
 
-/// One replica handling one input.
+/// Everything that a handler needs while one replica processes one input: settings, clock, state, and the effects to fill in.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Convergent,
     pub(crate) me: ReplicaId,
@@ -92,14 +93,14 @@ impl Turn<'_> {
 
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas {
-            // ignored: there is no such replica.
+            // ignored: the sender is not a member of the cluster.
             return;
         }
         match (message, self.policy.propagation) {
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
-            // ignored: rights are given by an update, and its name could be taken.
+            // ignored: giving rights creates an update, and a recovering replica might reuse the dot of an update that it lost.
             (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);
@@ -108,7 +109,7 @@ impl Turn<'_> {
             (Message::Recovered { nonce, told }, _) => {
                 self.on_recovered(from, nonce, told.as_ref());
             }
-            // ignored: no replica sends this under this policy.
+            // ignored: no replica sends this kind of message under the configured propagation.
             (Message::State(_), Propagation::Events)
             | (Message::Events(_) | Message::Have(_), Propagation::States) => {}
         }
@@ -127,7 +128,7 @@ impl Turn<'_> {
         self.reply_knowing(to, request, outcome, None);
     }
 
-    /// Replies with the causal context `context`, to a client that tracks it.
+    /// Replies to a client. `context` is the client's new causal context, or `None` if the client does not track one.
     pub(crate) fn reply_knowing(
         &mut self,
         to: ClientId,

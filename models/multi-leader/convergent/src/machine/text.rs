@@ -1,7 +1,8 @@
-//! Texts: the order of concurrent insertions.
+//! Texts (replicated sequences): how all replicas put concurrent insertions into the same order.
 //!
-//! An element has a name, the stamp of its insertion. It keeps its place when it is erased, since other
-//! insertions may be next to it. Names are ahead of all names that their replicas had seen.
+//! Each element has an id (`name` in the code), which is the stamp of its insertion. A new id is higher than every id that the
+//! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it
+//! as a neighbour.
 
 use std::collections::BTreeSet;
 
@@ -11,27 +12,29 @@ use super::event::{Between, Stamp};
 use crate::{Convergent, Safeguard, TextRule};
 use holdfast_contract::vocabulary::{Context, Dot, Sequence, Value};
 
-/// The elements of a text, in order, erased ones included.
+/// A replicated text: its elements in order, including the erased ones, which stay as tombstones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Text(pub(crate) Sequence<Element>);
 
-/// One element of a text, with the neighbours of its insertion.
+/// One element of a text, such as a character. `name` is its id, and `between` has the ids of its neighbours when it was
+/// inserted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Element {
-    /// Its name.
+    /// The id of the element: the stamp of its insertion.
     pub name: Stamp,
-    /// The update that inserted it.
+    /// The dot of the update that inserted the element.
     pub dot: Dot,
-    /// The neighbours of its insertion.
+    /// The two elements between which this element was inserted.
     pub between: Between,
-    /// The character or line; `None` once it was erased.
+    /// The content, such as a character or a line, or `None` once the element has been erased.
     pub value: Option<Value>,
-    /// The updates that erased it.
+    /// The dots of the updates that erased the element.
     pub erased_by: BTreeSet<Dot>,
 }
 
 impl Element {
-    /// Whether it is visible to a client with the context `known`, or on this replica if there is none.
+    /// Whether a client with the causal context `known` sees this element: the client has seen its insertion, but no erasure.
+    /// Without a context, whether the element is not erased at this replica.
     fn is_shown_to(&self, known: Option<&Context>) -> bool {
         match known {
             None => self.value.is_some(),
@@ -43,7 +46,7 @@ impl Element {
 }
 
 impl Text {
-    /// Whether it ever had an element.
+    /// Whether the text ever had an element, even one that has since been erased.
     #[must_use]
     pub fn is_used(&self) -> bool {
         !self.0.is_empty()
@@ -54,12 +57,12 @@ impl Text {
         self.0.iter()
     }
 
-    /// The values that readers see.
+    /// The contents of the elements that are not erased, in order.
     pub fn values(&self) -> impl Iterator<Item = &Value> {
         self.0.iter().filter_map(|element| element.value.as_ref())
     }
 
-    /// Whether a client with the context `known` has seen the whole text.
+    /// Whether the causal context `known` contains every insertion and every erasure of this text.
     #[must_use]
     pub fn is_known_to(&self, known: &Context) -> bool {
         let is_known = |dot: &Dot| known.contains(*dot);
@@ -68,15 +71,15 @@ impl Text {
             .all(|element| is_known(&element.dot) && element.erased_by.iter().all(is_known))
     }
 
-    /// The element at `place`, counted from 0, as seen by a client with the context `known`, or on this
-    /// replica if there is none.
+    /// The element at position `place`, counting from 0 and only the elements that a client with the causal context `known` sees.
+    /// Without a context, all elements that are not erased count.
     #[must_use]
     pub fn shown_at(&self, place: usize, known: Option<&Context>) -> Option<&Element> {
         self.0.iter().filter(|element| element.is_shown_to(known)).nth(place)
     }
 
-    /// The left and right neighbours of an insertion at `place`, or at the end, as seen by a client with
-    /// the context `known`, or on this replica if there is none.
+    /// The left and right neighbours for an insertion at position `place`, or at the end if the text is shorter. Positions refer
+    /// to the text as a client with the causal context `known` sees it, or to this replica's text if there is no context.
     #[must_use]
     pub fn between(&self, place: usize, known: Option<&Context>) -> Between {
         let shown = self.0.iter().filter(|element| element.is_shown_to(known));
@@ -86,27 +89,35 @@ impl Text {
         Between { left, right: right.map(|element| element.name) }
     }
 
-    /// Applies an insertion, perhaps a duplicate.
+    /// Applies an insertion, which may be a duplicate.
     ///
     /// # Rule 3.4: Texts
-    /// 1. Refuse with `Behind` unless the client's context is within `delivered`. Places count the elements whose
-    ///    insertion this context has, and no erasure. Without a context, they count the elements that are not erased.
-    /// 2. `Insert` names as `left` the element before its place, or the last one if the place is beyond the end. It
-    ///    names as `right` the next that the client knows, erased or not. Its outcome is `Done`, and its stamp is the
-    ///    element's name. `Erase` has the outcome `Found` with the element's present value; without an element at its
-    ///    place, it changes nothing and finds nothing. To apply it, take the value away, and add the dot to
-    ///    `erased_by`.
-    /// 3. To apply an insertion, scan the elements between its neighbours. Stop at one whose left neighbour is further
-    ///    left, or that has both the same neighbours and a higher stamp.
-    /// 4. The new element goes after the last one scanned, but before a final run in which each element with the same
-    ///    left neighbour has a nearer right one, and the first is such an element (FugueMax).
+    /// 1. Refuse an edit with `Behind` unless the request's context is a subset of `delivered`. The position in an edit counts
+    ///    only the elements that the client sees: those for which the context contains the insertion and no erasure. If the
+    ///    request has no context, the position counts all elements that are not erased.
+    /// 2. `Insert` has the outcome `Done`, and the event's stamp becomes the id of the new element. The change records two
+    ///    neighbours. `left` is the element before the position, or the last element that the client sees if the position is
+    ///    beyond the end. `right` is the first element after `left` whose insertion the client has seen, even if that element is
+    ///    erased.
+    /// 3. `Erase` has the outcome `Found` with the element's current value. If there is no element at the position, nothing
+    ///    changes, and the outcome is `Found` without a value. To apply `Erase`, clear the element's value and add the event's
+    ///    dot to its `erased_by`. The element stays in the text as a tombstone.
+    /// 4. To apply `Insert`, scan the elements that lie between `left` and `right`, from left to right. These were inserted
+    ///    concurrently. Stop before the first element whose own left neighbour lies before `left`, or that has the same two
+    ///    neighbours as the new element and a higher stamp.
+    /// 5. During the scan, keep a flag `is_undecided`, which is false at first. At each element whose left neighbour is `left`,
+    ///    set the flag to whether that element's right neighbour lies before `right`. Other elements leave the flag unchanged.
+    /// 6. Insert the new element directly after the last scanned element that left the flag false, or directly after `left` if
+    ///    there is no such element. This is the order of the FugueMax algorithm, which keeps concurrently typed words from
+    ///    interleaving.
     ///
     /// # Other settings
-    /// - `text later-first`: it goes after its left neighbour and the elements with higher stamps that follow that
-    ///   directly (RGA).
+    /// - `text later-first`: a new element is placed by the RGA algorithm. Start directly after its left neighbour, skip elements
+    ///   for as long as their stamps are higher than the new element's stamp, and insert it there.
     pub(crate) fn insert(&mut self, policy: &Convergent, new: Element) {
         let is_known = self.index(new.name).is_some();
-        // dropped without its left neighbour: it is delivered after that where causes come first.
+        // Drop a duplicate, and an insertion whose left neighbour is missing. With causal delivery the neighbour always arrives
+        // first.
         let Some(start) = self.after(new.between.left).filter(|_| !is_known) else { return };
         let index = match policy.text {
             TextRule::LaterFirst => self.place_by_name(policy, start, &new),
@@ -115,7 +126,7 @@ impl Text {
         self.0.insert(index, new);
     }
 
-    /// Applies an erasure, perhaps a duplicate.
+    /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is the dot of the erasure.
     pub(crate) fn erase(&mut self, policy: &Convergent, name: Stamp, by: Dot) {
         let Some(index) = self.index(name) else { return };
         if !policy.has(Safeguard::ErasedElementsKept) {
@@ -128,9 +139,9 @@ impl Text {
         }
     }
 
-    /// Merges another replica's text.
+    /// Merges another replica's copy of this text into this one.
     pub(crate) fn merge(&mut self, policy: &Convergent, other: &Self) {
-        // In the order of names, neighbours come before the elements that were inserted next to them.
+        // An element's id is higher than the ids of its neighbours, so sorting by id inserts the neighbours first.
         let mut theirs: Vec<_> = other.0.iter().collect();
         theirs.sort_by_key(|element| element.name);
         for element in theirs {
@@ -141,8 +152,10 @@ impl Text {
         }
     }
 
-    /// The index of `new` after its left neighbour: of insertions next to the same element, the later
-    /// comes first (Roh et al. 2011, RGA). An insertion next to a later one is later still.
+    /// The index at which RGA inserts `new` (Roh et al. 2011). `start` is the index after its left neighbour.
+    ///
+    /// Of several insertions after the same element, the one with the highest id comes first, so elements with higher ids are
+    /// skipped. That also skips whatever was inserted after those elements, because its ids are higher still.
     fn place_by_name(&self, policy: &Convergent, start: usize, new: &Element) -> usize {
         if !policy.has(Safeguard::LaterInsertionsSkipped) {
             return start;
@@ -151,9 +164,11 @@ impl Text {
         start + later.count()
     }
 
-    /// The index of `new` between its neighbours, among concurrent insertions there (Weidner & Kleppmann
-    /// 2023, FugueMax). Insertions next to one of those stay next to it; of two with the same left
-    /// neighbour, the one whose right neighbour is further on comes first.
+    /// The index at which FugueMax inserts `new` among the elements that were concurrently inserted between its neighbours
+    /// (Weidner & Kleppmann 2023). `start` is the index after its left neighbour.
+    ///
+    /// A concurrent element is not separated from the elements that were inserted next to it. Of two elements with the same left
+    /// neighbour, the one whose right neighbour is further to the right comes first.
     fn place_by_neighbours(&self, start: usize, new: &Element) -> usize {
         let right = self.before(new.between.right);
         let (mut index, mut is_undecided) = (start, false);
@@ -165,7 +180,7 @@ impl Text {
                 break;
             }
             if other_start == start {
-                // Whether it is before this one depends on what is next to it.
+                // If the right neighbour of `other` is nearer, the rest of the scan decides whether `new` goes before `other`.
                 is_undecided = other_right < right;
             }
             if !is_undecided {
@@ -179,12 +194,13 @@ impl Text {
         self.0.iter().position(|element| element.name == name)
     }
 
-    /// The index after `left`, if that is here. The beginning is.
+    /// The index after the element `left`, or 0 if `left` is `None` (the beginning). Returns `None` if the element is not in this
+    /// text.
     fn after(&self, left: Option<Stamp>) -> Option<usize> {
         left.map_or(Some(0), |name| self.index(name).map(|index| index + 1))
     }
 
-    /// The index of `right`, or the end.
+    /// The index of the element `right`, or the length of the text if there is no such element.
     fn before(&self, right: Option<Stamp>) -> usize {
         right.and_then(|name| self.index(name)).unwrap_or(self.0.len())
     }

@@ -1,9 +1,9 @@
-//! Topologies: which replicas send to which.
+//! Topologies: to which other replicas a replica sends and forwards updates.
 
 use crate::{Convergent, Topology};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-/// The hub of a star.
+/// The replica at the centre of the star topology.
 const HUB: ReplicaId = ReplicaId(0);
 
 impl Convergent {
@@ -20,11 +20,11 @@ impl Convergent {
         told.without(me)
     }
 
-    /// The replicas that `me` forwards an update to, which `maker` made and `from` sent.
+    /// The replicas to which `me` forwards an update that it received from replica `from` and that replica `maker` created.
     #[must_use]
     pub fn passes_on(&self, me: ReplicaId, from: ReplicaId, maker: ReplicaId) -> ReplicaSet {
         match self.topology {
-            // Every replica receives it from its maker.
+            // No forwarding is needed, because the replica that created the update sends it to all others.
             Topology::AllToAll => ReplicaSet::EMPTY,
             Topology::Ring | Topology::Star => self.neighbours(me).without(from).without(maker),
         }

@@ -1,8 +1,10 @@
-//! Updates at the replica that accepts them: it decides by its own state, and answers at once.
+//! Client requests. The replica that receives a request decides it from its own state, and answers without waiting for other
+//! replicas.
 //!
-//! A client may track its causal context and send it. Then a read returns all siblings of a register, a write
-//! replaces those that the client has seen, and an edit refers to the text as the client has seen it.
-//! Otherwise the client is taken to have seen what the replica has.
+//! A client may track its causal context (the updates that it has seen) and send it with each request. In that case a read
+//! returns all siblings of a register, a write replaces only the siblings that the client has seen, and positions in a text refer
+//! to the text as the client saw it. A client that sends no context is assumed to have seen everything that the replica has
+//! applied.
 
 use std::collections::BTreeSet;
 
@@ -15,20 +17,22 @@ use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Dot, Edit, Key, Operation, Outcome, Refusal, Request, Value,
 };
 
-/// An update's key, its change and the reply to its client; only the reply if it changes nothing.
+/// The result of deciding an update request: `Ok` with the key, the change and the outcome for the client, or `Err` with only the
+/// outcome if the request is refused or changes nothing.
 pub(crate) type Decision = Result<(Key, Change, Outcome), Outcome>;
 
 impl Turn<'_> {
-    /// Handles a client's read of what this replica has applied.
+    /// Answers a client's read from the updates that this replica has applied.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. The key *shows* the first of these that its cell has: a counter with a sum, a text that ever had an element,
-    ///    a set with an element, or a register with a value. A counter is answered with `Found` and its total as
-    ///    decimal text, and a text or set with `Elements`.
-    /// 2. Otherwise answer `Found` with the value of the sibling with the highest dot that is no deletion, if there is
-    ///    one. A client that sends a context gets `Siblings` instead if the siblings have several different values.
-    /// 3. If the request has a context, the reply has one: an empty one for a counter or set, and otherwise
-    ///    `delivered`.
+    /// 1. Determine the key's *visible type*. It is the first of these that the key's cell contains: a counter with at least one
+    ///    sum, a text that ever had an element, a set with an element, or a register with a value.
+    /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer `Elements`.
+    /// 3. Otherwise, ignore the siblings that are deletions. Answer `Found` with the value of the sibling that has the highest
+    ///    dot, or without a value if there is no sibling. But if the request has a context and the siblings have different
+    ///    values, answer `Siblings` with those values.
+    /// 4. The reply has a context only if the request has one. That context is empty for a counter or a set, and `delivered` in
+    ///    all other cases.
     ///
     /// On the first page.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
@@ -43,23 +47,27 @@ impl Turn<'_> {
         self.reply_knowing(client, request.id, outcome, Some(known));
     }
 
-    /// Handles a client's update: applies it, persists it, answers, and sends it to the others.
+    /// Handles a client's update: applies it, persists it, sends it to the other replicas, and answers the client.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
-    ///    repeat the outcome, with a context as in step 6 if the entry has a dot, and otherwise with the request's
-    ///    context.
-    /// 2. Refuse with `Behind` if the request's context is not within `seen`. Otherwise refuse a change of members with
-    ///    `ChangeImpossible`, and refuse with `AnotherKind` if the key shows another type of data. Otherwise decide the
-    ///    change and the outcome, by the rule of the data type.
-    /// 3. After a refusal, or if nothing changes: record the outcome in `answered` without a dot, persist, answer with
-    ///    the request's context, and stop.
-    /// 4. Add 1 to `taken`. The event has the dot (this replica, `taken`), the past `seen`, the request as its author,
-    ///    and the outcome. Its stamp is (0, this replica), or for an insertion (`time` + 1, this replica).
-    /// 5. *Apply* it, persist, send it to all others as `Events`, and answer.
-    /// 6. The reply has the request's context, if there is one. For a register or text, add the dot to it. If it then
-    ///    has every sibling, or every insertion and erasure of the text, reply with `delivered` instead. Otherwise a
-    ///    register's context keeps only the dots of siblings.
+    /// 1. Look up the client in `answered`. If the request is older than the recorded one, drop it. If it is the recorded
+    ///    request, it is a retry: send the recorded outcome again, and stop. The context of that reply follows steps 6 and 7 if
+    ///    the entry has a dot, and is the request's context otherwise.
+    /// 2. Refuse with `Behind` if the request's context is not a subset of `seen`, because the client has then seen updates that
+    ///    this replica lacks. Otherwise, refuse a membership change with `ChangeImpossible`, and refuse with `AnotherKind` if the
+    ///    key has a visible type that does not match the operation. Otherwise, compute the change and the outcome by the rule for
+    ///    the data type.
+    /// 3. If the request is refused or changes nothing, record the outcome in `answered` without a dot, persist, answer with the
+    ///    request's context, and stop.
+    /// 4. Set `taken := taken + 1`. Create an event with the change and the outcome, the request as its `author`,
+    ///    `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for an insertion into a text, and `(0, me)`
+    ///    otherwise.
+    /// 5. *Apply* the event, persist, send the event to all other replicas in `Events`, and answer the client.
+    /// 6. The reply has a context only if the request has one. For a counter or a set, it is the request's context. For a
+    ///    register or a text, it is the request's context plus the event's dot, adjusted by step 7.
+    /// 7. If that context contains every sibling of the register, or every insertion and erasure of the text, the client is up to
+    ///    date on this key: reply with `delivered` instead. Otherwise, for a register, remove from the context every dot that is
+    ///    not the dot of a sibling.
     ///
     /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -72,7 +80,7 @@ impl Turn<'_> {
                 let known = self.known_after(&request, dot);
                 self.reply_knowing(client, request.id, outcome, known);
             }
-            // ignored otherwise: the client has gone on since, so it has its answer.
+            // ignored otherwise: the client has since sent a newer request, so it no longer waits for this answer.
             return;
         }
         let author = Author { client, request: request.id };
@@ -93,7 +101,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Makes an update, persists it and sends it to the others. Returns its name.
+    /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the dot of the update.
     pub(crate) fn make(
         &mut self,
         author: Author,
@@ -109,9 +117,10 @@ impl Turn<'_> {
         dot
     }
 
-    /// Handles an update that changes nothing, or is refused. Its client takes the reply as final, so
-    /// duplicates get the same one. An operation that this protocol does not support is refused again
-    /// without being remembered. Part of rule 1.3.
+    /// Answers an update request that is refused or changes nothing. Part of rule 1.3.
+    ///
+    /// The client treats the reply as final, so the outcome is recorded and a duplicate of the request gets the same one.
+    /// `Unsupported` need not be recorded, because a duplicate would be refused in the same way.
     fn on_nothing_to_change(&mut self, client: ClientId, request: Request, outcome: Outcome) {
         let Request { id, terms, .. } = request;
         let may_differ = outcome != Outcome::Refused(Refusal::Unsupported);
@@ -123,8 +132,9 @@ impl Turn<'_> {
         self.reply_knowing(client, id, outcome, terms.context);
     }
 
-    /// The context of a client after its request, which made the update `dot` or none: everything that
-    /// this replica has applied, if the client has seen everything at the key.
+    /// The causal context to return to the client after `request`. `dot` is the update that the request created, if any.
+    ///
+    /// If the client has now seen every update of the key, the context is everything that this replica has applied.
     fn known_after(&self, request: &Request, dot: Option<Dot>) -> Option<Context> {
         let mut known = request.terms.context.clone()?;
         match (&request.operation, dot) {
@@ -149,7 +159,8 @@ impl Turn<'_> {
                 if cell.register.unknown_to(&known).is_empty() {
                     return Some(self.replica.durable.delivered.clone());
                 }
-                // Versions that those have replaced are gone wherever those are known.
+                // The dots of the current siblings suffice: a replica that has a sibling has dropped the versions that it
+                // replaced.
                 let kept = cell.register.versions().iter().map(|version| version.dot);
                 return Some(kept.filter(|dot| known.contains(*dot)).collect());
             }
@@ -173,8 +184,8 @@ impl Turn<'_> {
         Some(known)
     }
 
-    /// The change that `operation` makes on this replica, for a client with the context `known`, if it
-    /// sends one; or the reply if it changes nothing.
+    /// Decides what `operation` changes at this replica, and what the client is answered. `known` is the client's causal context,
+    /// if it sent one.
     fn decide(&self, operation: &Operation, known: Option<&Context>) -> Decision {
         if self.policy.has(Safeguard::ClientsAheadRefused)
             && known.is_some_and(|known| !known.is_subset(&self.replica.durable.seen))
@@ -199,9 +210,9 @@ impl Turn<'_> {
             Operation::Read { key } => Err(self.cell(key).shown()),
             Operation::Edit { key, edit } => self.decide_edit(key, edit, known),
             Operation::Take { key } => self.decide_taking(key, known),
-            // Another replica may hold keys that this one does not know of.
+            // `Clear` cannot delete every key, because another replica may hold keys that this replica has not received yet.
             Operation::Clear => Err(Outcome::Refused(Refusal::Unsupported)),
-            // Other replicas would receive the change of each key separately.
+            // A transaction would not be atomic, because other replicas would receive the change of each key separately.
             Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => {
                 Err(Outcome::Refused(Refusal::Unsupported))
             }
@@ -238,8 +249,9 @@ impl Turn<'_> {
         Ok((key.clone(), change, outcome))
     }
 
-    /// The value that a compare-and-set compares with: what its client is shown. If that is the expected
-    /// value, there is nothing else, and it may be replaced.
+    /// What a compare-and-set compares its expected value with: the outcome that a read by the same client would have.
+    ///
+    /// For a client with a context, a match implies that no sibling has a different value, so the write may replace all siblings.
     fn compared(&self, key: &Key, known: Option<&Context>) -> Outcome {
         let cell = self.cell(key);
         match known {
@@ -248,7 +260,7 @@ impl Turn<'_> {
         }
     }
 
-    /// A client that takes a value is told of it, and so has seen it.
+    /// Decides a `Take`, which reads and deletes a register. The reply returns the value, so the client counts as having seen it.
     fn decide_taking(&self, key: &Key, known: Option<&Context>) -> Decision {
         let cell = self.cell(key);
         let Some(known) = known else {
@@ -256,7 +268,7 @@ impl Turn<'_> {
         };
         let (found, told) = cell.shown_whole(self.policy, &self.replica.durable.delivered);
         if found == Outcome::Found(None) {
-            // Nothing is there to take, and no replica has to hear of that.
+            // The register has no value, so there is no update to replicate.
             return Err(found);
         }
         let mut known = known.clone();
@@ -264,7 +276,7 @@ impl Turn<'_> {
         self.decide_write(key, None, found, Some(&known))
     }
 
-    /// Why data of `kind` cannot be written to `key`, if it cannot.
+    /// The refusal for an update of type `kind` if `key` already holds another type of data, and otherwise `None`.
     pub(crate) fn refusal(&self, key: &Key, kind: Kind) -> Option<Refusal> {
         match (self.cell(key).kind(), kind) {
             (None, _) => None,
@@ -276,18 +288,22 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.2: Counters
-    /// 1. `Add` makes the change `Bring`: this replica's sum, with the amount added to `plus`, or its magnitude to
-    ///    `minus` if it is negative. The outcome is `Counted` with the new total over all replicas. Refuse with
-    ///    `OutOfRange` if that total is no `i64`.
-    /// 2. To apply it, raise both parts of its maker's sum to those of the change.
+    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's new sum. The new sum is the current one
+    ///    with `plus := plus + amount`, or with `minus := minus + abs(amount)` if the amount is negative.
+    /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed over all replicas. If that total
+    ///    does not fit into an `i64`, refuse with `OutOfRange`.
+    /// 3. To apply `Bring`, update the sum of the event's origin: `plus := max(plus, change.plus)` and
+    ///    `minus := max(minus, change.minus)`.
     ///
     /// # Other settings
-    /// - `counter additions`: the change is `Add`, which is added to its maker's sum.
-    /// - `counter larger-total`, `counter sum-of-totals`: as `additions`, and 5.1 keeps the counter with the larger
-    ///   total, or adds the two.
-    /// - `limit checked`: a negative amount is refused with `Unavailable` if the total would fall below 0.
-    /// - `limit escrow`: as `checked`, with this replica's rights in place of the total: its own sum, plus what it was
-    ///   given, less what it gave. It then sends `Want` (5.2) to each replica with rights.
+    /// - `counter additions`: the change is `Add`, which carries only the amount. Applying it adds the amount to the sum of the
+    ///   event's origin.
+    /// - `counter larger-total`, `counter sum-of-totals`: updates work as with `additions`. When rule 5.1 merges two states,
+    ///   `larger-total` keeps the counter with the larger total, and `sum-of-totals` adds the two counters.
+    /// - `limit checked`: a replica refuses a negative amount with `Unavailable` if the counter's total would fall below 0.
+    /// - `limit escrow`: a replica refuses a negative amount with `Unavailable` if its rights would fall below 0. Its rights are
+    ///   its own `plus - minus`, plus the rights that it has received, minus those that it has given away. After refusing, it
+    ///   sends `Want` (rule 5.2) to each replica that has rights.
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);
@@ -323,7 +339,7 @@ impl Turn<'_> {
         Event { dot, past, stamp, author, outcome, key, change }
     }
 
-    /// The time of an update that is made now.
+    /// The time for the stamp of a new update. It is 0 if neither a text nor a last-writer-wins rule needs it.
     fn time(&self, change: &Change) -> u64 {
         let after_all = self.replica.durable.time.saturating_add(1);
         if change.is_insertion() {

@@ -1,4 +1,5 @@
-//! The actions. The first argument of each is the replica that takes it.
+//! The actions of the convergence theorem: the abstract steps that a replica can take. The first argument of each action is that
+//! replica.
 
 use holdfast_prove::prelude::*;
 

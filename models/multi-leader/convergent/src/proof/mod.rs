@@ -1,14 +1,16 @@
-//! Replicas that have received the same updates hold the same, for any number of replicas and updates and in any order: a
-//! proof for this protocol.
+//! The proof of convergence: replicas that have received the same updates hold the same data. This holds for any number of
+//! replicas and updates, and for any order of arrival.
 //!
-//! Shapiro and others (*Conflict-free replicated data types*, 2011). An update leaves at most one *item* at its key, and
-//! items merge in one of two ways:
+//! The proof follows Shapiro and others (*Conflict-free replicated data types*, 2011). An update stores at most one *item* at its
+//! key, for example a version of a register or an element of a set. Items are merged in one of two ways:
 //!
-//! * Of the items of a *slot*, the greatest wins: a register with one version, or one replica's sum in a counter.
-//! * Other items stay until an update replaces or removes them: siblings, and the elements of sets and texts.
+//! * Some items compete for a *slot*, which keeps only the greatest of them. Examples of slots are a register that keeps one
+//!   version, and one replica's sum in a counter.
+//! * All other items stay until an update replaces or removes them. These are siblings, and the elements of sets and texts.
 //!
-//! The order of a text and the total of a counter are not part of the theorem. `actions` has its steps, `statements` what
-//! those keep, and `refinement` judges the machine by the actions.
+//! The theorem does not cover the order of a text or the total of a counter. `actions` defines the theorem's abstract steps,
+//! `statements` has the invariants that those steps preserve, and `refinement` checks the steps of the real state machine against
+//! the actions.
 
 mod actions;
 mod coverage;

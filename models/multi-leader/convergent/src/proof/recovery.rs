@@ -1,8 +1,10 @@
-//! Recovery by merging: a replica in doubt merges the states of all others, and shares the result. Home regions recover in the
-//! same way. An update is known by its name: a dot, or the number of an entry.
+//! The theorem about recovery after a loss of data: the recovering replica merges the states of all other replicas, and sends
+//! them the result. Home regions recover in the same way, so the theorem identifies an update by an abstract *name*, which stands
+//! for a dot in this protocol and for the number of a log entry in home regions.
 //!
-//! One replica is in doubt at a time. Otherwise an update can move from a replica that has not answered to one that has,
-//! before the first forgets it (Michael and others, *Recovering Shared Objects Without Stable Storage*, 2017).
+//! The theorem assumes that only one replica is recovering at a time. Otherwise the recovery could miss an update: a replica that
+//! has not answered yet could send the update to one that has already answered, and then lose its own copy (Michael and others,
+//! *Recovering Shared Objects Without Stable Storage*, 2017).
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A released type that the theorem no longer uses.
+//! A deprecated type that the theorem does not use. It remains because it is part of a released API.
 
 #![allow(deprecated)]
 

@@ -1,4 +1,4 @@
-//! The relations that actions change.
+//! The abstract state of the convergence theorem: the relations that its actions change.
 
 use holdfast_prove::prelude::*;
 

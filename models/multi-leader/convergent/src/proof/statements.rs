@@ -1,4 +1,5 @@
-//! The statements: promises to clients, and the reasons why they hold.
+//! The statements of the convergence theorem: the guarantees to clients, and the supporting invariants that are needed to prove
+//! them.
 
 use holdfast_prove::prelude::*;
 

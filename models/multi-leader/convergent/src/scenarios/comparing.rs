@@ -1,4 +1,4 @@
-//! Compare-and-set: what it compares, and whether a failed one may still take effect.
+//! Scenarios about compare-and-set: which value it compares with, and whether one that failed can still take effect.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Causal contexts: a client's write replaces the versions that it has seen, and no others.
+//! Scenarios about causal contexts: a client's write must replace the versions that the client has seen, and no others.
 
 use super::*;
 use crate::Propagation;

@@ -1,4 +1,4 @@
-//! Counters: whether each addition is counted exactly once.
+//! Scenarios about counters: whether each increment is counted exactly once.
 
 use super::*;
 use crate::Propagation;

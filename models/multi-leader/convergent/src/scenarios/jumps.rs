@@ -1,4 +1,4 @@
-//! Registers whose timestamps come from a clock that is set back.
+//! Scenarios about last-writer-wins registers whose timestamps come from a clock that jumps backwards.
 
 use super::*;
 

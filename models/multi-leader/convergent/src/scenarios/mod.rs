@@ -1,8 +1,8 @@
-//! The table that `check` runs and that `spec-docs/multi-leader.md` prints: configuration × faults ×
-//! property × verdict.
+//! The model-checking scenarios that `check` runs, and that `spec-docs/multi-leader.md` cites. Each scenario has a configuration,
+//! a set of faults, and the expected verdict for each of its properties.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the
-//! smallest world that shows the answer.
+//! A scenario answers one question. It changes only the settings of a base configuration that the question is about, and uses the
+//! smallest cluster and workload that show the answer.
 
 mod comparing;
 mod contexts;

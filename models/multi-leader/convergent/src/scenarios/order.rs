@@ -1,4 +1,4 @@
-//! Delivery order and topologies.
+//! Scenarios about the order in which updates are delivered, and about the topologies over which they travel.
 
 use super::*;
 use crate::{Propagation, Topology};

@@ -1,4 +1,4 @@
-//! Registers: which of several writes wins, and whether replicas agree on it.
+//! Scenarios about registers: which of several writes wins, and whether all replicas choose the same winner.
 
 use super::*;
 use crate::Propagation;

@@ -1,4 +1,4 @@
-//! Sets: whether replicas agree on the elements, and whether removed ones stay removed.
+//! Scenarios about sets: whether replicas agree on the elements, and whether removed elements stay removed.
 
 use super::*;
 use crate::{Propagation, SetRule};

@@ -1,4 +1,5 @@
-//! Stocks: counters with a lower limit, and which replica may give out what is left.
+//! Scenarios about counters that must not fall below zero, such as the stock of a shop: which replica may sell the remaining
+//! items.
 
 use super::counters::by_states;
 use super::*;

@@ -1,4 +1,4 @@
-//! Texts: whether replicas show the same text, with every character where it was inserted.
+//! Scenarios about texts: whether all replicas show the same text, with every character at the position where it was inserted.
 
 use super::*;
 use crate::{Propagation, TextRule};

@@ -1,4 +1,4 @@
-//! Tombstones of sets: whether removed elements stay removed once the tombstones are dropped.
+//! Scenarios about garbage collection in sets: whether removed elements stay removed after their tombstones are dropped.
 
 use super::sets::{IN_AND_OUT, IN_AND_OUT_AND_IN, by_states};
 use super::*;

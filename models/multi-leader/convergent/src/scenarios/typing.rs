@@ -1,4 +1,5 @@
-//! Interleaving: whether words that two clients type at the same place stay contiguous.
+//! Scenarios about interleaving: if two clients concurrently type words at the same position, whether each word stays in one
+//! piece.
 
 use super::texts::{THREE_PEOPLE, TYPED_AND_ERASED, texts};
 use super::*;

@@ -1,4 +1,4 @@
-//! The test bench of a replica, with short constructors of its inputs.
+//! A test harness that runs a single replica, with helpers that build its inputs.
 
 use crate::{Cell, Convergent, Event, Message, Replica, Timer};
 pub(super) use holdfast_contract::bench::receivers;

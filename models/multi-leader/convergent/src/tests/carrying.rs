@@ -1,4 +1,4 @@
-//! Coalescing of messages, and differences for disks.
+//! Tests of message coalescing, and of the deltas that nodes write to disk.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Counters, their limits, and escrow.
+//! Tests of counters, their lower limit, and escrow.
 
 use super::bench::{Bench, Updates, add, key, made};
 use crate::{Change, Convergent, Counter, CounterRule, Limit, Message, Propagation};

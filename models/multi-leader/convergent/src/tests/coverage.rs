@@ -1,4 +1,4 @@
-//! Which settings the theorem covers.
+//! Tests of which settings the convergence theorem covers.
 
 use holdfast_cluster::script::client;
 use holdfast_cluster::{Ask, At, Client, Environment, Step};

@@ -1,4 +1,4 @@
-//! Delivery of other replicas' updates.
+//! Tests of how a replica receives and applies the updates of other replicas.
 
 use super::bench::{Bench, Updates, add, made};
 use crate::{Convergent, CounterRule, Delivery, Event, Message};

@@ -1,4 +1,4 @@
-//! Recovery of a replica whose disk has forgotten updates.
+//! Tests of the recovery of a replica whose disk has lost updates.
 
 use super::bench::{Bench, Updates, add, key, made};
 use crate::{Convergent, CounterRule, Delivery, Durable, Limit, Message, Propagation, Timer, Want};

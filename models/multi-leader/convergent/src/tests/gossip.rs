@@ -1,4 +1,4 @@
-//! Gossip: repetition of updates that may have been lost.
+//! Tests of gossip, which retransmits updates that may have been lost.
 
 use super::bench::{Bench, Updates, add, receivers};
 use crate::{Convergent, Message, Propagation, Timer, Topology};

@@ -1,4 +1,4 @@
-//! Causal contexts: clients that track what they have seen, and send it with their requests.
+//! Tests with clients that track which updates they have seen, and send that causal context with their requests.
 
 use super::bench::{Bench, Effects, Updates, erase, exclude, insert, key, made};
 use crate::{Convergent, Delivery, Event};

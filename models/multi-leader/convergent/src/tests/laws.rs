@@ -1,4 +1,4 @@
-//! Laws of merging, over reachable stores: associative, commutative and idempotent (Shapiro et al. 2011,
+//! Tests that merging is associative, commutative and idempotent on the states that replicas can reach (Shapiro et al. 2011,
 //! §2.3).
 
 use proptest::prelude::*;

@@ -1,6 +1,7 @@
-//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
+//! Unit tests of general laws, safety arguments and edge cases. The exact output of each step is covered by the test vectors
+//! instead.
 //!
-//! One file for each section of the protocol. `bench` runs a replica alone.
+//! There is one file for each part of the protocol. `bench` is the harness that runs a single replica.
 
 mod bench;
 mod carrying;

@@ -1,4 +1,4 @@
-//! Conflict resolution between writes to a register.
+//! Tests of conflict resolution between writes to a register.
 
 use super::bench::{Bench, Updates, key};
 use crate::{Clock, Convergent, Delivery, Event, RegisterRule, Ties};

@@ -1,4 +1,4 @@
-//! Sets: additions, removals and tombstones.
+//! Tests of sets: additions, removals and tombstones.
 
 use super::bench::{Bench, Updates, add, exclude, include, key, made, receivers};
 use crate::{Collection, Convergent, Delivery, Event, Message, Propagation, SetRule, Timer};

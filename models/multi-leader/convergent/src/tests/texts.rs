@@ -1,4 +1,4 @@
-//! Texts: the order of their elements.
+//! Tests of the order of the elements in a text.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Updates at the replica that accepts them.
+//! Tests of how a replica handles a client's update.
 
 use super::bench::{Bench, Updates, add, key, made};
 use crate::Convergent;

@@ -1,4 +1,5 @@
-//! What a region knows, as a join-semilattice: an entry and a state are joined in alike, and no version is dropped.
+//! A reference model of what a region knows, for the postconditions to compare with. It is a join-semilattice: a log entry and a
+//! complete state are both added by the same join operation, which never drops a version.
 
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 

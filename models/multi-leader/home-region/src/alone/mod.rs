@@ -1,7 +1,8 @@
-//! One region alone, against all that its peers may say.
+//! The single-replica check for home regions: it runs one region in isolation against every input that its peers may send.
 //!
-//! `peers` has the logs of other regions, and `worlds` the combinations that are explored. A step is right if the theorem allows
-//! it, and if it omits no obliged action and none of its `duties`. `knowledge` says what entries and states add up to.
+//! `peers` generates the logs of the other regions, and `worlds` lists the cases that are explored. A step is correct if the
+//! theorem allows it, it takes every action that the theorem requires, and it meets the postconditions in `duties`. `knowledge`
+//! computes what a region should know after receiving given entries and states.
 
 mod duties;
 mod knowledge;

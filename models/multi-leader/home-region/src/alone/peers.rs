@@ -1,4 +1,5 @@
-//! What the other regions and the clients may say to one region.
+//! The inputs of the single-replica check: the messages and requests that other regions and clients may send to the region under
+//! test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;

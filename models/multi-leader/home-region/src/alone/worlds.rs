@@ -1,4 +1,5 @@
-//! The worlds in which a region is alone: each role, with each size and each setting.
+//! The cases of the single-replica check: each role that a region can have for a key, combined with each cluster size and each
+//! setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};

@@ -1,4 +1,4 @@
-//! Predicates about regions, for properties and witnesses.
+//! Predicates on the states of regions, from which the properties and witnesses are built.
 
 use crate::{Disaster, Durable, HomeRegion, Record, Replica, Timer};
 use holdfast_cluster::View;

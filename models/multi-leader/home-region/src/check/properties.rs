@@ -1,4 +1,4 @@
-//! Properties of regions: invariants, transition invariants and liveness.
+//! The properties that the model checker checks for this protocol: invariants of states, invariants of transitions, and liveness.
 
 use super::predicates::{
     has_the_latest, hold_the_same, homes, latest_home, notices_silence, record,

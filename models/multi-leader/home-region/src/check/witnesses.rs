@@ -1,4 +1,5 @@
-//! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
+//! Witnesses: situations that a scenario must reach. They show that its properties do not hold merely because nothing interesting
+//! happened.
 
 use super::predicates::homes;
 use crate::HomeRegion;

@@ -1,9 +1,9 @@
-//! What nodes of home regions run.
+//! The default settings of home-region nodes, and the guarantees that other settings give up.
 
 use crate::{Disaster, HomeRegion};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
-/// The default number of updates that a lagging replica requests at a time: large, so that it catches up quickly.
+/// The default for the maximum number of log entries in one message. It is large, so that a lagging region catches up quickly.
 const BATCH: u16 = 1_024;
 
 impl Deployed for HomeRegion {

@@ -1,10 +1,11 @@
-//! Initial placement of keys: computed by every region alike, without communication.
+//! The initial placement of keys. A key's first home depends only on a hash of the key, so all regions agree on it without
+//! communicating.
 
 use crate::HomeRegion;
 use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 impl HomeRegion {
-    /// The first home of `key`.
+    /// The region that is the home of `key` until the key first moves.
     ///
     /// # Panics
     /// If there are no regions.
@@ -15,7 +16,7 @@ impl HomeRegion {
     }
 }
 
-/// FNV-1a with 64 bits (Fowler, Noll & Vo): the same on every machine and in every version.
+/// The 64-bit FNV-1a hash (Fowler, Noll & Vo). Its result must be the same on every machine and in every release.
 fn fingerprint(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |print, byte| {
         (print ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)

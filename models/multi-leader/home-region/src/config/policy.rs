@@ -1,31 +1,31 @@
-//! The configuration: one rule for each decision. Rules are values, so that two configurations can differ in a
-//! single rule.
+//! The settings of the protocol. Each design decision is a separate value, so that scenarios can compare two configurations that
+//! differ in only one decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::ReplicaId;
 use serde::Serialize;
 
-/// Regions, each of which is the home of some keys.
+/// The configuration of the home-region protocol, in which each key has one region, its home, that accepts its updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct HomeRegion {
-    /// How many regions there are.
+    /// The number of regions. Each region is one replica.
     pub replicas: u8,
-    /// Whether a home moves to where its writers are.
+    /// Whether a key's home moves to the region from which the key is updated.
     pub homing: Homing,
-    /// Treatment of keys whose home does not answer.
+    /// What happens to updates of a key whose home does not respond.
     pub disaster: Disaster,
-    /// Read rule: which version readers see.
+    /// Which version of a key a read returns.
     pub read: ReadRule,
-    /// How many entries one message carries at most.
+    /// The maximum number of log entries in one message.
     pub batch: u16,
-    /// The safeguards that are on. A node has all of them.
+    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of them.
     pub safeguards: Safeguards,
 }
 
 impl HomeRegion {
-    /// Homes stay where they are, readers see the copy of the region that they ask, and no region takes
-    /// over. Scenarios say how they differ.
+    /// The base configuration, which scenarios modify: homes never move, reads return the local copy, and no region takes over
+    /// from a silent one.
     #[must_use]
     pub const fn fixed(replicas: u8) -> Self {
         Self {
@@ -55,31 +55,31 @@ impl HomeRegion {
     }
 }
 
-/// Whether a home moves to where its writers are.
+/// Whether a key's home moves to the region from which the key is updated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Homing {
-    /// It does not.
+    /// Every key stays at its first home.
     Fixed,
-    /// It moves to a region that forwards an update, once the old home has applied that update.
+    /// After the home has executed a forwarded update, it hands the key over to the region that the client contacted.
     FollowsWriters,
 }
 
-/// Treatment of keys whose home does not answer.
+/// What happens to updates of a key whose home does not respond.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Disaster {
-    /// Its updates wait until the home is back.
+    /// The key cannot be updated until its home is back.
     Wait,
-    /// A region that suspects the home, and is asked for an update, makes itself the home.
+    /// If a region receives an update of the key while it suspects that the home has failed, it makes itself the home.
     TakeOver,
 }
 
-/// Read rule: which version readers see.
+/// Which version of a key a read returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum ReadRule {
-    /// The latest version in the region that they ask.
+    /// The latest version that the contacted region has, which may be stale.
     Copy,
-    /// A consistent snapshot: every key as of one moment, up to which the region has everything.
+    /// The version in a consistent snapshot: all keys are read as of one time, up to which the region has applied every update.
     Snapshot,
-    /// The version at the home of the key.
+    /// The latest version at the key's home. Other regions forward the read there.
     Home,
 }

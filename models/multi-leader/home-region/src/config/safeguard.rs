@@ -1,16 +1,17 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards: mechanisms of the protocol that a scenario can switch off, so that the model checker shows what goes wrong without
+//! them.
 
 holdfast_contract::safeguards! {
-    /// Fencing: a home that gives up a key accepts no more updates of it.
+    /// Fencing: once a home has handed a key over, it executes no more updates of that key.
     OldHomeFenced,
-    /// A new home accepts updates only once it has everything that the old home had decided.
+    /// A key's new home accepts updates only after it has applied the old home's log up to the move.
     NewHomeDrained,
-    /// A move carries the latest version of the key.
+    /// The log entry that moves a key to a new home carries the key's latest version.
     ValueMovesAlong,
-    /// A closed timestamp of another region counts only once all its entries up to then have arrived.
+    /// A region accepts another region's closed timestamp only after it has applied all of that region's entries up to that time.
     GapsNoticed,
-    /// A repeated request is answered and not repeated.
+    /// A retried request gets the recorded outcome, and is not executed again.
     RequestsRecognised,
-    /// A region whose disk may have forgotten entries recovers them before it serves clients.
+    /// A region whose disk may have lost entries recovers them from the other regions before it serves clients.
     LostEntriesRecovered,
 }

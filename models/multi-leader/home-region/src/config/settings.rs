@@ -1,4 +1,4 @@
-//! The settings of home regions by name: on command lines, in cluster files and in reports.
+//! The settings of the home-region protocol, with the names and help texts that command lines, cluster files and reports use.
 
 use crate::HomeRegion;
 use holdfast_contract::settings;
@@ -7,15 +7,15 @@ use holdfast_contract::settings::{Configured, Table};
 impl Configured for HomeRegion {
     fn table() -> Table<Self> {
         let settings = settings![
-            /// How many regions there are.
+            /// The number of regions.
             replicas: "replicas <N>" in 1..=16,
-            /// Whether a home moves to where its writers are.
+            /// Whether a key's home moves to the region from which the key is updated.
             homing: "homing <RULE>",
-            /// What happens to a key whose home does not answer.
+            /// What happens to updates of a key whose home does not respond.
             disaster: "disaster <RULE>",
-            /// What readers see.
+            /// Which version a read returns: the local copy, that of a consistent snapshot, or that at the key's home.
             read: "read <WHAT>",
-            /// How many entries one message carries at most.
+            /// The maximum number of log entries in one message.
             batch: "batch <N>" in 1..=65_535,
         ];
         Table::new(Self::fixed, 2, settings)

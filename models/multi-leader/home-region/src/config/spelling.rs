@@ -1,13 +1,13 @@
-//! Text form of the rules, on command lines and in cluster files.
+//! The names of each setting's values, as they are written on command lines and in cluster files.
 
 use crate::{Disaster, Homing, ReadRule};
 use holdfast_contract::protocol::Choices;
 
-/// Whether a home moves to where its writers are.
+/// The values of the setting `homing`: whether a key's home moves to the region from which the key is updated.
 pub const HOMINGS: &[(&str, Homing)] = Homing::CHOICES;
 
-/// Treatment of keys whose home does not answer.
+/// The values of the setting `disaster`: what happens to updates of a key whose home does not respond.
 pub const DISASTERS: &[(&str, Disaster)] = Disaster::CHOICES;
 
-/// Read rules: copy, snapshot or home.
+/// The values of the setting `read`: which version of a key a read returns.
 pub const READ_RULES: &[(&str, ReadRule)] = ReadRule::CHOICES;

@@ -1,15 +1,15 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
 
 use holdfast_contract::vocabulary::{Operation, Request};
 
 use crate::HomeRegion;
 
 impl HomeRegion {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether a node passes `request` on to its replica, instead of refusing it as unsupported.
     ///
     /// # Rule 1.7: Before the rule of any request
-    /// 1. Refuse with `Unsupported` if its `terms` have a quorum or a context that is not empty.
-    /// 2. Refuse every operation with `Unsupported` except `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` and `Take`.
+    /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or contain a causal context that is not empty.
+    /// 2. Refuse every operation with `Unsupported`, except `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` and `Take`.
     ///
     /// On the first page.
     #[must_use]
@@ -21,7 +21,8 @@ impl HomeRegion {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. } => true,
-            // Other keys have other homes, a register holds one value, and the cluster file names the members.
+            // Operations on several keys would span several homes, keys cannot hold sets or texts, and the cluster file fixes the
+            // members.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Transact { .. }

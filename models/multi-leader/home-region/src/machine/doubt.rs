@@ -1,9 +1,10 @@
-//! Recovery of a region whose disk may have forgotten part of what was synced (Liskov & Cowling 2012, *Viewstamped
-//! Replication Revisited*, §4.3).
+//! Recovery of a region whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
+//! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a region `doubt`.
 //!
-//! Such a region would number entries a second time, and the others no longer keep what it said it had. So it is in
-//! doubt, and decides and shows nothing, until it has merged the states of all others and has shared the result: one of
-//! them may lack entries of this region that only another one has kept.
+//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost, and the other regions have
+//! already discarded the entries that it once confirmed. So it serves neither reads nor updates until it has completed two
+//! phases. First it merges the states of all other regions. Then it sends them the merged state, because some of its lost entries
+//! may have reached only one of them.
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
@@ -11,7 +12,8 @@ use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl HomeRegion {
-    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// The durable state with which a region begins a recovery, or `None` if it begins none. See
+    /// [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostEntriesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -19,14 +21,16 @@ impl HomeRegion {
 }
 
 impl Turn<'_> {
-    /// Asks the regions that have not answered, if this one is in doubt.
+    /// If this region is recovering, sends `Recover` to the regions that have not answered yet.
     ///
     /// # Rule 3.1: Recover
-    /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
-    ///    regions. It stays through restarts: every start in doubt takes step 2.
-    /// 2. Send `Recover` to the other regions that have not answered in this phase. The first phase sends no state.
-    ///    Once all have answered it, the second phase begins at once, and sends the own state.
-    /// 3. In doubt, refuse requests with `Behind`, also forwarded ones. `Gossip` first repeats step 2.
+    /// 1. If a region finds at its start that synced data is missing, and there are other regions, it sets `doubt` to a new nonce
+    ///    and persists.
+    /// 2. At every start at which `doubt` is set, begin phase 1: send `Recover` with the nonce and without a state to all other
+    ///    regions. As soon as all have answered, begin phase 2: send them `Recover` with the nonce and this region's state.
+    /// 3. While `doubt` is set, the timer `Gossip` first sends `Recover` again to the regions that have not answered in the
+    ///    current phase.
+    /// 4. While `doubt` is set, refuse every request with `Behind`, including forwarded requests.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -36,30 +40,35 @@ impl Turn<'_> {
         }
     }
 
-    /// Another region is in doubt.
+    /// Handles a message from a region that is recovering, or that relays a silent region's entries.
     ///
     /// # Rule 3.2: On message `Recover`
-    /// 1. *Merge* its state, if it has one. Answer `Recovered` with `m.nonce`. Include the own state if the message has
-    ///    no state, or if the nonce is not 0 and its `applied` counts fewer of the sender's entries than the own does.
+    /// 1. If the message contains a state, *merge* it.
+    /// 2. Answer `Recovered` with `m.nonce`. Include this region's state if the message contains no state. Also include it if
+    ///    `m.nonce` is not 0 and `applied[sender]` is greater here than in the received state, because the sender then still
+    ///    lacks some of its own entries.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
         }
-        // They may have come since the first answer, from a region that has forgotten them before it gave its own.
+        // More of the sender's entries may have reached us since our answer in phase 1, from a third region that then lost them
+        // before it sent its own answer. In that case we send our state again.
         let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
         let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
         let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
         self.send(from, Message::Recovered { nonce, told });
     }
 
-    /// Another region has answered.
+    /// Handles another region's answer to `Recover`.
     ///
-    /// # Rule 3.3: On message `Recovered`, with its nonce
-    /// 1. *Merge* its state, if it has one. Count the sender if it answers the present phase: the first with a state,
-    ///    and the second without one. Once all have answered the second phase, clear `doubt`, and persist.
+    /// # Rule 3.3: On message `Recovered`, if its nonce equals `doubt`
+    /// 1. If the message contains a state, *merge* it.
+    /// 2. Count the sender as having answered if the message fits the current phase. In phase 1 it must contain a state, and in
+    ///    phase 2 it must not.
+    /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
-            // ignored: this region is not in that doubt.
+            // ignored: the answer does not belong to a recovery that is in progress.
             return;
         }
         if told.is_some_and(|told| self.merge(from, told)) {
@@ -67,7 +76,7 @@ impl Turn<'_> {
         }
         let recovery = &mut self.replica.recovery;
         if recovery.is_sharing != told.is_none() {
-            // ignored: an answer of the phase before.
+            // ignored: only an answer with a state counts in phase 1, and only one without a state counts in phase 2.
             return;
         }
         recovery.answered = recovery.answered.with(from);
@@ -83,14 +92,18 @@ impl Turn<'_> {
         self.persist();
     }
 
-    /// Merges the state of region `from`. Each consists of the first entries of every region, so the result does,
-    /// too. Returns whether that changes anything.
+    /// Merges the state of region `from` into this region's state. Returns whether anything changed.
+    ///
+    /// Each of the two states reflects a prefix of every region's log, so the merged state reflects the longer of the two
+    /// prefixes.
     ///
     /// # Rule 3.4: *Merge* a state
-    /// 1. Take the greater `time`, `applied`, `closed` of each other region, request of each client, and (`epoch`,
-    ///    `home`) of each key. The sender's `closed` rises to its `time`.
-    /// 2. Where its record differs from the own, add its versions, as those of an entry are added. Persist if anything has
-    ///    changed.
+    /// 1. Keep the greater of the local and the received value for `time`, for each region's count in `applied`, and for each
+    ///    other region's time in `closed`. In `answered`, keep the later request of each client.
+    /// 2. Raise `closed[sender]` to the `time` of the received state.
+    /// 3. For each key whose received record differs from the local one, keep the greater `(epoch, home)`, and add the received
+    ///    versions. Then drop old versions, as after applying an entry (rule 2.2).
+    /// 4. Persist if the durable state has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;
@@ -120,7 +133,7 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// The state that is sent to other regions.
+    /// A snapshot of this state for other regions to merge.
     pub(crate) fn told(&self) -> Told {
         let Self { time, applied, closed, records, answered, entries: _, doubt: _ } = self.clone();
         Told { time, applied, closed, records, answered }

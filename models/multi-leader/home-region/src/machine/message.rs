@@ -1,16 +1,19 @@
-//! Messages between regions.
+//! The messages that regions send to each other.
 //!
 //! ```text
-//! region --Entries--> others   after a decision, and what another region lacks
-//! region --Have-->    others   on a timer: so many of yours are here, and I have made so many
-//! region --Forward--> home     a client has asked here for what only its home may do
-//! home   --Answer-->  region   tell your client this
+//! Normal operation
+//!   region --Entries--> others   new log entries, or entries that the receiver is missing
+//!   region --Have-->    others   periodically: "I have applied this many of your entries, and created this many"
+//!   region --Forward--> home     a client's request that only the key's home may handle
+//!   home   --Answer-->  region   the reply, for the region to pass on to its client
 //!
-//! one    --Recover-->   others   my disk may have forgotten entries: what do you have? Then: take this
-//! others --Recovered--> one      this; then: I have taken it
+//! Recovery after a disk has lost data
+//!   recovering --Recover-->   others       phase 1: "send me your state"; phase 2: "here is the merged state"
+//!   others     --Recovered--> recovering   phase 1: the state; phase 2: an acknowledgement
 //!
-//! region --Recovered 0--> others   this region is silent, and I have so many of its entries
-//! others --Recover 0-->   region   I have more: take this
+//! Relay of a silent region's entries, which reuses the recovery messages with the nonce 0
+//!   region --Recovered 0--> others   "this region is silent, and I have applied this many of its entries"
+//!   others --Recover 0-->   region   "I have applied more of them, here is my state"
 //! ```
 
 use std::collections::BTreeMap;
@@ -21,69 +24,73 @@ use crate::{Answered, Entry, Record};
 use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{ClientId, Epoch, Key, Map, ReplicaId, Reply, Request};
 
-/// The nonce of no recovery. With it, [`Message::Recovered`] asks for a relay, and [`Message::Recover`] is one. Earlier
-/// releases ignore the first, and merge the second.
+/// A reserved nonce that no recovery uses. It marks the messages that relay a silent region's entries: [`Message::Recovered`]
+/// with this nonce asks for a relay, and [`Message::Recover`] with this nonce carries the relayed state.
+///
+/// Reusing these messages keeps earlier releases compatible: they ignore the request, and merge the relayed state.
 pub const RELAY: u64 = 0;
 
 /// A message between regions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// Entries of the sender's log, in order.
+    /// Consecutive entries of the sender's own log.
     Entries(Vec<Entry>),
-    /// The sender's progress.
+    /// A periodic report of how many of the receiver's entries the sender has applied, how many entries it has created (`made`),
+    /// and its clock.
     Have {
-        /// How many of the receiver's entries it has applied.
+        /// How many entries of the receiver's log the sender has applied.
         applied: u64,
-        /// How many entries it has made.
+        /// How many entries the sender has created in its own log.
         made: u64,
-        /// Closed timestamp: its next entries are later than this.
+        /// The sender's clock. It serves as a closed timestamp: all future entries of the sender will have later times.
         time: u64,
     },
     /// A client's request, forwarded to the home of its key.
     Forward {
-        /// The client.
+        /// The client that sent the request.
         client: ClientId,
-        /// Its request.
+        /// The client's request.
         request: Request,
-        /// The region that the client has asked.
+        /// The region to which the client sent the request, and through which the reply must go.
         by: ReplicaId,
-        /// The epoch in which the receiver is the home, as far as the sender knows.
+        /// The epoch in which the sender believes the receiver to be the key's home.
         epoch: Epoch,
     },
-    /// The reply to a client of the receiver.
+    /// The reply to a forwarded request, which the receiver passes on to its client.
     Answer {
-        /// The client.
+        /// The client that sent the request.
         client: ClientId,
-        /// The reply.
+        /// The reply to pass on to the client.
         reply: Reply,
     },
-    /// A region in doubt asks for the receiver's state, or shares its own once it has those of all.
+    /// Sent by a recovering region: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
     Recover {
-        /// The nonce of its recovery.
+        /// The nonce that identifies this recovery, or `RELAY` if the message relays a silent region's entries.
         nonce: u64,
-        /// Its state, if it shares it.
+        /// The sender's state, or `None` in phase 1.
         told: Option<Told>,
     },
-    /// The answer.
+    /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
-        /// The nonce of the recovery.
+        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message asks for a relay.
         nonce: u64,
-        /// The sender's state, if it was asked for it.
+        /// The sender's state. In phase 2 it is `None`, unless the recovering region still lacks some of its own entries. In a
+        /// request for a relay, it holds only the number of the silent region's entries that the sender has applied.
         told: Option<Told>,
     },
 }
 
-/// State of a region, as it is sent to others.
+/// A snapshot of a region's state, which another region can merge into its own.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Told {
-    /// The logical time.
+    /// The sender's Lamport clock.
     pub time: u64,
-    /// How many entries of each region are included.
+    /// For each region, how many entries of its log the snapshot includes.
     pub applied: BTreeMap<ReplicaId, u64>,
-    /// Closed timestamps of the other regions.
+    /// For each other region, the time up to which the snapshot includes all of that region's entries.
     pub closed: BTreeMap<ReplicaId, u64>,
-    /// The record of each key.
+    /// The home, the epoch and the versions of each key.
     pub records: Map<Key, Record>,
-    /// The last update of each client.
+    /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,
 }

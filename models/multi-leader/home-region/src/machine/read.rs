@@ -1,4 +1,5 @@
-//! Reads: at the home, from the local copy, or from a snapshot.
+//! Read requests. Depending on the setting `read`, they are answered by the key's home, from the local copy, or from a local
+//! snapshot.
 
 use super::relocation::Role;
 use super::step::{Asked, Turn};
@@ -6,20 +7,23 @@ use crate::ReadRule;
 use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
 impl Turn<'_> {
-    /// Handles a client's read, sent here or forwarded by another region.
+    /// Handles a client's read, which either came directly from the client or was forwarded by another region.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. Unless this region is the key's home, refuse with `Behind` if the token is above the stable time: the least
-    ///    of `time` and the others' `closed`.
-    /// 2. Answer `Found` with the value of the key's latest version, and its time as the token. A key without a version
-    ///    has the time 0.
+    /// 1. If this region is not the key's home and the request's token is greater than the stable time, refuse with `Behind`,
+    ///    because the client may have seen entries that have not arrived here. The stable time is the minimum of `time` and of
+    ///    `closed[r]` for every other region `r`.
+    /// 2. Answer `Found` with the value of the key's latest version, and with that version's time as the token. If the key has no
+    ///    version, the token is 0.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `read home`: a read is routed as an update is, without a takeover, and only the home answers.
-    /// - `read snapshot`: every region refuses a token above the stable time, and answers with the key's version as of
-    ///   that time, which is the token. Versions are kept from there on.
+    /// - `read home`: only the key's home answers a read. Other regions forward it as they forward an update, but a read never
+    ///   causes a takeover.
+    /// - `read snapshot`: every region, even the key's home, refuses a read whose token is greater than its stable time.
+    ///   Otherwise it answers with the version that the key had at the stable time, and returns the stable time as the token. A
+    ///   region therefore keeps that version and all later ones.
     pub(crate) fn on_read(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.key().cloned() else {
             return self.answer(&asked, Outcome::Refused(Refusal::Unsupported), 0);
@@ -37,13 +41,13 @@ impl Turn<'_> {
             Role::NotYetHome => {
                 self.answer(&asked, Outcome::Refused(Refusal::Unavailable), 0);
             }
-            // Also if the home does not answer: a read takes no key over, the next update does.
+            // Forward the read even if the home is suspected, because only an update can cause a takeover.
             Role::Elsewhere(home, epoch) => self.forward(home, epoch, asked),
         }
     }
 
-    /// Reads the local copy, if everything that the session has seen has arrived. The home of a key
-    /// always has its latest version.
+    /// Answers a read from the local copy, provided that everything the client's session has seen has arrived here. The key's
+    /// home needs no such check, because it always has the latest version.
     fn read_copy(&mut self, key: &Key, asked: &Asked) {
         let is_home = self.replica.durable.record(self.policy, key).home == self.me;
         if is_home || !self.is_behind(asked) {
@@ -69,7 +73,8 @@ impl Turn<'_> {
         self.answer(asked, Outcome::Found(record.value().cloned()), time);
     }
 
-    /// Whether the session has seen something that may not have arrived here.
+    /// Whether the request's session token is beyond the stable time, so that the client may have seen entries that have not
+    /// arrived here.
     fn is_behind(&self, asked: &Asked) -> bool {
         asked.request.token.0.0 > self.stable()
     }

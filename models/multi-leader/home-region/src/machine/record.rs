@@ -1,4 +1,4 @@
-//! Record of one key in one region: its home and its versions.
+//! What a region stores about one key: the key's home and its versions.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,68 +7,69 @@ use serde::{Deserialize, Serialize};
 
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Value};
 
-/// A region's record of one key.
+/// What a region stores about one key: the key's home, the epoch of that home, and the versions of the value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Record {
-    /// The region that accepts its updates.
+    /// The key's home: the one region that accepts updates of the key.
     pub home: ReplicaId,
-    /// The epoch of that home: grows with each move.
+    /// The key's epoch, which starts at 1 and grows each time the key gets a new home.
     pub epoch: Epoch,
-    /// Its versions by time, `None` for a deletion: the latest, and those that snapshots still need.
+    /// The latest version, and any older versions that snapshot reads still need. A deletion is a version with the value `None`.
     pub versions: BTreeMap<Stamp, Option<Value>>,
 }
 
-/// Timestamp of a version. A key's versions are ordered by it.
+/// The timestamp of a version, which orders the versions of a key. Stamps compare by epoch first, so a write by a later home wins
+/// over every write by an earlier home.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
-    /// The key's epoch.
+    /// The key's epoch when the version was written.
     pub epoch: Epoch,
-    /// The logical time: later than all that its home had seen.
+    /// The Lamport time of the write, which is higher than every time that the home had seen.
     pub time: u64,
-    /// The home that made it.
+    /// The region that wrote the version, as the key's home.
     pub home: ReplicaId,
 }
 
 impl Record {
-    /// A key that was never written or moved.
+    /// The record of a key that was never written or moved, and whose first home is `home`.
     #[must_use]
     pub const fn new(home: ReplicaId) -> Self {
         Self { home, epoch: Epoch(1), versions: BTreeMap::new() }
     }
 
-    /// The latest version.
+    /// The version with the highest stamp, if the key has any version.
     #[must_use]
     pub fn latest(&self) -> Option<(&Stamp, &Option<Value>)> {
         self.versions.last_key_value()
     }
 
-    /// The latest version that was made no later than `time`.
+    /// The version that a snapshot at `time` contains: the latest one whose time is at most `time`.
     #[must_use]
     pub fn at(&self, time: u64) -> Option<(&Stamp, &Option<Value>)> {
         self.versions.iter().rev().find(|(stamp, _)| stamp.time <= time)
     }
 
-    /// The value of the latest version.
+    /// The value of the latest version, or `None` if the key was deleted or never written.
     #[must_use]
     pub fn value(&self) -> Option<&Value> {
         self.latest()?.1.as_ref()
     }
 
-    /// Makes `home` the key's home from `epoch` on, unless a later one is known. If two regions took over
-    /// in one epoch, all agree on the higher one.
+    /// Records that `home` is the key's home from `epoch` on, unless a later epoch is already known. If two regions took the key
+    /// over in the same epoch, the one with the higher id wins, so that all regions agree.
     pub(crate) fn move_to(&mut self, epoch: Epoch, home: ReplicaId) {
         if (epoch, home) > (self.epoch, self.home) {
             (self.epoch, self.home) = (epoch, home);
         }
     }
 
-    /// Adds a version by the key's home.
+    /// Adds a version. Only a key's home writes versions, so the stamp also shows which region was the home in its epoch.
     pub(crate) fn put(&mut self, stamp: Stamp, value: Option<Value>) {
         self.move_to(stamp.epoch, stamp.home);
         self.versions.insert(stamp, value);
     }
 
-    /// Drops the versions that no snapshot at `time` or later needs; without a time, all but the latest.
+    /// Drops the versions that no snapshot at `time` or later needs. If `time` is `None`, keeps only the latest version.
     pub(crate) fn forget_before(&mut self, time: Option<u64>) {
         let first = match time {
             Some(time) => self.at(time),

@@ -1,23 +1,28 @@
-//! Relay of the last entries of a silent region.
+//! Relaying the last entries of a silent region.
 //!
-//! A region sends only its own entries, so those of a lost one would stay where they have arrived. Others keep no entries
-//! of it, only their effects. So one that has more passes on its state, which merges as in a recovery.
+//! Each region sends only its own log. If a region fails for good after sending an entry to only some of the others, the
+//! remaining regions would therefore disagree forever. They cannot forward the entry itself, because they store only its effects.
+//! Instead, a region that has applied more of the silent region's log sends its whole state, and the receiver merges that state
+//! as in a recovery.
 
 use super::step::Turn;
 use crate::{HomeRegion, Message, RELAY, Timer, Told};
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 
 impl HomeRegion {
-    /// Whether there is a third region to which entries could be passed on.
+    /// Whether relaying is used. It needs at least three regions: the silent one, one that has its entries, and one that lacks
+    /// them.
     pub(crate) const fn relays(&self) -> bool {
         self.replicas >= 3
     }
 }
 
 impl Turn<'_> {
-    /// # Rule 4.2: *Ask for a relay*, with three regions or more
-    /// 1. Send the other regions, except the silent one, `Recovered` with the nonce 0. Its state is empty but for the
-    ///    silent region's count in `applied`, even if that is 0. Arm `Silence` again.
+    /// # Rule 4.2: *Ask for a relay*, if there are at least three regions
+    /// 1. Send `Recovered` with the reserved nonce 0 to all other regions except the silent one. The state in the message is
+    ///    empty except for `applied[silent]`, the number of the silent region's entries that have been applied here. That number
+    ///    is included even if it is 0.
+    /// 2. Arm `Silence` for the silent region again.
     pub(crate) fn ask_for_relay(&mut self, silent: ReplicaId) {
         let applied = [(silent, self.replica.durable.applied(silent))].into();
         let (closed, records, answered) = (Default::default(), Map::default(), Map::default());
@@ -29,8 +34,9 @@ impl Turn<'_> {
     }
 
     /// # Rule 4.3: On message `Recovered` with the nonce 0
-    /// 1. If it has applied more of a region that the message counts, and is not in doubt: answer `Recover` with the
-    ///    nonce 0 and the own state.
+    /// 1. The message asks for a relay. If this region is not recovering, and has applied more entries of some region than the
+    ///    message lists for that region, answer `Recover` with the nonce 0 and this region's state. The receiver merges that
+    ///    state by rule 3.2.
     pub(crate) fn relay(&mut self, to: ReplicaId, theirs: &Told) {
         let durable = &self.replica.durable;
         let has_more =

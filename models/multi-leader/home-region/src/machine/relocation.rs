@@ -1,24 +1,26 @@
-//! Moves of a home. The old home fences itself off by an entry of its own log; the new home starts once it
-//! has applied that entry, and so everything before it.
+//! Moving a key to a new home.
+//!
+//! The old home appends a `Move` entry to its own log, and from then on executes no more updates of the key. The new home starts
+//! once it has applied that entry. Logs are applied in order, so by then it also has every earlier entry of the old home.
 
 use super::state::{Change, Entry};
 use super::step::{Asked, Turn};
 use crate::{Disaster, Message, Record, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
-/// Role of this region for a key.
+/// The role of this region for one key.
 pub(crate) enum Role {
-    /// It accepts the key's updates.
+    /// This region is the key's home, and executes its updates.
     Home,
-    /// It will be the home, and still lacks entries of the old one.
+    /// The key is moving to this region, but the old home's entries up to the move have not all arrived yet.
     NotYetHome,
-    /// Another region is the home, since this epoch.
+    /// The given region is the key's home, and has been since the given epoch.
     Elsewhere(ReplicaId, Epoch),
 }
 
 impl Turn<'_> {
-    /// The role of this region for `key`. The request may come from a region that takes this one to be
-    /// the home.
+    /// The role of this region for `key`. If `asked` was forwarded with a later epoch than this region knows, the forwarding
+    /// region has seen a move to this region that has not arrived here yet.
     pub(crate) fn role(&self, key: &Key, asked: &Asked) -> Role {
         let record = self.replica.durable.record(self.policy, key);
         if record.home == self.me {
@@ -30,14 +32,16 @@ impl Turn<'_> {
         }
     }
 
-    /// Forwards a request to the home. The epoch grows from one home to the next, so that the request
-    /// arrives, or reaches a region that is not the home yet.
+    /// Forwards a request to the region that is the key's home in `epoch`.
+    ///
+    /// Forwarding cannot loop: each further hop follows a move to a later epoch, so the request ends at the home, or at a region
+    /// that is not the home yet and refuses it.
     pub(crate) fn forward(&mut self, home: ReplicaId, epoch: Epoch, asked: Asked) {
         let Asked { client, request, by, .. } = asked;
         self.send(home, Message::Forward { client, request, by, epoch });
     }
 
-    /// Moves the home of a key to another region.
+    /// Hands `key` over to region `to`: appends a `Move` entry in the key's next epoch, and returns that entry.
     pub(crate) fn hand_over(&mut self, key: &Key, to: ReplicaId) -> Entry {
         let record = self.replica.durable.record(self.policy, key);
         let entry = self.make(key.clone(), record.epoch.next(), self.move_to(&record, to), 0);
@@ -47,12 +51,13 @@ impl Turn<'_> {
         entry
     }
 
-    /// Whether this region may take the place of `home`.
+    /// Whether this region may take keys over from `home`: takeovers are enabled, and `home` is suspected of having failed.
     pub(crate) fn is_gone(&self, home: ReplicaId) -> bool {
         self.policy.disaster == Disaster::TakeOver && self.replica.suspected.contains(home)
     }
 
-    /// Takes over as the home. Decisions of the old home that have not arrived here are lost.
+    /// Makes this region the home of `key` without the old home's consent. Updates that the old home decided but that have not
+    /// arrived here are lost.
     pub(crate) fn take_over(&mut self, key: &Key) -> Entry {
         let record = self.replica.durable.record(self.policy, key);
         self.make(key.clone(), record.epoch.next(), self.move_to(&record, self.me), 0)
@@ -65,7 +70,9 @@ impl Turn<'_> {
         Change::Move { to, latest, answered: self.replica.durable.answered.clone() }
     }
 
-    /// Handles an entry that arrived before its predecessors. Part of rule 2.1: it is dropped.
+    /// Handles an entry that arrived before earlier entries of the same log. Part of rule 2.1: the entry is dropped.
+    ///
+    /// Only if the safeguard `NewHomeDrained` is switched off does a region act on an early `Move`, to show what then goes wrong.
     pub(crate) fn on_early_entry(&mut self, entry: &Entry) {
         if let Change::Move { to, latest: _, answered } = &entry.change
             && *to == self.me
@@ -77,21 +84,22 @@ impl Turn<'_> {
             self.replica.durable.note_all(answered);
             self.persist();
         }
-        // ignored otherwise: it will be sent again, with those before it.
+        // ignored otherwise: the sender will send the entry again, together with the missing earlier ones.
     }
 
-    /// Silence timeout: nothing was heard from `region` for too long.
+    /// Handles the timeout that fires when no message has arrived from `region` for too long.
     ///
     /// # Rule 4.1: On timer `Silence`
-    /// 1. With three regions or more, the start arms it for each other region, and each `Have` of that region arms it
-    ///    again. When it fires, *ask for a relay*.
+    /// 1. The timer is used only if there are at least three regions. It is armed at the start for each other region, and each
+    ///    `Have` from that region restarts it.
+    /// 2. When the timer fires, *ask for a relay* of the silent region's entries.
     ///
     /// # Other settings
-    /// - `disaster take-over`: it is armed with two regions, too, and adds its region to `suspected`. Each message of
-    ///   a region arms it again, and ends the suspicion.
+    /// - `disaster take-over`: the timer `Silence` is used even with two regions, and when it fires, it adds the silent region to
+    ///   `suspected`. Any message from that region restarts the timer, and removes the region from `suspected`.
     pub(crate) fn on_silence(&mut self, region: ReplicaId) {
         if region.0 >= self.policy.replicas || region == self.me {
-            // ignored: there is no such other region.
+            // ignored: the timer does not belong to another region of this cluster.
             return;
         }
         if self.policy.disaster == Disaster::TakeOver {
@@ -102,7 +110,8 @@ impl Turn<'_> {
         }
     }
 
-    /// With take-over, any message ends the suspicion of its sender. Part of rule 4.1.
+    /// If takeovers are enabled, any message from `region` ends the suspicion that it has failed, and restarts its silence timer.
+    /// Part of rule 4.1.
     pub(crate) fn on_sign_of_life(&mut self, region: ReplicaId) {
         if self.policy.disaster == Disaster::TakeOver {
             self.replica.suspected = self.replica.suspected.without(region);

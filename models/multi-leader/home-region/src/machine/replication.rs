@@ -1,4 +1,4 @@
-//! Log replication between regions: each region's entries are applied in order, without gaps.
+//! Log replication between regions. Each region sends its own log to all others, which apply it in order and without gaps.
 
 use super::record::Stamp;
 use super::state::{Change, Entry};
@@ -7,8 +7,8 @@ use crate::{Message, ReadRule, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
 impl Turn<'_> {
-    /// Appends an entry to this region's log. Its time is later than that of every entry applied here,
-    /// and than `seen`.
+    /// Appends an entry to this region's log, and applies it. The entry's time is later than that of every entry applied here,
+    /// and later than `seen`, the client's session token.
     pub(crate) fn make(&mut self, key: Key, epoch: Epoch, change: Change, seen: u64) -> Entry {
         let durable = &self.replica.durable;
         let number = durable.applied(self.me).saturating_add(1);
@@ -28,14 +28,19 @@ impl Turn<'_> {
         }
     }
 
+    /// Applies an entry of the log of region `maker`, the entry's origin.
+    ///
     /// # Rule 2.2: *Apply* an entry
-    /// 1. Set the maker's count in `applied` to its number. Raise `time`, and another maker's `closed`, to its time. A
-    ///    key without a record gets one, with its first home and epoch 1.
-    /// 2. `Put` adds a version with the stamp (epoch, time, maker); `Move` adds the one that it carries. Only the
-    ///    latest version is kept.
-    /// 3. Raise the key's (`epoch`, `home`) to (the entry's epoch, the maker of a `Put` or the target of a `Move`).
-    ///    Record its request in `answered`, with the outcome and the entry's time, unless that request or a later one
-    ///    is there. A `Move` carries several such records.
+    /// 1. Set `applied[origin] := entry.number` and `time := max(time, entry.time)`. If the origin is another region, also set
+    ///    `closed[origin] := max(closed[origin], entry.time)`.
+    /// 2. If the key has no record yet, create one with the key's first home and epoch 1.
+    /// 3. A `Put` adds a version with the stamp `(entry.epoch, entry.time, origin)`. A `Move` adds the version that it carries,
+    ///    if any. Then keep only the key's latest version.
+    /// 4. For a `Put`, update the record with `(epoch, home) := max((epoch, home), (entry.epoch, origin))`. For a `Move`, do the
+    ///    same with the new home `to` in place of the origin.
+    /// 5. For a `Put` or a `Keep`, record the request in `answered`, with its outcome and the entry's time, unless that request
+    ///    or a later one of the same client is already there. A `Move` carries a whole client table: record each of its rows
+    ///    under the same condition.
     ///
     /// On the first page.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
@@ -64,8 +69,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Records the closed timestamp of `region`: all its later entries are later than `time`. Returns
-    /// whether that is news.
+    /// Records `time` as the closed timestamp of `region`: all its entries up to `time` have been applied here, and its future
+    /// entries will have later times. Returns whether this changed `closed`.
     pub(crate) fn close(&mut self, region: ReplicaId, time: u64) -> bool {
         let closed = &mut self.replica.durable.closed;
         let is_new = closed.get(&region).is_none_or(|known| *known < time);
@@ -75,7 +80,7 @@ impl Turn<'_> {
         is_new
     }
 
-    /// The time of the snapshot that readers see, if they see snapshots.
+    /// The earliest time whose versions must be kept: the stable time if reads use snapshots, and otherwise `None`.
     pub(crate) fn kept_from(&self) -> Option<u64> {
         match self.policy.read {
             ReadRule::Snapshot => Some(self.stable()),
@@ -83,17 +88,17 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles entries of another region.
+    /// Handles entries of another region's log.
     ///
     /// # Rule 2.1: On message `Entries`
-    /// 1. *Apply* each entry that is the next of the sender's log, and drop the others.
-    /// 2. If any entry was applied, persist. If the message also had `batch` entries or more, answer `Have`, as on
-    ///    `Gossip`.
+    /// 1. Go through the entries in order. *Apply* an entry if `entry.number = applied[sender] + 1`, and drop it otherwise.
+    /// 2. If any entry was applied, persist. If in addition the message had at least `batch` entries, the sender may have more,
+    ///    so send it the same `Have` that the timer `Gossip` would send.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `batch N`: the most entries in one message.
+    /// - `batch N`: the maximum number of entries in one message.
     /// - `replicas N`: the number of regions.
     pub(crate) fn on_entries(&mut self, from: ReplicaId, entries: Vec<Entry>) {
         let before = self.replica.durable.applied(from);
@@ -105,12 +110,12 @@ impl Turn<'_> {
             } else if entry.number > next {
                 self.on_early_entry(&entry);
             }
-            // ignored otherwise: it has been applied.
+            // ignored otherwise: the entry has already been applied.
         }
         if self.replica.durable.applied(from) > before {
             self.persist();
-            // If it received only one message for each of its timeouts, a region that was away
-            // might never catch up while others go on.
+            // After a full batch, ask for more at once. With only one batch per timeout, a region that was down might never catch
+            // up while the sender keeps accepting writes.
             if may_be_more {
                 self.say_how_far(from);
             }
@@ -118,8 +123,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send each other region `Have`, and arm the timer. The message has the receiver's count in `applied`, the own
-    ///    count as `made`, and `time`.
+    /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`, `m.made := applied[me]` and `m.time := time`.
+    /// 2. Arm the timer again.
     ///
     /// On the first page.
     pub(crate) fn on_gossip(&mut self) {
@@ -136,14 +141,17 @@ impl Turn<'_> {
         self.send(to, Message::Have { applied: durable.applied(to), made, time });
     }
 
-    /// Handles another region's progress: it gets the entries that it lacks, oldest first.
+    /// Handles another region's progress report, and sends that region the entries that it is missing, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. With three regions or more, arm the sender's `Silence`. Raise the sender's `known` to `m.applied`.
-    /// 2. If at least `m.made` entries of the sender are applied, raise its `closed` to `m.time`. A sender that is
-    ///    missing from `closed` is added, even with the time 0.
-    /// 3. Drop the own entries that all others are known to have. Persist if `closed` or `entries` has changed.
-    /// 4. Answer `Entries` with the first `batch` of `entries` after number `m.applied`, if there are any.
+    /// 1. If there are at least three regions, restart the timer `Silence` for the sender. In any case, set
+    ///    `known[sender] := max(known[sender], m.applied)`.
+    /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created, so set
+    ///    `closed[sender] := max(closed[sender], m.time)`. This adds the sender to `closed` if it is missing there, even if
+    ///    `m.time` is 0.
+    /// 3. Remove from `entries` each entry that every other region has applied, according to `known`. Persist if `closed` or
+    ///    `entries` has changed.
+    /// 4. If `entries` has entries with numbers above `m.applied`, send the first `batch` of them back in `Entries`.
     ///
     /// On the first page.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
@@ -171,7 +179,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops entries that all other regions have. Returns whether there were any.
+    /// Drops the entries of this region's log that all other regions have confirmed. Returns whether any were dropped.
     fn drop_what_all_have(&mut self) -> bool {
         let known = |region| self.replica.known.get(&region).copied().unwrap_or_default();
         let everywhere = self.policy.others(self.me).map(known).min().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! State of replicas, and what they persist.
+//! The state of a region, the part of it that is stored on disk, and the entries of its log.
 
 use std::collections::BTreeMap;
 
@@ -10,117 +10,122 @@ use holdfast_contract::vocabulary::{
     Author, ClientId, Epoch, Key, Map, Outcome, ReplicaId, ReplicaSet, RequestId, Value,
 };
 
-/// State of a region.
+/// The complete state of a region. Each region is one replica, and only `durable` survives a crash.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its durable state.
+    /// The part of the state that is stored on disk.
     pub durable: Durable,
-    /// How many of its entries each other region has, as far as those have said.
+    /// For each other region, how many entries of this region's log it has reported as applied.
     pub known: BTreeMap<ReplicaId, u64>,
-    /// The regions that it suspects to be down.
+    /// The regions that this region suspects of having failed, because their silence timers have fired.
     pub suspected: ReplicaSet,
-    /// Progress of its recovery, while it is in doubt.
+    /// How far this region has got with its recovery after a loss of data.
     pub recovery: Recovery,
 }
 
-/// Progress of the recovery of a region in doubt.
+/// The progress of a region that is recovering after its disk lost data. In the first phase it collects the states of all other
+/// regions, and in the second phase it sends them the merged state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether all others have sent their states, so that it shares the result.
+    /// Whether the second phase has begun: all other regions have sent their states, and this region is sending them the merged
+    /// state.
     pub is_sharing: bool,
-    /// The regions that have answered in this phase.
+    /// The regions that have answered in the current phase.
     pub answered: ReplicaSet,
 }
 
-/// Durable state of a region.
+/// The part of a region's state that is stored on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The logical time: that of the latest entry that it has made or applied.
+    /// A Lamport clock: the highest time of any entry that this region has created or applied.
     pub time: u64,
-    /// How many entries of each region it has applied, its own included: always a prefix of that region's
-    /// log.
+    /// For each region, including this one, how many entries of that region's log have been applied here. The applied entries are
+    /// always a prefix of the log.
     pub applied: BTreeMap<ReplicaId, u64>,
-    /// Closed timestamps: up to which time it has applied everything that each other region has made or
-    /// will make.
+    /// The closed timestamp of each other region: all entries of that region up to this time have been applied here, and its
+    /// future entries will have later times.
     pub closed: BTreeMap<ReplicaId, u64>,
-    /// The record of each key that was written or moved.
+    /// The home, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
-    /// The last applied update of each client, and its result.
+    /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// Its own entries that some region may still lack, by their numbers.
+    /// The entries of this region's own log that are kept for retransmission because another region may lack them, indexed by
+    /// number.
     pub entries: Map<u64, Entry>,
-    /// The nonce of its recovery, while it is in doubt whether its disk has forgotten entries.
+    /// Set while this region is recovering because its disk may have lost entries, and holds the nonce that identifies this
+    /// recovery.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// The last update of one client, and its result.
+/// An entry of the client table: a client's last update request, its outcome, and the logical time at which it was decided.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
-    /// The request.
+    /// The id of the request.
     pub request: RequestId,
-    /// Its result.
+    /// The outcome that was sent to the client.
     pub outcome: Outcome,
-    /// The logical time of the update.
+    /// The logical time of the log entry that decided the request.
     pub time: u64,
 }
 
-/// Log entry: what a region has decided about one key.
+/// An entry of a region's log: one decision of that region about one key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Entry {
-    /// Index in the region's log, from 1.
+    /// The index of the entry in its region's log, starting at 1.
     pub number: u64,
-    /// Its logical time.
+    /// The Lamport timestamp of the entry.
     pub time: u64,
-    /// The key.
+    /// The key that the decision is about.
     pub key: Key,
-    /// The key's epoch.
+    /// The key's epoch, which grows with each move of its home. For a `Move`, this is the new epoch.
     pub epoch: Epoch,
-    /// The decision.
+    /// What was decided.
     pub change: Change,
 }
 
-/// A decision about a key.
+/// What a log entry does to its key: `Put` writes or deletes the value, `Keep` only records the outcome of a request that changed
+/// nothing, and `Move` gives the key a new home.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Change {
-    /// The home has written a value.
+    /// The key's home has written or deleted the value.
     Put {
         /// The new value; `None` for a deletion.
         value: Option<Value>,
-        /// The request that it answers.
+        /// The request that caused the write, and its outcome.
         settled: Settled,
     },
-    /// The home has left the value unchanged.
+    /// The key's home has decided a request without changing the value, for example a compare-and-set that failed.
     Keep(Settled),
-    /// The key moves to another home, from this entry's epoch on.
+    /// The key gets a new home, starting with the epoch of this entry.
     Move {
-        /// The new home.
+        /// The region that becomes the key's home.
         to: ReplicaId,
-        /// The latest version, if there is one: an earlier home may have written it, whose entries
-        /// may arrive at the new home later than this one.
+        /// The key's latest version, if it has one. The move carries it because an earlier home may have written it, and that
+        /// region's log entries may reach the new home later than this entry does.
         latest: Option<(Stamp, Option<Value>)>,
-        /// The replies of the region that made the entry, and those of earlier homes that it knows
-        /// of, for the same reason.
+        /// The client table of the region that created this entry, including what it has learned from earlier homes. The new home
+        /// needs it to recognise retries of requests whose log entries have not arrived yet.
         answered: Map<ClientId, Answered>,
     },
 }
 
-/// A request that the home has decided.
+/// A client's request, together with the outcome that the key's home decided for it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Settled {
-    /// The request.
+    /// The client and the id of its request.
     pub author: Author,
-    /// The reply.
+    /// The outcome that was sent to the client.
     pub outcome: Outcome,
 }
 
-/// Timers of a region.
+/// The timers of a region.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::protocol::Kinds))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// Gossip: time to repeat messages that may have been lost.
+    /// Fires periodically, so that the region can make up for lost messages (anti-entropy).
     Gossip,
-    /// Silence timeout: nothing was heard from this region for too long.
+    /// Fires when no message has arrived from the given region for too long.
     Silence(ReplicaId),
 }
 
@@ -131,21 +136,22 @@ impl Durable {
         self.applied.get(&region).copied().unwrap_or_default()
     }
 
-    /// The record of `key` in this region.
+    /// This region's record of `key`. A key that was never written or moved has no versions, and is at its first home.
     #[must_use]
     pub fn record(&self, policy: &HomeRegion, key: &Key) -> Record {
         let known = self.records.get(key).cloned();
         known.unwrap_or_else(|| Record::new(policy.first_home(key)))
     }
 
-    /// Records the last update of a client.
+    /// Records a decided request in the client table, unless the table already has that request or a later one of the same
+    /// client.
     pub(crate) fn note(&mut self, settled: &Settled, time: u64) {
         let Settled { author, outcome } = settled;
         let answered = Answered { request: author.request, outcome: outcome.clone(), time };
         self.note_answered(author.client, answered);
     }
 
-    /// Records the replies of another region.
+    /// Merges another region's client table into this one, keeping the later request of each client.
     pub(crate) fn note_all(&mut self, answered: &Map<ClientId, Answered>) {
         for (client, answered) in answered.iter() {
             self.note_answered(*client, answered.clone());
@@ -158,7 +164,8 @@ impl Durable {
         }
     }
 
-    /// Stable time: up to there region `me` has applied everything that any region has made or will make.
+    /// The stable time of region `me`: it has applied every entry of every region up to this time, and no region will create
+    /// another entry with a time this early.
     #[must_use]
     pub fn stable(&self, policy: &HomeRegion, me: ReplicaId) -> u64 {
         let closed = |region| self.closed.get(&region).copied().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Transitions of a region: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine: starting a region, and passing each input to its handler.
 
 use super::message::RELAY;
 use super::state::{Durable, Recovery, Replica};
@@ -27,8 +27,8 @@ impl Protocol for HomeRegion {
     }
 
     /// # Rule 1.1: On start
-    /// 1. At the first start, persist the empty state. At every start, arm `Gossip`, and with three regions or more
-    ///    also `Silence` for each other region.
+    /// 1. If this is the region's first start, persist the empty state.
+    /// 2. Arm the timer `Gossip`. If there are at least three regions, also arm the timer `Silence` for each other region.
     ///
     /// On the first page.
     fn start(
@@ -46,7 +46,7 @@ impl Protocol for HomeRegion {
         };
         let mut turn = Turn { policy: self, me, replica: &mut replica, effects };
         if durable.is_none() {
-            // A new disk is synced before anything else.
+            // On the first start, sync the empty state to disk before doing anything else.
             turn.persist();
         }
         turn.effects.arm.push(Timer::Gossip);
@@ -77,7 +77,7 @@ impl Protocol for HomeRegion {
     }
 }
 
-/// One region handling one input.
+/// Everything that a handler needs while one region processes one input: settings, state, and the effects to fill in.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a HomeRegion,
     pub(crate) me: ReplicaId,
@@ -85,13 +85,14 @@ pub(crate) struct Turn<'a> {
     pub(crate) effects: &'a mut Effects<HomeRegion>,
 }
 
-/// A client's request, and the way it took.
+/// A client's request, with what is needed to route it and its reply between regions.
 pub(crate) struct Asked {
     pub(crate) client: ClientId,
     pub(crate) request: Request,
-    /// The region that the client has asked.
+    /// The region to which the client sent the request, and through which the reply must go.
     pub(crate) by: ReplicaId,
-    /// The epoch in which this region is the home, as far as the region knew that forwarded the request.
+    /// The epoch in which the forwarding region believed this region to be the key's home. It is 0 if the request was not
+    /// forwarded.
     pub(crate) epoch: Epoch,
 }
 
@@ -119,18 +120,18 @@ impl Turn<'_> {
     }
 
     /// # Rule 1.5: On message `Forward`
-    /// 1. Handle it as a client's request. Every reply to it goes as `Answer` to the region `m.by`, unless that is this
-    ///    region.
+    /// 1. Handle the forwarded request as if the client had sent it here. Send any reply in an `Answer` message to the region
+    ///    `m.by`, which the client contacted. If `m.by` is this region, reply to the client directly.
     ///
     /// On the first page.
     ///
     /// # Rule 1.6: On message `Answer`
-    /// 1. Give the reply to the client.
+    /// 1. Pass the reply on to the client.
     ///
     /// On the first page.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
-            // ignored: there is no such other region.
+            // ignored: the sender is not another region of this cluster.
             return;
         }
         self.on_sign_of_life(from);
@@ -141,7 +142,7 @@ impl Turn<'_> {
             Message::Entries(entries) => self.on_entries(from, entries),
             Message::Have { applied, made, time } => self.on_have(from, applied, made, time),
             Message::Forward { by, .. } if by.0 >= self.policy.replicas => {
-                // ignored: there is no region that could answer the client.
+                // ignored: the reply would have to go through a region that does not exist.
             }
             Message::Forward { client, request, by, epoch } => {
                 self.on_request(Asked { client, request, by, epoch });
@@ -159,7 +160,7 @@ impl Turn<'_> {
         self.effects.send.push((to, message));
     }
 
-    /// Answers a client through the region that it has asked.
+    /// Replies to a client, through the region that the client contacted. `time` becomes the session token of the reply.
     pub(crate) fn answer(&mut self, asked: &Asked, outcome: Outcome, time: u64) {
         let token = Token(LogPosition(time));
         let reply = Reply { request: asked.request.id, outcome, token, context: None };

@@ -1,4 +1,4 @@
-//! Updates: only the home of a key accepts them. Any other region forwards them.
+//! Update requests. Only the home of a key executes them, and every other region forwards them to the home.
 
 use super::relocation::Role;
 use super::state::{Change, Entry, Settled};
@@ -6,25 +6,28 @@ use super::step::{Asked, Turn};
 use crate::{Homing, Safeguard};
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Refusal, Value, added};
 
-/// Limit of how far a session's time may be ahead of a region. Times follow those of sessions, and could
-/// otherwise overflow.
+/// How far a client's session token may be ahead of a region's clock. An update advances the clock past the token, so without
+/// this limit a client could make the clock overflow.
 const MOST_AHEAD: u64 = 1 << 32;
 
 impl Turn<'_> {
-    /// Handles a client's update, sent here or forwarded by another region.
+    /// Handles a client's update, which either came directly from the client or was forwarded by another region.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
-    ///    repeat the outcome, with its time as the token. Refuse with `Behind` a token more than 2³² above `time`.
-    /// 2. The key's home *decides*. Another region refuses with `Unavailable` if the request was forwarded for a later
-    ///    epoch than it knows. Otherwise it sends the home `Forward`, with the key's epoch, and as `by` the region that
-    ///    the client has asked.
+    /// 1. Look up the client in `answered`. If the request is older than the recorded one, drop it. If it is the recorded
+    ///    request, it is a retry: send the recorded outcome again, with the recorded time as the token, and stop.
+    /// 2. Refuse with `Behind` if `token > time + 2³²`. This keeps a client's token from making the clock overflow.
+    /// 3. If this region is the key's home, *decide* the request.
+    /// 4. Otherwise, if the request was forwarded with a later epoch than this region knows for the key, refuse with
+    ///    `Unavailable`. The key is moving here, but the move has not arrived yet.
+    /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set `epoch` to the key's epoch, and `by` to the
+    ///    region that the client contacted.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `disaster take-over`: a region that suspects the home (4.1) makes an entry `Move` to itself, in the key's next
-    ///   epoch, and decides.
+    /// - `disaster take-over`: a region that suspects the key's home (rule 4.1) does not forward an update. It appends a `Move`
+    ///   entry that makes itself the home in the key's next epoch, and then decides the update.
     pub(crate) fn on_update(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.register().cloned() else {
             let (_, refused) = resulting(&asked.request.operation, None);
@@ -38,7 +41,7 @@ impl Turn<'_> {
                 let (outcome, time) = (last.outcome.clone(), last.time);
                 self.answer(&asked, outcome, time);
             }
-            // ignored otherwise: the client has gone on since, so it has its answer.
+            // ignored otherwise: the client has since sent a newer request, so it no longer waits for this answer.
             return;
         }
         if asked.request.token.0.0 > self.replica.durable.time.saturating_add(MOST_AHEAD) {
@@ -57,20 +60,23 @@ impl Turn<'_> {
         }
     }
 
-    /// Decides an update as the home: the result is persisted, replicated and answered.
+    /// Executes an update at the key's home: logs and persists the result, sends it to the other regions, and answers the client.
     ///
-    /// # Rule 1.4: *Decide*
-    /// 1. Execute the operation on the value of the latest version. Make the next entry of the own log, in the key's
-    ///    epoch and at the time max(`time`, the token) + 1. It is `Put` if the operation writes or deletes, and
-    ///    otherwise `Keep`, also for a refusal such as `NotANumber`.
-    /// 2. *Apply* it, keep it in `entries` if there are other regions, persist, and send it to all others as `Entries`.
-    /// 3. Answer with its time as the token.
+    /// # Rule 1.4: *Decide* a request
+    /// 1. Execute the operation on the value of the key's latest version.
+    /// 2. Create the next entry of this region's log, with the key's epoch and the time `max(time, token) + 1`. Its change is
+    ///    `Put` if the operation writes or deletes the value. Otherwise it is `Keep`, which also records refusals such as
+    ///    `NotANumber`.
+    /// 3. *Apply* the entry. If there are other regions, keep it in `entries` for retransmission. Persist, and send the entry to
+    ///    all other regions in `Entries`.
+    /// 4. Answer the client, with the entry's time as the token.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `homing follows-writers`: after a forwarded update, 1.4 also makes an entry `Move` to the region `by`, in the
-    ///   key's next epoch, with the latest version and `answered`.
+    /// - `homing follows-writers`: after deciding a forwarded update (rule 1.4), the home also appends a `Move` entry. That entry
+    ///   makes the region `by`, which the client contacted, the home in the key's next epoch. It carries the key's latest version
+    ///   and the table `answered`.
     fn decide(&mut self, key: &Key, asked: &Asked, mut new: Vec<Entry>) {
         let record = self.replica.durable.record(self.policy, key);
         let operation = &asked.request.operation;
@@ -81,7 +87,8 @@ impl Turn<'_> {
             Some(value) => Change::Put { value, settled },
             None => Change::Keep(settled),
         };
-        // A reader who sees this update also has to see what its client had seen.
+        // Give the entry a later time than the client's token, so that a snapshot with this update includes all that the client
+        // had seen.
         let seen = asked.request.token.0.0;
         new.push(self.make(key.clone(), record.epoch, change, seen));
         let time = self.replica.durable.time;
@@ -94,7 +101,8 @@ impl Turn<'_> {
     }
 }
 
-/// The value that `operation` writes over `value`, if it changes it, and the reply.
+/// Executes `operation` on the current `value`. Returns the change and the outcome for the client. The change is `None` if the
+/// value stays as it is, and `Some(None)` if the key is deleted.
 fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Value>>, Outcome) {
     match operation {
         Operation::Write { value, .. } => (Some(Some(value.clone())), Outcome::Done),
@@ -109,7 +117,7 @@ fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Val
         },
         Operation::Take { .. } => (value.map(|_| None), Outcome::Found(value.cloned())),
         Operation::Read { .. } => (None, Outcome::Found(value.cloned())),
-        // Other keys have other homes; and sets and texts are for replicas that converge.
+        // Operations on several keys would span several homes, and only the convergent protocol has sets and texts.
         Operation::Clear
         | Operation::Edit { .. }
         | Operation::Transact { .. }

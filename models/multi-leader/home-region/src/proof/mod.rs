@@ -1,9 +1,10 @@
-//! A key has one home at a time, which has every acknowledged write, for any number of regions and moves: a proof for this
-//! protocol.
+//! The proof that a key has at most one home at a time, and that this home has every acknowledged write. This holds for any
+//! number of regions and moves.
 //!
-//! The theorem is about one key. The old home stops with the entry that names the new one, and that entry carries the latest
-//! version (Cooper and others, *PNUTS*, 2008). `refinement.rs` says which actions a step of the machine takes. Regions recover as
-//! convergent replicas do, by the theorem `merging-recovery`.
+//! The theorem considers a single key. The old home stops accepting updates when it creates the log entry that names the new
+//! home, and that entry carries the key's latest version (Cooper and others, *PNUTS*, 2008). `refinement.rs` translates the steps
+//! of the state machine into the theorem's actions. Regions recover from a loss of data as convergent replicas do, so the theorem
+//! `merging-recovery` covers their recovery.
 
 mod refinement;
 mod theorem;

@@ -1,6 +1,8 @@
-//! The refinement mapping: which actions a step of the machine takes, for each key. The theorem says whether they are allowed.
+//! The refinement mapping: for each key, it translates a step of the state machine into actions of the theorem. The theorem then
+//! determines whether those actions are allowed.
 //!
-//! It is trusted for the order of stamps and epochs. Values and replies are left to `alone/duties`.
+//! The proof relies on this mapping to state the order of stamps and epochs correctly. Values and replies are not checked here,
+//! but by the postconditions in `alone/duties`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

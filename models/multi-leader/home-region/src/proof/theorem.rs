@@ -1,4 +1,4 @@
-//! The actions and statements about the home of one key.
+//! The theorem about the home of one key: its abstract actions, and the invariants that they preserve.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,5 @@
-//! Regions whose disk has forgotten part of what was synced, and notices it: they ask the others first.
+//! Scenarios in which a region detects that its disk has lost synced data, and recovers from the other regions before it serves
+//! clients.
 
 use super::reads::MONOTONIC_READS;
 use super::*;

@@ -1,4 +1,4 @@
-//! Homes that stay where they are.
+//! Scenarios in which every key stays at its first home.
 
 use super::*;
 

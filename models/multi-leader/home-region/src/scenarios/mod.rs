@@ -1,10 +1,12 @@
-//! The table that `check` runs and that `spec-docs/multi-leader-home-region.md` prints: configuration ×
-//! faults × property × verdict.
+//! The model-checking scenarios that `check` runs, and that `spec-docs/multi-leader-home-region.md` cites. Each scenario has a
+//! configuration, a set of faults, and the expected verdict for each of its properties.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the
-//! smallest world that shows the answer. Of two regions, region 0 is at first the home of `m` and `y`,
-//! region 1 of `n`, `x` and `packet`; of three, region 0 of `packet`, region 1 of `y`, and region 2 of
-//! `n` and `x`.
+//! A scenario answers one question. It changes only the settings of a base configuration that the question is about, and uses the
+//! smallest cluster and workload that show the answer.
+//!
+//! The first homes of the keys follow from their hashes. With two regions, region 0 is the first home of `m` and `y`, and region
+//! 1 of `n`, `x` and `packet`. With three regions, region 0 is the first home of `packet`, region 1 of `y`, and region 2 of `n`
+//! and `x`.
 
 mod doubt;
 mod homes;

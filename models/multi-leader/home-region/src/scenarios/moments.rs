@@ -1,4 +1,4 @@
-//! Snapshots of the past, while homes accept updates, move or do not answer.
+//! Scenarios about snapshot reads, while homes accept updates, move, or stop responding.
 
 use super::reads::{CAUSAL, MONOTONIC_READS, READ_YOUR_WRITES, repeats};
 use super::*;

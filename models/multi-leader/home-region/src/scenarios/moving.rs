@@ -1,4 +1,4 @@
-//! Homes that move to where their writers are.
+//! Scenarios in which a key's home moves to the region from which the key is updated.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Consistency of reads.
+//! Scenarios about which consistency guarantees reads have.
 
 use super::*;
 

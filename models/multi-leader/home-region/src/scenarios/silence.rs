@@ -1,4 +1,4 @@
-//! Takeover from homes that do not answer.
+//! Scenarios in which a region takes keys over from a home that does not respond.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! The test bench of a region, with short constructors of its inputs.
+//! A test harness that runs a single region, with helpers that build its inputs.
 
 use crate::{Entry, HomeRegion, Message, Record, Replica, Timer};
 pub(super) use holdfast_contract::bench::outcome;

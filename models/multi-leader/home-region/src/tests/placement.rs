@@ -1,4 +1,4 @@
-//! Initial placement of keys.
+//! Tests of how a key's first home is chosen.
 
 use crate::HomeRegion;
 use holdfast_contract::vocabulary::{Key, ReplicaId};

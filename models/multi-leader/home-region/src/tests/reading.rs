@@ -1,4 +1,4 @@
-//! Reads.
+//! Tests of how a region answers reads.
 
 use super::bench::{Bench, add, read, replicated};
 use crate::{HomeRegion, Message, ReadRule};

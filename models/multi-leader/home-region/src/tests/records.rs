@@ -1,4 +1,4 @@
-//! Records of one key: the order of its versions, and its home.
+//! Tests of a key's record: the order of its versions, and which region it names as the home.
 
 use crate::{Record, Stamp};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Value};

@@ -1,4 +1,4 @@
-//! Entries that reach a region through others.
+//! Tests of relaying, by which a silent region's entries reach a region through a third one.
 
 use super::bench::{Bench, add, number};
 use crate::{Disaster, Durable, HomeRegion, Message, RELAY, Timer};

@@ -1,4 +1,4 @@
-//! Moves of a home.
+//! Tests of moving a key to a new home.
 
 use super::bench::{Bench, add, forwarded, number, outcome, passed_on, record, replicated};
 use crate::{Disaster, Entry, HomeRegion, Homing, Message, Timer};

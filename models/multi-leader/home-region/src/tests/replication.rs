@@ -1,4 +1,4 @@
-//! Log replication between regions.
+//! Tests of log replication between regions.
 
 use super::bench::{Bench, add, number, replicated};
 use crate::{Durable, Entry, HomeRegion, Message, Timer};

@@ -1,4 +1,5 @@
-//! The laws of the contract, for any configuration and any inputs.
+//! Property tests of the laws that every protocol must obey, with random settings and inputs. For example, a handler must accept
+//! every input in every state, and must be deterministic.
 
 use holdfast_laws::generate::{
     authors, choice, clients, contents, keys, numbers, replicas, requests,

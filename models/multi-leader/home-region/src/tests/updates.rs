@@ -1,4 +1,4 @@
-//! Updates at the home of a key.
+//! Tests of how a key's home handles a client's update.
 
 use super::bench::{Bench, add, asked_after, forwarded, number, outcome, passed_on};
 use crate::HomeRegion;

@@ -1,4 +1,4 @@
-//! Duties in the exchange of single updates.
+//! Postconditions of the steps in which a replica exchanges single updates with its peers.
 
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{Context, ReplicaId};

@@ -1,4 +1,5 @@
-//! What the rules demand of a step beyond the theorem's actions: results, whom it tells, whole states, and all of recovery.
+//! Postconditions (`duties` in the code) for the single-replica check. They cover what the specification requires of a step but
+//! the theorem leaves out: the outcomes of requests, the recipients of messages, the exchange of complete states, and recovery.
 
 mod gossiping;
 mod merging;

@@ -1,4 +1,4 @@
-//! Duties towards clients, and of escrow.
+//! Postconditions of the steps in which a replica handles a client's request, or a request for escrow rights.
 
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{

@@ -1,4 +1,5 @@
-//! Items: what updates leave at their keys, and what cells keep of them.
+//! Maps updates and cells to the theorem's *items*. An item is what an update stores at its key, for example a version of a
+//! register.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,4 +1,5 @@
-//! Merging a whole state has to give what receiving its updates would: by the theorem, that depends on the updates alone.
+//! Checks steps that merge a complete state. A merge must give the same result as receiving the state's updates one by one. By
+//! the theorem, that result depends only on the set of updates, and not on their order.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
-//! The refinement mapping: which actions a step of the machine takes, and what its states and messages mean. The theorem
-//! says whether the actions are allowed.
+//! The refinement mapping: it translates each step of the state machine into actions of the theorem, and its states and messages
+//! into the theorem's relations. The theorem then determines whether those actions are allowed.
 //!
-//! `item` says what a cell keeps of updates, and `things` names updates, items and replies. `merge` judges whole states, of which
-//! the theorem has no action.
+//! `item` translates the contents of cells, and `things` assigns the theorem's objects to updates, items and replies. `merge`
+//! checks the merging of complete states separately, because the theorem has no action for it.
 
 mod item;
 pub(crate) mod merge;

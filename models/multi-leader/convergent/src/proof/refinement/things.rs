@@ -1,4 +1,5 @@
-//! The things of an account, and the relations among them that no action changes. The theorem trusts these.
+//! Assigns an object of the theorem (a `Thing`) to each update, item and reply that occurs in a step, and states the relations
+//! between these objects that no action changes. The proof relies on these relations without checking them.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,5 @@
-//! What the rules demand of a step beyond the theorem's actions: values and replies, whom it tells, and all of recovery.
+//! Postconditions (`duties` in the code) for the single-replica check. They cover what the specification requires of a step but
+//! the theorem leaves out: values and replies, the recipients of messages, and recovery.
 
 mod copying;
 mod serving;

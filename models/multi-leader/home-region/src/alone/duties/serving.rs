@@ -1,4 +1,4 @@
-//! Duties towards clients.
+//! Postconditions of the steps in which a region handles a client's request.
 
 use holdfast_cluster::demand;
 use holdfast_cluster::judging::executed;
