@@ -1,4 +1,5 @@
-//! The single-replica check, and the search for a run of a whole cluster that confirms what it finds.
+//! Runs the single-replica check (`alone` in the code), which tests one replica against simulated peers. If it finds a violation, this
+//! module looks for a run of a whole cluster with the same violation.
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The released path of what is now [`holdfast_ask::Decision`].
+//! Keeps the path working under which earlier releases exported [`holdfast_ask::Decision`].
 #![allow(deprecated, missing_docs, reason = "each method is documented where it leads")]
 
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Reading and writing of files, with errors that name them.
+//! Reads and writes files, with error messages that name the file.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,5 @@
-//! The scenarios that a filter selects: a name, a term of the field, or a database. `check list`, `check run` and the search
-//! in reports use it.
+//! Selects scenarios by a filter, which is a name, a technical term such as "split brain", or a database. `check list`, `check run` and
+//! the search box of the HTML report use it.
 
 use std::collections::BTreeMap;
 

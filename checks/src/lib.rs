@@ -1,23 +1,24 @@
-//! The program `check`: it explores the scenarios of all protocols, and compares the results with claimed verdicts.
+//! The program `check`. It explores the scenarios of all protocols, and compares each result with the result that the scenario claims.
 //!
-//! # The way of `cargo run --bin check`
+//! # What `cargo run --bin check` does
 //!
 //! | Step | Where |
 //! |---|---|
-//! | `main` hands the command line to [`run()`], which parses it; without a command it is `run` | `main.rs`, `command/mod.rs` |
-//! | `Run::execute` holds all further steps | `command/run.rs` |
-//! | The protocols and their scenarios are listed, and a filter selects some | [`catalog`], `filter.rs` |
+//! | `main` hands the command line to [`run()`], which parses it. The default command is `run` | `main.rs`, `command/mod.rs` |
+//! | `Run::execute` drives all the following steps | `command/run.rs` |
+//! | The protocols and their scenarios are listed, and a filter selects some of them | [`catalog`], `filter.rs` |
 //! | Flags limit time, memory and threads | `resources.rs` |
-//! | Edited protocols go first | `change/order.rs` |
-//! | Each replica is explored alone, then the scenarios, then the generated worlds | `alone.rs`, `scenarios.rs`, [`generated`] |
-//! | Each of these is a job; the search of the package `holdfast-search` visits its states | [`schedule`], [`explore`] |
-//! | Its findings are compared with the claimed verdicts | [`verdict`] |
+//! | Protocols with edited files are checked first | `change/order.rs` |
+//! | The single-replica check runs, then the hand-written scenarios, then the generated scenarios | `alone.rs`, `scenarios.rs`, [`generated`] |
+//! | Each scenario becomes a job, whose states the package `holdfast-search` explores | [`schedule`], [`explore`] |
+//! | The findings of each search are compared with the claimed verdicts | [`verdict`] |
 //! | A scenario that is too large is explored with smaller bounds, and by random walks | `fallback.rs` |
 //! | The theorems are proved, and messages that no search delivered are collected | `theorems.rs`, `deliveries.rs` |
 //! | All results give one exit code and one headline, in every format | `report/run.rs` |
-//! | Differences are ordered by their gravity, located in the sources, and summed up | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
+//! | Differences are ordered by severity, located in the sources, and summarised | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
 //!
-//! The other commands are in [`command`], each under its name. [`main`] offers them for a protocol outside this project.
+//! Each of the other commands has a module of its name in [`command`]. A package with a protocol of its own gets all the commands by
+//! calling [`main`].
 
 mod alone;
 #[cfg(feature = "documents")]
@@ -52,7 +53,7 @@ pub mod changed {
     pub use crate::change::Changed;
 }
 
-/// Mistakes that are written by hand, and whether scenarios notice them.
+/// Hand-written mutants, which test whether the scenarios detect a bug.
 pub mod faults {
     pub use crate::mutation::written::*;
 }

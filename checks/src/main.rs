@@ -1,4 +1,4 @@
-//! `check`: explores which guarantees hold under which faults.
+//! The program `check`, which explores which guarantees hold under which faults.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! Partitions of a run, for several machines that do not talk to each other.
+//! Splits a run into disjoint parts for `--partition`, so that several machines can share the work without communicating.
 
 use std::fmt;
 use std::str::FromStr;

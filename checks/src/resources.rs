@@ -36,18 +36,19 @@ impl Tiers {
 /// Limits on a search.
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub struct Limits {
-    /// The number of threads [default: the number of cores]. Several scenarios run in parallel, with one thread each;
-    /// a single one uses all threads.
+    /// The number of threads [default: the number of cores]. Several scenarios run in parallel with one thread each, while a single
+    /// scenario uses all threads.
     #[arg(long, value_name = "N", value_parser = threads)]
     pub(crate) threads: Option<usize>,
-    /// The memory limit of the process. Beyond it, states go to disk [default: 6G, 16G for thorough scenarios, at
-    /// most three quarters of the machine's].
+    /// The memory limit of the process. States that exceed it are written to disk [default: 6G, or 16G for thorough scenarios, but at
+    /// most three quarters of the machine's memory].
     #[arg(long, value_name = "SIZE", value_parser = size)]
     pub(crate) memory: Option<u64>,
-    /// The time limit of each scenario [default: 2m; 1h for thorough ones].
+    /// The time limit of each scenario [default: 2m, or 1h for thorough scenarios].
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) time: Option<Duration>,
-    /// Explores every state, without symmetry reduction and without merging.
+    /// Turns off two reductions of the state space: symmetry reduction, and the merging of states that differ only in the messages in
+    /// flight.
     #[arg(long)]
     pub(crate) full: bool,
 }

@@ -1,4 +1,4 @@
-//! Exploring the scenarios of the tables.
+//! Explores the hand-written scenarios of the protocols.
 
 use std::time::Duration;
 

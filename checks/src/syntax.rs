@@ -1,4 +1,4 @@
-//! Types and functions of a folder of sources, with their comments.
+//! Parses a folder of Rust sources into its types and functions, with their doc comments.
 
 #![cfg_attr(
     not(feature = "documents"),

@@ -73,7 +73,7 @@ fn a_run_reports_its_replicas_alone() {
         "{summary}"
     );
     for (filter, said) in [
-        ("sharded:alone", "no replica is explored alone"),
+        ("sharded:alone", "has no single-replica check in this tier"),
         ("locking:alone/comits-among-3", "commits-among-3"),
     ] {
         let refused = check(&["run", filter]);

@@ -198,7 +198,7 @@ fn of_sets_and_texts_is_asked_what_is_about_them() {
 fn an_answer_says_how_far_it_goes() {
     let asked = check(&["ask", "leader", "--replicas", "1", "--suspicions", "0"]);
     assert_eq!(asked.code, 0, "{}{}", asked.out, asked.err);
-    for part in ["that is all", "Faults: none.", "Client 0 asks replica 0"] {
+    for part in ["fully explored", "Faults: none.", "Client 0 asks replica 0"] {
         assert!(asked.out.contains(part), "{part} is not in\n{}", asked.out);
     }
 }

@@ -162,6 +162,48 @@ fn a_theorem_without_a_safeguard_has_a_counterexample_and_a_trace() {
     assert!(unknown.err.contains("one-vote-an-epoch"), "{}", unknown.err);
 }
 
+#[test]
+fn a_theorem_defines_its_terms_and_then_lists_its_statements_under_headings() {
+    let told = check(&["prove", "raft"]);
+    assert_eq!(told.code, 0, "{}", told.err);
+    let mut rest = told.out.as_str();
+    for part in [
+        "\n  winner: ",
+        "\n  root: ",
+        "\n  path: ",
+        "\n  dead: ",
+        "\nGuarantees to clients:\n  an acknowledged write is in the log of the latest leader\n",
+        "\nElections:\n  a replica votes once",
+        // The solver gets this statement after those about reads.
+        "\n  a majority of its members voted for the winner\n",
+        "\nLogs:\n  every disk has the root\n",
+        "\nCommits:\n  a committed entry was appended",
+        "\nReads:\n  a read that waits",
+        "\nChanges of members:\n  every change follows a commit\n",
+    ] {
+        let at = rest.find(part);
+        rest =
+            &rest[at.unwrap_or_else(|| panic!("{part:?} is missing or early in\n{}", told.out))..];
+    }
+    assert!(!told.out.contains("doomed"), "only raft-recovery uses that term: {}", told.out);
+}
+
+#[test]
+fn every_statement_is_under_exactly_one_heading() {
+    for family in families() {
+        for theorem in family.theorems {
+            let mut listed: Vec<_> =
+                theorem.sections().into_iter().flat_map(|(_, statements)| statements).collect();
+            let mut all = theorem.statements();
+            listed.sort_unstable();
+            all.sort_unstable();
+            assert_eq!(listed, all, "{}", theorem.name);
+        }
+    }
+    let without_headings = NOTHING_IS_COMMITTED.sections();
+    assert_eq!(without_headings, vec![("Statements", vec!["only the root is committed"])]);
+}
+
 mod refinement {
     use holdfast_prove::induction::Answer;
     use holdfast_prove::prelude::*;

@@ -143,5 +143,5 @@ fn a_leader_that_crashes_while_it_compacts_takes_steps_of_the_theorem() {
 fn a_property_that_no_world_judges_is_not_passed_over_in_silence() {
     let asked = check(&["ask", "single-leader", "--only-small", "--property", "steps-are-proved"]);
     assert_eq!(asked.code, 3);
-    assert!(asked.out.contains("no world that was explored judges"), "{}", asked.out);
+    assert!(asked.out.contains("none of the explored scenarios checks"), "{}", asked.out);
 }

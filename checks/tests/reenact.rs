@@ -61,7 +61,7 @@ fn messages_that_arrive_once_are_delivered_and_a_power_failure_takes_what_was_no
 fn what_nodes_cannot_do_is_refused_with_the_reason() {
     for (scenario, reason) in [
         ("updates-are-applied-as-they-arrive", "this trace needs one off: prefix-checked"),
-        ("disk-is-replaced", "a disk forgets what was synced"),
+        ("disk-is-replaced", "a disk loses synced data"),
         ("majority-elects", "there is nothing to reenact"),
         ("reader-trusts-its-clock", "nodes do not run this protocol"),
     ] {

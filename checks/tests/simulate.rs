@@ -51,8 +51,12 @@ fn a_violation_becomes_a_scenario_without_faults_that_it_does_not_need() {
 #[test]
 fn a_violation_says_where_its_property_is_promised() {
     let walked = check(&["simulate", "--walks", "300", "asynchronous-failover"]);
-    assert!(walked.out.contains("  Not promised here. It is promised where "), "{}", walked.out);
-    assert!(walked.out.ends_with(" 0 of them promised\n"), "{}", walked.out);
+    assert!(
+        walked.out.contains("  Not guaranteed here. It is guaranteed where "),
+        "{}",
+        walked.out
+    );
+    assert!(walked.out.ends_with(" 0 of them guaranteed\n"), "{}", walked.out);
 }
 
 #[test]

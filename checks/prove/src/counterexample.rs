@@ -1,4 +1,4 @@
-//! Counterexamples to induction, in words.
+//! Describes a counterexample to induction in words: a state in which all statements hold, and one step that makes a statement false.
 
 use std::cell::Cell;
 

@@ -1,4 +1,5 @@
-//! Statements, tried in the states of a protocol that runs: a wrong one need not be proved.
+//! Evaluates a theorem's statements in concrete states of the real protocol. This refutes a false statement before any time is spent on
+//! proving it.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};

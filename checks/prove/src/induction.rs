@@ -1,6 +1,7 @@
-//! Induction: statements that hold in the first state, and that every action keeps, hold for ever.
+//! Proof by induction: if the statements hold in the initial state, and every action preserves them, they hold in every reachable state.
 //!
-//! Each statement after each action is one obligation: can it be false, although all statements held before?
+//! Each pair of an action and a statement is one proof obligation. The solver is asked whether the statement can be false after the
+//! action, given that all statements held before it.
 
 use std::sync::Arc;
 

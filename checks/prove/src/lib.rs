@@ -1,13 +1,15 @@
-//! A prover: statements about a protocol that hold for any number of replicas. It knows no protocol.
+//! A prover for invariants that hold for any number of replicas. It is independent of any particular protocol.
 //!
-//! An inductive invariant is a set of statements that hold in the first state, and that every action keeps. If a promise
-//! is one of them, it holds for ever, in clusters of any size. Whether an action keeps a statement is a question of
-//! logic, and a [`theorem::Theorem`] is proved by answering all of them.
+//! An inductive invariant is a set of statements that hold in the initial state, and that every action preserves. If a guarantee is one
+//! of these statements, it holds in every reachable state, in clusters of any size. Whether an action preserves a statement is a question
+//! in first-order logic. A [`theorem::Theorem`] is proved by answering that question for every action and every statement.
 //!
-//! In reading order: [`formula`] and [`protocol`] are the words in which a protocol is written, [`induction`] asks the
-//! questions, `solver` answers them, and [`counterexample`] tells why one is not answered. [`facts`] tries statements in the
-//! states of a protocol that runs, and [`refinement`] judges its steps by the actions. [`progress`] turns "these actions reach
-//! that goal" into such statements.
+//! Read the modules in this order. [`formula`] and [`protocol`] are the language in which an abstract protocol is written. [`induction`]
+//! builds the proof obligations, `solver` decides them, and [`counterexample`] explains an obligation that fails.
+//!
+//! Two modules connect a theorem with the real code: [`facts`] evaluates statements in the code's states, and [`refinement`] checks that
+//! the code's steps are actions of the theorem. [`progress`] turns a claim of the form "these actions reach that goal" into an inductive
+//! invariant.
 
 pub mod formula;
 pub mod protocol;

@@ -1,4 +1,4 @@
-//! A theorem in ordinary logical notation, for documents.
+//! Prints a theorem in ordinary logical notation, for the manual and for `check prove NAME --all`.
 
 use std::collections::BTreeSet;
 

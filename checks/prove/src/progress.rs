@@ -1,8 +1,11 @@
-//! Progress as an inductive invariant: from every state of some kind, obliged actions reach a goal.
+//! Proves progress with an inductive invariant: from every state that satisfies a starting condition, the required actions reach a goal.
 //!
-//! A [`Run`] lists obliged actions. Each is *due* once it is *ready*, and until it is *done*. These statements are added to the
-//! run's own: a due action is possible, some action is due until the goal is reached, and one that was taken stays done. So if
-//! finitely many can ever be ready, and replicas take the due ones and no others, the goal is reached.
+//! A required action (`obliged` in the code) is one that a replica must take when it can. A [`Run`] lists such actions, each with a
+//! condition for being *ready* and a condition for being *done*. An action is *due* while it is ready and not yet done.
+//!
+//! Three statements are added to the run's own statements: the guard of every due action holds, some action is due until the goal is
+//! reached, and an action that was taken stays done. The goal is therefore reached, provided that only finitely many actions can ever be
+//! ready, and that replicas take the due actions and no others.
 
 use std::panic::Location;
 
@@ -131,6 +134,8 @@ impl<S: State> From<Run<S>> for System {
             actions: [start].into_iter().chain(effects).collect(),
             axioms: run.axioms,
             left_out: &[],
+            terms: &[],
+            headings: &[],
         }
     }
 }

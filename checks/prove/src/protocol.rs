@@ -1,4 +1,4 @@
-//! The words in which a protocol is written: relations of its state, and actions that change them.
+//! The language in which an abstract protocol is written. Its state is a set of relations, and its actions change these relations.
 
 use std::cell::RefCell;
 use std::marker::PhantomData;
@@ -326,6 +326,10 @@ pub struct System {
     pub(crate) actions: Vec<Effect>,
     /// What the protocol has, and these actions do not.
     pub(crate) left_out: &'static [&'static str],
+    /// Terms with their definitions: see [`Self::with_terms`].
+    pub(crate) terms: &'static [(&'static str, &'static str)],
+    /// Headings, each with the beginning of its first statement: see [`Self::with_headings`].
+    pub(crate) headings: &'static [(&'static str, &'static str)],
 }
 
 /// An action without the type of the state.
@@ -369,6 +373,8 @@ impl<S: State> From<Protocol<S>> for System {
             statements: statements(&before),
             actions: actions.into_iter().map(effect).collect(),
             left_out: &[],
+            terms: &[],
+            headings: &[],
         }
     }
 }
@@ -386,6 +392,23 @@ impl System {
     #[must_use]
     pub fn leaving_out(self, left_out: &'static [&'static str]) -> Self {
         Self { left_out, ..self }
+    }
+
+    /// The same system with a glossary for the names of its statements, as pairs of a term and its definition. A term that occurs
+    /// in no name is ignored, so related theorems can share one glossary.
+    #[must_use]
+    pub fn with_terms(self, terms: &'static [(&'static str, &'static str)]) -> Self {
+        Self { terms, ..self }
+    }
+
+    /// The same system with headings under which its statements are printed. The solver's order of statements does not change.
+    ///
+    /// Each pair has a heading and the first words of a statement's name. The heading applies to that statement and to the following
+    /// ones, until the next pair matches. Several pairs may have the same heading. A pair that matches no statement is ignored, so
+    /// related theorems can share one list.
+    #[must_use]
+    pub fn with_headings(self, headings: &'static [(&'static str, &'static str)]) -> Self {
+        Self { headings, ..self }
     }
 
     /// The same without the relations on which no guard, assumption or statement depends. Theorems may share a state.

@@ -1,4 +1,5 @@
-//! The SAT solver, with a limit to its time and memory that is the same on every machine.
+//! Wraps the SAT solver. Its work is limited by counting decisions and literals instead of seconds, so the limit is the same on every
+//! machine.
 
 use std::cell::Cell;
 

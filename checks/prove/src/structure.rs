@@ -1,4 +1,4 @@
-//! Finite structures, and whether a formula is true in one.
+//! Finite structures, and the evaluation of a formula in such a structure.
 
 use std::cell::Cell;
 

@@ -1,4 +1,4 @@
-//! Formulas as numbered nodes, over numbered sorts, relations, functions and variables: quick to evaluate.
+//! A representation of formulas that is fast to evaluate: nodes, sorts, relations, functions and variables are all identified by numbers.
 
 use rustc_hash::FxHashMap;
 

@@ -1,7 +1,8 @@
-//! Atlases: the guarantees of every configuration of a family. They are results, not claims.
+//! An atlas is a table of the guarantees that hold in every configuration of a family. Unlike a scenario, it claims no expected results.
+//! It only reports what the search finds.
 //!
-//! Each line or cell is a question that [`crate::decide`] answers as for `check ask`, and its command line is printed.
-//! [`leaderless`] varies n, w and r, [`multi_leader`] conflict rules.
+//! Each line or cell is a question that [`crate::decide`] answers in the same way as for `check ask`, and the atlas prints the command
+//! line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies the rules for conflicts.
 
 pub mod leaderless;
 pub mod multi_leader;

@@ -1,4 +1,4 @@
-//! A lower bound for the search: only the hash set of visited states.
+//! Measures a lower bound on the cost of a search, by running only the hash set of visited states.
 
 use hashbrown::HashSet;
 use rustc_hash::FxBuildHasher;

@@ -1,4 +1,4 @@
-//! The machine and the program of a measurement.
+//! Describes the machine and the program with which a measurement was taken.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The result of one measuring process.
+//! The result of one measurement, as reported by the child process that took it.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
-//! Benchmarks of the search, against Stateright's searches and a lower bound, on the same scenarios.
+//! Benchmarks Holdfast's search against Stateright's searches and against a lower bound, all on the same scenarios.
 //!
-//! Every measurement has its own process, so that none inherits memory or caches. Repetitions take turns, so that
-//! other load on the machine affects all alike. [`Task`] is one measurement, [`Plan`] their order, [`Report`] the
-//! result, and [`Bar`] a performance target.
+//! Every measurement runs in its own process, so that it inherits no memory or caches from an earlier measurement. The repetitions of
+//! different measurements are interleaved, so that other load on the machine affects them equally. [`Task`] is one measurement, [`Plan`]
+//! is the order of the measurements, [`Report`] is the result, and [`Bar`] is a performance target.
 
 mod bar;
 mod clock;

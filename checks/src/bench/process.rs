@@ -1,4 +1,4 @@
-//! Measuring processes.
+//! Runs each measurement in a child process.
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};

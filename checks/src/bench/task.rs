@@ -1,4 +1,4 @@
-//! Single measurements.
+//! Defines what a single measurement runs and measures.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The report of measurements as text, for the terminal and the documents.
+//! Formats the benchmark report as text, for the terminal and for the manual.
 
 use std::io::{self, Write};
 use std::iter::once;

@@ -1,4 +1,4 @@
-//! `--accept`: what was found becomes what the rows claim.
+//! Implements `--accept`, which rewrites the claims in the scenarios' source code to match the results that the run found.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,6 +1,8 @@
-//! The numbers of states that scenarios had when a change was last accepted. They order searches, and show explosions; no
-//! verdict depends on them. Beside them stand the combinations that generated worlds covered: planning runs the handlers, so
-//! an edit can shrink the coverage.
+//! The number of states that each scenario had when a change was last accepted. A run uses these numbers to order its searches and to
+//! detect a state explosion. No verdict depends on them.
+//!
+//! The same file records how many combinations of features the generated scenarios covered. Those scenarios are planned by running the
+//! handlers, so an edit to a handler can reduce the coverage.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -217,7 +219,7 @@ impl Counts {
         )?;
         let what = [
             (changed > 0).then(|| format!("the states of {changed} of the scenarios")),
-            (plans > 0).then(|| "what generated worlds cover".to_owned()),
+            (plans > 0).then(|| "the coverage of the generated scenarios".to_owned()),
         ];
         let what = what.into_iter().flatten().collect::<Vec<_>>().join(", and ");
         Ok(Some(format!("Recorded in {}: {what}", Sources::counts().display())))

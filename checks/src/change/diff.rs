@@ -1,4 +1,4 @@
-//! The lines that differ from the last commit, as `git` tells them.
+//! Asks `git` which lines differ from the last commit.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -1,4 +1,5 @@
-//! What a change to a protocol did: the parts of `check` that read and write the sources, and compare with earlier results.
+//! Support for checking a change to a protocol. These are the parts of `check` that read and write the protocol's sources, and that
+//! compare a run with earlier results.
 
 mod accept;
 mod counts;

@@ -1,4 +1,4 @@
-//! The scenarios that reach edited functions, as `seed-faults --record` has seen them. Only the order of a run depends on it.
+//! Finds the scenarios that reach edited functions, using what `seed-faults --record` has recorded. This affects only the order of a run.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Rows of `scenarios!` and lists of `claims!` in Rust source: finding them, and writing other verdicts into them.
+//! Finds the rows of `scenarios!` and the lists of `claims!` in Rust source code, and writes new verdicts into them.
 
 use std::ops::Range;
 

@@ -1,4 +1,5 @@
-//! `--since`: the results of another commit, and how today's differ from them. Both are the JSON of `check run`.
+//! Implements `--since`: gets the results of another commit, and compares the current results with them. Both sets of results are in the
+//! JSON format of `check run`.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The sources of this program, where it is run among them.
+//! Finds the source code of this program, which is available when the program runs inside its checkout or package.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! `check atlas`: which configuration gets which guarantee?
+//! `check atlas`: prints which guarantees hold in each configuration of a family.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -25,10 +25,10 @@ const USUALLY_LARGEST: u8 = 3;
 /// Options of `check atlas`.
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Each cell is a question of `check ask`, decided in 10s at most unless --time says otherwise. A violation \
-is an answer here and no failure; an open question is shown as that. The command under each grid prints the \
-traces. For lost writes of leaderless replication it takes --writers 2 --readers 0 --network at-most-once \
-(--writers 1 where versions are single-writer's).")]
+Each cell of a grid is decided in the same way as by `check ask`, within 10s unless you set --time. A violation is a result here, so \
+it does not fail the command. A cell that could not be decided is shown as undecided. To see the traces, run the command that is \
+printed under each grid. For the lost writes of leaderless replication, add --writers 2 --readers 0 --network at-most-once to that \
+command, or --writers 1 if the versioning rule assumes a single writer.")]
 pub struct Atlas {
     /// The family of protocols.
     family: Mapped,
@@ -38,13 +38,13 @@ pub struct Atlas {
     /// The largest n, for leaderless replication [default: 3].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=i64::from(LARGEST)))]
     n: Option<u8>,
-    /// Only cells with this fault, such as "a crash", named as in the grids.
+    /// Explores only the cells with this fault. Use the name from the grids, such as "a crash".
     #[arg(long, value_name = "NAME")]
     fault: Option<String>,
     /// Prints the recorded results instead of exploring again.
     #[arg(long, conflicts_with_all = ["from", "n", "fault", "write"])]
     recorded: bool,
-    /// Records the results, and updates the documents.
+    /// Records the results, and updates the manual.
     #[arg(long)]
     write: bool,
     /// The folder with spec-docs [default: the nearest with a Cargo.lock].

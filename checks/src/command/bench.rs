@@ -1,4 +1,4 @@
-//! `check bench`: speed of the search, and sizes of its states.
+//! `check bench`: measures the speed of the search and the memory that it needs for each state.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -18,9 +18,9 @@ use crate::verdict::Status;
 /// Options of `check bench`.
 #[derive(Args, Debug)]
 pub struct Bench {
-    /// The scenarios, by name [default: a very large, a large, a middle and a small one, and the quick tier].
+    /// The names of the scenarios to measure [default: four scenarios from small to very large, and the whole quick tier].
     scenarios: Vec<String>,
-    /// The number of repetitions, in turns.
+    /// How often each measurement is repeated. The measurements take turns, so that other load affects them equally.
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     repetitions: u8,
     /// Writes the results as JSON.

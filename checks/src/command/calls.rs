@@ -1,4 +1,4 @@
-//! Recorded calls of a protocol's own types, judged by the properties of its scenarios.
+//! `judge` for a protocol that has its own request and reply types: checks recorded calls against the properties of its scenarios.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -16,9 +16,9 @@ use crate::verdict::{Kind, Status};
 /// The arguments of `judge` for a protocol from outside.
 #[derive(Args, Debug)]
 pub struct Judge {
-    /// Files with one call on each line, as `demo --clients SCENARIO --history FILE` writes them:
-    /// {"client":0,"call":"Pop","answer":{"Job":7},"from":12,"to":15}. Times are of any unit. A call without `to` was not
-    /// answered.
+    /// Files with one call on each line, in the format that `demo --clients SCENARIO --history FILE` writes:
+    /// {"client":0,"call":"Pop","answer":{"Job":7},"from":12,"to":15}. The times may have any unit. A call without `to` is one that
+    /// was never answered.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 }
@@ -59,7 +59,7 @@ impl Judge {
                 }
             }
             if told.is_empty() {
-                let said = "no property of the scenarios is about what clients hear alone";
+                let said = "no property of the scenarios can be checked from the clients' calls and answers only";
                 return Err(Failure::Usage(said.to_owned()));
             }
         }

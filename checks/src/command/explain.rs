@@ -1,4 +1,4 @@
-//! `check explain`: the shortest trace, in words and as a diagram.
+//! `check explain`: prints the shortest trace of a scenario, as numbered steps and as a diagram.
 
 use std::io::{IsTerminal, Write, stdout};
 use std::path::PathBuf;
@@ -32,16 +32,16 @@ pub struct Explain {
     scenario: String,
     /// The property [default: the one that answers the scenario's question].
     property: Option<String>,
-    /// Prints only the diagram, for Mermaid.
+    /// Prints only the diagram, in Mermaid syntax.
     #[arg(long)]
     mermaid: bool,
     /// The output format.
     #[arg(long, value_enum, default_value_t, conflicts_with = "mermaid")]
     format: Format,
-    /// Also writes the replicas in the last state, and the diagram, to this file, as SVG.
+    /// Also writes an SVG picture to this file, with the diagram and the last state of the replicas.
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
-    /// Also writes a page for a browser, to go through the trace step by step.
+    /// Also writes an HTML page to this file, in which you can step through the trace.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! `check explore`: a trace in the browser, from which other steps can be taken.
+//! `check explore`: shows a trace in the browser, where the user can also try other steps.
 
 use std::io::Write;
 
@@ -17,14 +17,14 @@ use crate::verdict::Status;
 /// Options of `check explore`.
 #[derive(Args, Debug)]
 pub struct Explore {
-    /// The scenario, or a generated world [default: a list of all scenarios, with a search].
+    /// The scenario, which may be a generated one [default: a searchable list of all scenarios].
     scenario: Option<String>,
     /// The property [default: the one that answers the scenario's question].
     property: Option<String>,
-    /// Prints the address of Stateright's own page.
+    /// Prints the address of Stateright's original Explorer page instead of Holdfast's page.
     #[arg(long, requires = "scenario")]
     plain: bool,
-    /// The port, on this machine only. 0: any free port.
+    /// The port to listen on, which is reachable only from this machine. With 0, any free port is used.
     #[arg(long, value_name = "PORT", default_value_t = PORT)]
     port: u16,
     #[command(flatten)]

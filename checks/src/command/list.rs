@@ -1,4 +1,4 @@
-//! `check list`: the scenarios, by subject.
+//! `check list`: lists the scenarios about a subject.
 
 use std::io::Write;
 
@@ -14,7 +14,8 @@ use crate::verdict::Status;
 /// Options of `check list`.
 #[derive(Args, Debug)]
 pub struct List {
-    /// A subject, such as "split brain", a database, or a part of a scenario's, section's, family's or property's name.
+    /// Selects the scenarios to list: a subject such as "split brain", a database, or part of the name of a family, section, scenario
+    /// or property.
     filter: Option<String>,
 }
 

@@ -42,41 +42,45 @@ use crate::error::Failure;
 pub use crate::resources::{Limits, Tiers};
 use crate::verdict::Status;
 
-const ABOUT: &str = "Explores replication protocols: which guarantee holds under which faults
+const ABOUT: &str = "Model-checks replication protocols: which guarantees hold under which faults?
 
-Every scenario is a question about one configuration, with the answer that is claimed. Exploring it
-visits every state that its bounded cluster can reach. A claim that is wrong fails, and so does a
-violation that disappears or takes another number of steps; the shortest trace is printed.";
+A scenario is a small cluster with fixed settings, client requests and limits on faults. It claims a
+result for each of its properties, for example that an acknowledged write can be lost in 4 steps.
+This program visits every state that the cluster can reach, and fails if a result differs from its
+claim. It prints the shortest trace to an unexpected violation. It also fails if a claimed violation
+no longer occurs, or takes a different number of steps.
+
+A family is one protocol with all its settings and scenarios, such as single-leader.";
 
 const EXAMPLES: &str = "Examples:
-  check                                        does every quick scenario come out as claimed?
-  check single-leader --threads 1              the same for one protocol; all flags of `run` work
-  check --accept                               write new lengths of counterexamples to the tables
-  check --since main                           what has changed: verdicts, states, costs
-  check list deadlock                          which scenarios are about it?
-  check run failover --tier all --threads 2    everything about failover, also what takes minutes
-  check explain asynchronous-failover          the shortest counterexample, in words and drawn
-  check explore asynchronous-failover          the same in the browser, with other steps to take
-  check reenact asynchronous-failover          the same on real processes, with Redis clients
+  check                                        run the quick checks of all protocols
+  check single-leader --threads 1              check one protocol; all flags of `run` work here
+  check --accept                               record an intended change of behaviour
+  check --since main                           compare verdicts, states and costs with a commit
+  check list deadlock                          list the scenarios about deadlocks
+  check run failover --tier all --threads 2    run all failover scenarios, including slow ones
+  check explain asynchronous-failover          print the shortest counterexample, with a diagram
+  check explore asynchronous-failover          step through that counterexample in a browser
+  check reenact asynchronous-failover          reproduce that counterexample on real processes
   check ask single-leader --replicas 4 --ack k=1
-                                               what holds in a configuration of your own
-  check simulate single-leader --replicas 5    random walks, where there is too much to explore
-  check run generated                          pairs of features, on top of what nodes run
-  check simulate --time 1m generated           long walks with all features at once
-  check prove                                  what holds for any number of replicas
-  check new my-protocol                        a package for a protocol of your own
+                                               find the guarantees of your own configuration
+  check simulate single-leader --replicas 5    take random walks through a larger cluster
+  check run generated                          run generated scenarios, which pair up features
+  check simulate --time 1m generated           take long random walks with all features at once
+  check prove                                  prove the theorems, for any number of replicas
+  check new my-protocol                        create a package for a protocol of your own
   check run majority-elects --hosts hosts.txt --process 0
-                                               one of several processes that explore it together
-  check atlas leaderless --n 2                 what holds in every configuration of n, w and r
-  check bench                                  how fast is it, and how large are its states?
-  check document --write                       bring the generated parts of the documents up to date
+                                               run the first of several processes of one search
+  check atlas leaderless --n 2                 tabulate the guarantees for each n, w and r
+  check bench                                  measure the speed and memory use of the search
+  check document --write                       update the generated parts of the manual
 
 Exit codes:
-  0  everything is as expected (for `ask`: everything holds)
-  1  something is not as expected (`ask`: violated, or never put to the test)
-  2  wrong usage, or something could not be read or written
-  3  a search ended early, for want of time or memory or by Ctrl-C: nothing is known to be wrong
-  4  something panicked";
+  0  every result is as claimed (for `ask`: every guarantee holds)
+  1  a result differs from its claim (for `ask`: a guarantee is violated, or was never exercised)
+  2  the command line is wrong, or a file could not be read or written
+  3  not decided: a search ran out of time or memory, or was interrupted, and found nothing wrong
+  4  the code panicked";
 
 /// [`EXAMPLES`], without those of commands that are not compiled in.
 fn examples() -> String {
@@ -107,7 +111,7 @@ pub struct CommandLine {
     /// Prints every property of every scenario instead of a summary.
     #[arg(long)]
     all: bool,
-    /// Also writes a report for a browser to this folder, with search, filters and every counterexample.
+    /// Also writes an HTML report to this folder. The report can be searched and filtered, and shows every counterexample.
     #[arg(long, value_name = "DIR")]
     html: Option<PathBuf>,
 }
@@ -115,44 +119,44 @@ pub struct CommandLine {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Lists the scenarios about a subject: name, tier, question.
+    /// Lists the scenarios about a subject, each with its name, its tier and the question that it answers.
     List(list::List),
-    /// Explores scenarios, and compares the results with the claimed verdicts.
+    /// Model-checks scenarios, and compares each result with the result that the scenario claims.
     Run(run::Run),
-    /// Explains a scenario: the shortest trace to a violation or witness, in words and as a diagram.
+    /// Prints the shortest trace that answers the question of a scenario, as numbered steps and as a diagram.
     Explain(explain::Explain),
-    /// Reproduces the shortest counterexample on real processes, with Redis clients.
+    /// Reproduces the shortest counterexample of a scenario on real processes, using Redis clients.
     #[cfg(feature = "judge")]
     Reenact(reenact::Reenact),
-    /// Opens a counterexample in the browser, on Stateright's Explorer: replicas side by side, and other steps to take.
+    /// Opens a counterexample in the browser, where you can inspect each replica and try other steps. It uses Stateright's Explorer.
     Explore(explore::Explore),
-    /// Says what a database or any other configuration may lose, and which reads may be stale.
+    /// Reports whether a database, or a protocol with your settings, can lose acknowledged writes or return stale data.
     Ask(ask::Ask),
-    /// Takes random walks, where the state space is too large to explore.
+    /// Searches for violations by random walks, for clusters that have too many states to explore.
     Simulate(simulate::Simulate),
-    /// Tries mistakes in the protocol of this package: does a scenario notice each?
+    /// Runs mutation tests: puts one bug at a time into the protocol of this package, and reports whether a scenario detects it.
     #[command(hide = true)]
     Faults(faults::Faults),
-    /// Proves what holds for any number of replicas.
+    /// Proves the theorems about the protocols, which hold for any number of replicas.
     Prove(prove::Prove),
-    /// Judges recorded histories: which guarantees did a running store keep?
+    /// Checks a history that was recorded from a running store, and reports which consistency guarantees it satisfies.
     #[cfg(feature = "judge")]
     Judge(judge::Judge),
-    /// Judges recorded calls: which properties did running nodes keep?
+    /// Checks calls that were recorded from running nodes, and reports which properties they satisfy.
     #[cfg(not(feature = "judge"))]
     Judge(calls::Judge),
-    /// Explores every configuration of a family: which guarantees hold in which?
+    /// Explores every configuration of a family, and prints a grid of the guarantees that hold in each.
     #[cfg(feature = "documents")]
     Atlas(atlas::Atlas),
-    /// Measures the search, and compares it with Stateright's. Exit code 1: the two disagree.
+    /// Benchmarks the search against Stateright's. Exits with 1 if their results disagree.
     #[cfg(feature = "documents")]
     Bench(bench::Bench),
-    /// Compares the generated parts of the documents with current results, or rewrites them. Exit code 1: out of date.
+    /// Checks that the generated parts of the manual are up to date, or rewrites them. Exits with 1 if they are out of date.
     #[cfg(feature = "documents")]
     Document(document::Document),
-    /// Writes a package for a protocol of your own, with two scenarios.
+    /// Creates a package for a protocol of your own, with two example scenarios.
     New(new::New),
-    /// Prints completions for a shell.
+    /// Prints a completion script for a shell.
     #[cfg(feature = "completions")]
     Completions(completions::Completions),
 }

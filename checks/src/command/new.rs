@@ -1,4 +1,4 @@
-//! `check new`: a package for your own protocol.
+//! `check new`: creates a package for a user's own protocol.
 
 use std::fs;
 use std::io::Write;
@@ -45,13 +45,13 @@ const NO_CHECKOUT: &str = "the sources that built this program are gone: say whe
 /// Options of `check new`.
 #[derive(Args, Debug)]
 pub struct New {
-    /// The folder. The package gets its name.
+    /// The folder to create. The package is named after it.
     dir: PathBuf,
-    /// Where the package finds Holdfast: the folder of a checkout, or the address of a git repository [default: the checkout
-    /// that built this program].
+    /// Where the package gets Holdfast from: the folder of a checkout, or the URL of a git repository [default: the checkout that
+    /// built this program].
     #[arg(long, value_name = "FOLDER|URL")]
     to: Option<String>,
-    /// Writes an adapter around code that exists already, instead of a protocol.
+    /// Creates an adapter for checking an existing implementation, instead of a new protocol.
     #[arg(long)]
     wrap: bool,
 }

@@ -1,4 +1,4 @@
-//! The command line of a program with its own protocol: the same commands, under its name.
+//! Adapts the command line for a user's own package. That program has the same commands as `check`, but under its own name.
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -13,18 +13,19 @@ pub(crate) const REENACT: &str = "reenact";
 const FEATURES: &str =
     if cfg!(feature = "judge") { "--features nodes" } else { "--features nodes,holdfast/judge" };
 
-const ABOUT: &str = "Explores a replication protocol: which guarantee holds under which faults";
+const ABOUT: &str =
+    "Model-checks a replication protocol: which guarantees hold under which faults?";
 
 /// `command` for the program called `program`.
 pub(super) fn adapted(mut command: Command, program: &'static str) -> Command {
     let examples = format!(
         "Examples:
-  {program}                     does every scenario come out as claimed?
-  {program} explain SCENARIO    the shortest counterexample, in words and drawn
-  {program} explore SCENARIO    the same in the browser, with other steps to take
-  {program} --accept            write new lengths of counterexamples to the table
-  {program} ask --help          what holds in a configuration that no scenario has?
-  {program} demo                a cluster of nodes that answers redis-cli"
+  {program}                     check that every scenario gives the claimed results
+  {program} explain SCENARIO    print the shortest counterexample, with a diagram
+  {program} explore SCENARIO    step through that counterexample in a browser
+  {program} --accept            record the new lengths of counterexamples in the scenarios
+  {program} ask --help          find the guarantees of a configuration that has no scenario
+  {program} demo                start a local cluster that you can use with redis-cli"
     );
     let has = |name| command.get_subcommands().any(|known| known.get_name() == name);
     let (completes, reenacts) = (has("completions"), has(REENACT));
@@ -56,7 +57,7 @@ pub(super) fn adapted(mut command: Command, program: &'static str) -> Command {
         .mut_subcommand("faults", |faults| faults.hide(false))
         // Who runs nodes reads their command lines: see `main_beside`.
         .subcommand(Command::new("demo").about("Starts a cluster of nodes on this machine"))
-        .subcommand(Command::new("node").about("Runs one node, or looks after what it needs"))
+        .subcommand(Command::new("node").about("Runs or administers one node"))
 }
 
 /// Whether this program has what `reenact` needs: nodes, and the judge of histories.

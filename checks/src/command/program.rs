@@ -1,4 +1,4 @@
-//! The program that runs nodes.
+//! Finds the `node` program, for the commands that need real nodes.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! Findings as scenarios: rows of `scenarios!`, ready for the table of their family.
+//! Turns a finding into the source code of a scenario: a row of `scenarios!` that can be pasted into the table of its family.
 
 use std::time::Duration;
 

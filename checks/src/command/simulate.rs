@@ -1,4 +1,4 @@
-//! `check simulate`: random walks, where the state space is too large to explore.
+//! `check simulate`: searches for violations by random walks, for clusters that have too many states to explore.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -27,8 +27,8 @@ use crate::verdict::{Kind, Statement, Status};
 use crate::walks::{Gait, Violation, Walks, walk_each_promised, walk_promised};
 
 const ABOUT: &str = "\
-Takes random walks through a scenario, or through the clusters with which `check ask` explores a configuration. \
-Prints each violation with its seed, shortened. A run without violations proves nothing.";
+Takes random walks through a scenario, or through the clusters that `check ask` would explore for a configuration. Each violation is \
+shortened, and printed with the seed that reproduces it. A run that finds no violation proves nothing.";
 
 /// The default lengths of walks: through a world in which everything happens at once, and through others.
 const LONG: usize = 3_000;
@@ -41,10 +41,10 @@ pub struct Simulate {
     /// The time limit.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = duration)]
     time: Duration,
-    /// The number of walks in each cluster, instead of a time limit: the same walks on every machine.
+    /// Takes this many walks in each cluster instead of using a time limit, so that every machine takes the same walks.
     #[arg(long, value_name = "N", conflicts_with_all = ["time", "threads", "seed"])]
     walks: Option<u64>,
-    /// The greatest number of steps in a walk [default: 100, and 3000 where everything happens at once].
+    /// The maximum number of steps in a walk [default: 100, or 3000 for `generated`].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     steps: Option<u16>,
     /// The seed of the first walk. The same seed repeats the same walk.
@@ -53,17 +53,18 @@ pub struct Simulate {
     /// The number of threads [default: the number of processors].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     threads: Option<u16>,
-    /// A property to look at; may be repeated [default: all].
+    /// Checks only this property. May be repeated [default: all].
     #[arg(long, value_name = "NAME")]
     property: Vec<String>,
-    /// Prints the smallest scenario with the shortest violation for the table, in Rust, and nothing else.
+    /// Prints only the Rust source of the smallest scenario that shows the shortest violation, under this name. You can paste it into
+    /// a table of scenarios.
     #[arg(long, value_name = "NAME")]
     save: Option<String>,
-    /// Opens the violation that is printed first in the browser, as `explore` does.
+    /// Opens the first printed violation in the browser, as `explore` does.
     #[arg(long, conflicts_with = "save")]
     explore: bool,
-    /// A scenario, or a family with the flags of `check ask`, such as single-leader --replicas 5. With
-    /// `generated`, and a family or none: long walks on the settings of nodes, with all faults and operators at once.
+    /// A scenario, or a family with the flags of `check ask`, such as single-leader --replicas 5. The word `generated`, optionally
+    /// followed by a family, takes long walks with the settings that nodes use, and with all faults and operator actions at once.
     #[arg(
         required = true,
         trailing_var_arg = true,
@@ -119,13 +120,13 @@ impl Simulate {
             violated if promises.iter().flatten().all(|(_, it)| *it == Promised::Unknown) => {
                 format!("{violated} properties violated")
             }
-            violated => format!("{violated} properties violated, {broken} of them promised"),
+            violated => format!("{violated} properties violated, {broken} of them guaranteed"),
         };
         let (count, steps) = (thousands(*count as usize), thousands(*steps as usize));
         let (worlds, kinds, took) = (worlds.len(), kinds.len(), seconds(ticket.elapsed()));
         writeln!(
             out,
-            "{count} walks in {worlds} worlds, {steps} steps of {kinds} kinds, in {took}: {result}"
+            "{count} walks in {worlds} scenarios, {steps} steps of {kinds} kinds, in {took}: {result}"
         )?;
         match first {
             Some(exhibit) if self.explore => Err(open(exhibit, out)),
@@ -196,7 +197,7 @@ impl Walkable {
         let worlds: Vec<_> = entries.map(|entry| entry.case()).collect();
         if worlds.is_empty() {
             return Err(Failure::Usage(
-                "worlds are generated only for the protocols that nodes run".to_owned(),
+                "scenarios are generated only for the protocols that nodes run".to_owned(),
             ));
         }
         let all =
@@ -254,13 +255,14 @@ fn tell(
         found.iter().enumerate()
     {
         let (tone, standing) = match promised {
-            Some(Promised::Here) => {
-                (Tone::Bad, Some("These settings promise it under these faults.".to_owned()))
-            }
+            Some(Promised::Here) => (
+                Tone::Bad,
+                Some("These settings should guarantee it under these faults.".to_owned()),
+            ),
             Some(Promised::Elsewhere(when)) => {
-                (Tone::Open, Some(format!("Not promised here. It is promised {when}.")))
+                (Tone::Open, Some(format!("Not guaranteed here. It is guaranteed {when}.")))
             }
-            Some(Promised::Nowhere) => (Tone::Open, Some("No setting promises it.".to_owned())),
+            Some(Promised::Nowhere) => (Tone::Open, Some("No setting guarantees it.".to_owned())),
             Some(_) | None => (Tone::Bad, None),
         };
         let heading = format!("{name} violated in {} steps", trace.steps());

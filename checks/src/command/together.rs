@@ -1,4 +1,4 @@
-//! `check run SCENARIO --hosts FILE --process N`: one search by several processes.
+//! `check run SCENARIO --hosts FILE --process N`: distributes one search over several processes.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -23,9 +23,9 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// Options of a search by several processes.
 #[derive(Args, Debug, Default)]
 pub struct Together {
-    /// Explores one scenario together with other processes of this program, on this machine or others. FILE has a
-    /// line host:port for each process, and is the same for all. Each gets its own --process and the same --threads
-    /// [default: 1]. The network has to be trusted.
+    /// Distributes the search of one scenario over several processes of this program, on one or more machines. All processes get the
+    /// same FILE, which has one line host:port for each process. Give each process its own --process, and all of them the same
+    /// --threads [default: 1]. Use this only on a trusted network.
     #[arg(
         long,
         value_name = "FILE",
@@ -33,7 +33,7 @@ pub struct Together {
         conflicts_with_all = ["compressed", "spill", "checkpoint", "resume"]
     )]
     hosts: Option<PathBuf>,
-    /// The line of FILE for this process, from 0. Process 0 prints the report.
+    /// The number of this process, which is its line in FILE counted from 0. Process 0 prints the report.
     #[arg(long, value_name = "N", requires = "hosts")]
     process: Option<usize>,
     /// How long to wait for the other processes [default: 30s].

@@ -1,13 +1,15 @@
-//! The server of `explore`, on this machine only.
+//! The web server behind `explore`. It accepts connections only from this machine.
 //!
 //! ```text
 //! browser ──► this server ──► Stateright's Explorer     its page; states and successors, at /.states and /.status
-//!                         ──► the search                 verdicts, and shortest ways from a state
+//!                         ──► the search                 verdicts, and shortest paths from a state
 //! ```
 //!
-//! Stateright's page takes a property for kept wherever its own search has no discovery, and that search has not begun when
-//! the page opens. So its answers pass through here, and get the truth about each state. A request names its world by the
-//! query `scenario`, or by that of the page that sends it; without one it means the world of the command line.
+//! Stateright's page shows a property as holding wherever Stateright's own search has found no counterexample, and that search has not
+//! begun when the page opens. So this server acts as a proxy, and puts the real status of each property into Stateright's responses.
+//!
+//! A request selects its scenario by the query parameter `scenario`, either in its own address or in the address of the page that sends
+//! it. Without that parameter, the request refers to the scenario that was named on the command line.
 
 mod model;
 mod plain;

@@ -1,4 +1,4 @@
-//! A cluster of any protocol as a model for Stateright's Explorer.
+//! Presents a cluster of any protocol as a Stateright model, so that Stateright's Explorer can serve its states.
 
 use std::collections::HashMap;
 use std::fmt;

@@ -1,7 +1,8 @@
-//! The answers of Stateright's Explorer, with the truth about properties.
+//! Corrects the status of properties in the responses of Stateright's Explorer.
 //!
-//! Its page gets a property as an expectation, a name and the path to a discovery. It calls the property violated or reached at the
-//! end of that path, points there from the states before, and calls it kept in all others.
+//! Stateright's page receives each property as an expectation, a name, and the path to a *discovery*, which is a counterexample or an
+//! example. The page shows the property as violated or reached in the last state of that path, and points to that state from the earlier
+//! states of the path. In all other states, it shows the property as holding.
 
 use std::sync::Arc;
 

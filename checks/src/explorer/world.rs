@@ -1,4 +1,4 @@
-//! A cluster that is open in the Explorer, with its searches.
+//! One scenario that is open in the Explorer, together with the searches that run for it.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};

@@ -1,4 +1,4 @@
-//! Mistakes in a package of one's own, as edits of its text. `holdfast-mutants` derives them.
+//! Mutants for a user's own package, represented as edits to its source text. `holdfast-mutants` derives them.
 
 use std::collections::BTreeSet;
 use std::fs;

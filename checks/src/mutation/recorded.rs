@@ -1,5 +1,5 @@
-//! Recorded results of `seed-faults --derived`: how many mistakes in the handlers the scenarios notice, and which
-//! functions each scenario reaches.
+//! The recorded results of `seed-faults --derived`: how many mutants of the handlers the scenarios detect, and which functions each
+//! scenario reaches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -75,8 +75,10 @@ impl Seeded {
     #[must_use]
     pub fn sentence(&self) -> String {
         format!(
-            "- Of {} [mutants](spec-docs/testing.md#mistakes-in-the-protocols) of the handlers, `check` detects {}, and unit tests detect {} more. For {} we know\n  \
-             nothing, because no explored state makes them matter. {} are argued to be harmless, and {} survive without a reason.\n",
+            "- Mutation testing puts one small bug at a time into the protocols' handlers. Of {} such\n  \
+             [mutants](spec-docs/testing.md#mistakes-in-the-protocols), `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
+             nothing: no explored state reaches the changed code in a way that affects the result. {} undetected mutants have a written\n  \
+             argument for why they are harmless, and {} remain undetected without an explanation.\n",
             thousands(self.sum(|it| it.tried)),
             thousands(self.sum(|it| it.noticed)),
             thousands(self.sum(|it| it.unit_tested)),
@@ -103,8 +105,8 @@ impl Seeded {
     pub(crate) fn by_harm(&self, root: &Path) -> Result<String, Failure> {
         let harmful: usize = self.detections(root)?.values().map(|it| it.harmful).sum();
         Ok(format!(
-            "- Of those that `check` detects, {} were seen to break a guarantee or a proof, or to panic. The other {} only differ from recorded behaviour\n  \
-             or from a restated rule, as far as a short search for harm could tell.\n",
+            "- Of the mutants that `check` detects, {} were seen to break a guarantee or a proof, or to panic. For the other {}, a short search found\n  \
+             no such failure. They are detected only because they differ from a recorded test vector, or from a check that restates a rule.\n",
             thousands(harmful),
             thousands(self.sum(|it| it.noticed).saturating_sub(harmful))
         ))

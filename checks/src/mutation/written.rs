@@ -1,4 +1,4 @@
-//! Mistakes that are written by hand: edits that break a protocol, and whether its scenarios notice them.
+//! Hand-written mutants. Each is an edit that puts a bug into a protocol, to test whether the protocol's scenarios detect the bug.
 
 use std::fs;
 use std::io::{self, Write};

@@ -1,4 +1,4 @@
-//! The results of replicas that were explored alone.
+//! Reports the results of the single-replica check.
 
 use std::io::{self, Write};
 use std::time::Duration;
@@ -110,7 +110,7 @@ pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) ->
         sum(|of| of.worlds)
     );
     if isolated.iter().any(|it| it.explored < it.worlds) {
-        said += " The cases after one that shows harm or ends early were not explored.";
+        said += " The check stopped at a case that found a serious failure or ended early, so later cases were not explored.";
     }
     if isolated.iter().any(|it| it.random_steps > 0) {
         said += &format!(

@@ -1,4 +1,4 @@
-//! Coverage of kinds of steps.
+//! Reports how often each kind of step was taken, for example each kind of message, timer and fault.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! A diagnosis as text: the step that went wrong, its handler, and the check that objected.
+//! Prints the diagnosis of a failure: the step that went wrong, the handler that took it, and the check that failed.
 
 use holdfast_cluster::diagnosis::{Diagnosis, StepReport, StuckReplica, Trigger};
 use holdfast_contract::protocol::SyncPolicy;

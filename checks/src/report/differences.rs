@@ -1,4 +1,4 @@
-//! Differences between results and claims, in the order in which they matter.
+//! Finds the differences between results and claims, and orders them by severity (`Gravity` in the code).
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};

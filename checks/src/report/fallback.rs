@@ -1,4 +1,5 @@
-//! What was covered of a scenario that is too large to finish, and the edit that would record its smaller bounds.
+//! Reports how much was checked of a scenario that is too large to finish, and prints the edit that would give the scenario smaller
+//! bounds.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Sentences about the end of a trace.
+//! Describes what happens at the end of a trace, such as the violation that it shows.
 
 use crate::explore::Trace;
 use crate::verdict::{Kind, Statement};

@@ -1,4 +1,4 @@
-//! Text for terminals that are narrower than its lines.
+//! Wraps long lines of output to the width of the terminal.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! The results of generated worlds. Only those that fail are reported one by one.
+//! Reports the results of the generated scenarios. Those that pass are only counted, and those that fail are reported individually.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -120,13 +120,13 @@ pub(crate) fn write(
 ) -> io::Result<()> {
     for tier in surveys.chunk_by(|one, other| one.tier == other.tier) {
         writeln!(out)?;
-        let heads = ["protocol", "worlds", "as promised", tier[0].combinations(), "states", "time"];
+        let heads = ["protocol", "generated", "passed", tier[0].combinations(), "states", "time"];
         table(&heads, tier.iter().map(row), width, out)?;
         let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
         let said = format!(
-            "{} of {} generated worlds keep what the settings of nodes promise, within the bounds. {} {} {} of \
-             settings, faults, requests and operations. Not covered: {} whose features did not act together, and {} that \
-             are too large.",
+            "Generated scenarios: {} of {} passed. They check the guarantees of the settings that nodes use, within their bounds. \
+             {} {} {} of features (settings, faults, requests and operations). Not covered are {} combinations whose features never \
+             took effect together, and {} that have too many states.",
             sum(|of| of.kept),
             sum(|of| of.worlds),
             if partition.is_some() { "All partitions together cover up to" } else { "They cover" },

@@ -1,4 +1,4 @@
-//! The most relevant property of a scenario.
+//! Chooses the property that answers a scenario's question. Reports show this property unless the user names another.
 
 use holdfast_cluster::Verdict;
 

@@ -1,4 +1,4 @@
-//! What a report asks about the sources. Outside a checkout, nothing can be located.
+//! The interface through which a report finds the file and line of a handler or a check. Outside a checkout, it finds nothing.
 
 use holdfast_cluster::diagnosis::Trigger;
 

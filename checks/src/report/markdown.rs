@@ -1,4 +1,4 @@
-//! Results as Markdown for documents, independent of time and threads.
+//! Formats results as Markdown for the manual. The output does not depend on timing or on the number of threads.
 
 use std::io::{self, Write};
 use std::ops::Range;

@@ -79,7 +79,7 @@ pub enum Format {
     Table,
     /// JSON, for programs.
     Json,
-    /// JUnit XML, for build servers.
+    /// JUnit XML, for CI servers.
     Junit,
     /// Markdown, for documents.
     Markdown,

@@ -1,4 +1,4 @@
-//! The summary of results: differences from claims, a line for each family, and further commands.
+//! The summary of a run: the results that differ from their claims, a line for each family, and suggestions for what to run next.
 
 use std::io::{self, Write};
 use std::time::Duration;
@@ -82,7 +82,7 @@ pub(super) fn write(
     theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
     if let Some(partition) = partition {
         let said = format!(
-            "This is partition {partition}: it says nothing of the scenarios and theorems of the others."
+            "This is partition {partition}. It says nothing about the scenarios and theorems in the other partitions."
         );
         writeln!(out)?;
         paragraph(Tone::Open, &said, width, out)?;
@@ -160,7 +160,7 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
             sentences.extend((open > 0).then(|| {
                 format!(
                     "Until `is_obsolete` is right, the search drops messages that matter. {open} scenarios were too large \
-                     to explore again with all messages, so they may hide harm."
+                     to explore again with all messages, so they may hide a violation."
                 )
             }));
         }
@@ -244,7 +244,7 @@ fn in_full(
     }
     let judged = judged.filter(|_| difference.gravity == Gravity::Guarantee);
     match judged.and_then(|judged| (remarks.row)((entry, judged))) {
-        Some(row) => writeln!(out, "  As a row for the table:\n{row}\n"),
+        Some(row) => writeln!(out, "  As a row for the table of scenarios:\n{row}\n"),
         None => Ok(()),
     }
 }
@@ -361,14 +361,20 @@ fn next(
             | Gravity::Guarantee
             | Gravity::Proof
             | Gravity::Behaviour
-            | Gravity::Unexercised => (format!("{check} explain {address}"), "the same, drawn"),
-            Gravity::Gone => (format!("{check} --accept {name}"), "if that is what you meant"),
-            Gravity::Length => (format!("{check} --accept"), "writes the new lengths to the rows"),
+            | Gravity::Unexercised => {
+                (format!("{check} explain {address}"), "show this trace as a diagram")
+            }
+            Gravity::Gone => {
+                (format!("{check} --accept {name}"), "accept the change if you intended it")
+            }
+            Gravity::Length => {
+                (format!("{check} --accept"), "record the new lengths in the scenarios")
+            }
         });
-        commands.push((format!("{check} run --all"), "every property of every scenario"));
+        commands.push((format!("{check} run --all"), "show every property of every scenario"));
     } else if let Some(outcome) = results.outcomes().find(|outcome| is_open(outcome)) {
         let command = format!("{check} run {} --time 1h", outcome.entry.name);
-        commands.push((command, "more time for one scenario"));
+        commands.push((command, "give one undecided scenario more time"));
     } else if results.status() != Status::Fine {
         return Ok(());
     } else {
@@ -377,11 +383,14 @@ fn next(
         });
         if let Some(outcome) = broken {
             let name = outcome.entry.name;
-            commands.push((format!("{check} explain {name}"), "a counterexample, step by step"));
-            commands.push((format!("{check} explore {name}"), "the same in the browser"));
+            commands
+                .push((format!("{check} explain {name}"), "print a counterexample step by step"));
+            commands
+                .push((format!("{check} explore {name}"), "open that counterexample in a browser"));
         }
-        commands.push((format!("{check} list \"stale read\""), "scenarios about a subject"));
-        commands.push((format!("{check} run --all"), "every property of every scenario"));
+        commands
+            .push((format!("{check} list \"stale read\""), "find the scenarios about a subject"));
+        commands.push((format!("{check} run --all"), "show every property of every scenario"));
     }
     writeln!(out)?;
     let longest = commands.iter().map(|(command, _)| command.chars().count()).max();

@@ -73,8 +73,15 @@ fn stacked(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::R
 }
 
 fn section(outcomes: &[Outcome<'_>]) -> String {
-    let heads =
-        ["scenario and property", "expected", "found", "states", "depth", "bytes a state", "time"];
+    let heads = [
+        "scenario and property",
+        "expected",
+        "found",
+        "states",
+        "depth",
+        "bytes per state",
+        "time",
+    ];
     let mut rows = vec![heads.map(|head| styled(Tone::Quiet, head)).to_vec()];
     for Outcome { entry, judgement } in outcomes {
         let exploration = &judgement.exploration;

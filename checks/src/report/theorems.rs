@@ -1,4 +1,4 @@
-//! The theorems that a run has tried to prove.
+//! Reports which theorems a run has proved, refuted or left undecided.
 
 use std::io::{self, Write};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The behaviour diff of a protocol: replaying its vectors, and accepting what has changed.
+//! Computes a protocol's behaviour diff by replaying its test vectors, and rewrites the vectors when a change is accepted.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,5 @@
-//! The test vectors of this project's protocols: where they are, which rules they run, and the behaviour diff of `check`.
+//! The test vectors of Holdfast's own protocols: where their files are, which rules they exercise, and the behaviour diff that `check`
+//! prints.
 
 mod diff;
 mod files;

@@ -1,4 +1,4 @@
-//! Which rules of a specification a step runs.
+//! Determines which rules of a specification a step exercises.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! The difference between two outputs of a step, in words.
+//! Describes in words how the output of a step differs from its recorded output.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What the author of a change can do about a step that the theorem does not allow: edit the mapping, or edit the theorem.
+//! Advice for the author of a change when a step is not allowed by the theorem: whether to edit the refinement mapping or the theorem.
 
 use std::panic::Location;
 

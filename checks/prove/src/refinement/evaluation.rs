@@ -1,4 +1,4 @@
-//! Evaluation of an account: its guards, its successor, and the words for what is wrong.
+//! Evaluates the account of one step: checks the guards of its actions, computes the state after them, and describes any mismatch.
 
 use std::cell::Cell;
 

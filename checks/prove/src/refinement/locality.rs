@@ -1,4 +1,4 @@
-//! Locality: the conditions under which an action can be judged at the replica that takes it.
+//! Checks that a theorem's actions are local, so that a step can be checked using only what the replica that takes it knows.
 
 use super::Relation;
 use crate::formula::{Formula, Term, Variable, implies};

@@ -1,16 +1,19 @@
-//! Refinement: whether the steps of a machine that runs are steps of a theorem, judged by the theorem's own formulas.
+//! Checks refinement: that each step of the real state machine is allowed by a theorem. The check evaluates the theorem's own formulas.
 //!
-//! A step is judged at the replica that takes it, as in assume-guarantee reasoning. A theorem's relations are of two kinds:
+//! A step is checked only at the replica that takes it, as in assume-guarantee reasoning. For that, a theorem's relations are of two
+//! kinds:
 //!
-//! * A replica's *own* relations have it as their first argument. Its state shows them in whole.
-//! * *Facts* stay true once they hold. A replica knows some of them, and each message claims some.
+//! * A replica's *own* relations have the replica as their first argument, and its state determines them completely.
+//! * *Facts* stay true once they hold, such as "this entry is committed". A replica knows some facts, and each message claims some.
 //!
-//! An [`Account`] has what a replica shows and hears before a step, the actions that it takes, and what it shows and claims
-//! afterwards. The guards have to be true, the own relations have to be those that the actions compute, and every claim has
-//! to follow. By induction on the steps of a run, every fact that is known or claimed holds in the state of the theorem.
+//! An [`Account`] describes one step. It has the replica's relations and the facts that the replica knows or receives before the step,
+//! the actions that the replica takes, and its relations and claims afterwards. The step is allowed if the guards of the actions hold,
+//! the replica's own relations are exactly those that the actions compute, and every claim follows. By induction on the steps of a run,
+//! every fact that is known or claimed then holds in the theorem's state.
 //!
-//! That needs guards which more facts cannot make false, and which read no other replica's relations: [`Refinement::of`]
-//! checks both. It trusts the account for the relations that no action changes, and quantifiers range over its things.
+//! This argument requires that further facts cannot make a guard false, and that no guard reads another replica's relations.
+//! [`Refinement::of`] checks both conditions. For the relations that no action changes, the check trusts the account. Quantifiers range
+//! over the objects that the account names (`things` in the code), such as the replicas and entries of the step.
 
 mod advice;
 mod evaluation;

@@ -1,4 +1,4 @@
-//! Why a search may not end.
+//! Explains why the solver may not terminate, by finding a cycle of sorts through functions and "for all … exists …" quantifiers.
 
 use super::Solver;
 use crate::vocabulary::{Node, NodeId, SortId};

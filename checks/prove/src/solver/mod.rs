@@ -1,12 +1,12 @@
-//! Decides whether formulas can hold together.
+//! Decides whether a set of first-order formulas is satisfiable.
 //!
-//! A SAT solver proposes a finite structure. The instances of formulas that the structure violates are added, and so on,
-//! until there is no proposal left, or nothing is violated (Ge & de Moura, *Complete instantiation for quantified
-//! formulas*, 2009).
+//! A SAT solver proposes a finite structure. The instances of formulas that this structure violates are added as clauses, and the SAT
+//! solver runs again. The loop ends when no structure is left, or when a structure violates nothing (Ge & de Moura, *Complete
+//! instantiation for quantified formulas*, 2009).
 //!
-//! This ends if no function and no "for all … exists …" leads back to a sort that it came from: then there are finitely
-//! many things to speak of (Padon and others, *Paxos made EPR*, 2017). Otherwise it may not, and stops at a fixed amount
-//! of work. A "no" is always right, as every clause follows from the formulas.
+//! The loop terminates if no chain of functions and "for all … exists …" quantifiers leads from a sort back to the same sort, because
+//! then there are only finitely many terms (Padon and others, *Paxos made EPR*, 2017). Otherwise it may not terminate, so it gives up
+//! after a fixed amount of work. The answer "unsatisfiable" is always correct, because every clause follows from the formulas.
 
 mod endless;
 mod proposal;

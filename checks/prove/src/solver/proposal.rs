@@ -1,4 +1,4 @@
-//! What a SAT solver's solution says about things: a structure, if it respects equality.
+//! Interprets a solution of the SAT solver as a finite structure. That works only if the solution respects the laws of equality.
 
 use rustc_hash::FxHashMap;
 

@@ -1,4 +1,4 @@
-//! The grade of a cell: the result of its two questions.
+//! The result of one cell of the atlas: the strongest guarantee for reads, and whether acknowledged writes are kept.
 
 use crate::atlas::multi_leader::Mark;
 use holdfast_ask::Decision;

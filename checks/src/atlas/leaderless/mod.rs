@@ -1,8 +1,8 @@
-//! Atlas of leaderless replication: the guarantees of every n, w and r, kind of read repair, versioning rule with a
-//! single winner, and fault.
+//! The atlas of leaderless replication. It shows which guarantees hold for each combination of n, w, r, read repair, fault, and
+//! versioning rule that picks a single winner.
 //!
-//! Each cell is two questions of `check ask`, which its command line repeats. [`Cell`] has the questions,
-//! [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
+//! Each cell stands for two `check ask` questions, one about reads and one about lost writes, and has a command line that repeats them.
+//! [`Cell`] defines the questions, [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
 
 mod grade;
 mod grid;

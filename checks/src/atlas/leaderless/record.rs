@@ -1,4 +1,4 @@
-//! The recorded atlas: the grades of cells that were explored.
+//! Reads and writes the recorded results of the leaderless atlas, so that the manual can show them without exploring again.
 
 use std::collections::BTreeMap;
 use std::path::Path;

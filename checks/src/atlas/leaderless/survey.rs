@@ -1,4 +1,4 @@
-//! Exploration of cells, as by `check ask`.
+//! Explores the cells of the atlas, in the same way as `check ask` would.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

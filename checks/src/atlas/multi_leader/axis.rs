@@ -1,4 +1,4 @@
-//! Axes of a chart: the policies that it varies.
+//! The axes of a chart. An axis lists the values of the settings that the chart varies.
 
 /// Flags that change together, with their values.
 #[derive(Clone, Debug)]

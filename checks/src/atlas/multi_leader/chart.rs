@@ -1,4 +1,4 @@
-//! Charts and their lines.
+//! A chart is a set of configurations of one protocol. Each of its lines is one configuration with one fault.
 
 use super::Axis;
 use super::axis::words;

@@ -1,4 +1,4 @@
-//! The charts of each protocol, over the policies that distinguish its configurations.
+//! Defines the charts of each multi-leader protocol, by choosing the settings that each chart varies.
 
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 

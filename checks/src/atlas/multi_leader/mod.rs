@@ -1,7 +1,7 @@
-//! Atlas of multi-leader replication: the guarantees of each protocol, with all combinations of its relevant
-//! policies, and with each fault.
+//! The atlas of multi-leader replication. It shows the guarantees of each protocol for all combinations of its relevant settings, and for
+//! each fault.
 //!
-//! Each line is a question of [`crate::ask`], which its command line repeats. [`charts`] has the questions,
+//! Each line is a question for [`crate::ask`], and has a command line that repeats the question. [`charts`] defines the questions,
 //! [`survey`] explores them, [`Marks`] is the result, and [`grid`] prints it.
 
 mod axis;

@@ -1,4 +1,4 @@
-//! The recorded atlas.
+//! Reads and writes the recorded results of the multi-leader atlas, so that the manual can show them without exploring again.
 
 use std::collections::BTreeMap;
 use std::path::Path;

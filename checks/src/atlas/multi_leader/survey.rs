@@ -1,4 +1,4 @@
-//! Exploration of lines, as by `check ask`.
+//! Explores the lines of the charts, in the same way as `check ask` would.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! What an answer about a product rests on.
+//! The assumptions and evidence behind an answer about a database product, such as its release, its number of servers, and what was
+//! observed on real servers.
 
 use std::collections::BTreeMap;
 
@@ -104,7 +105,7 @@ impl Basis {
         let habits = if self.habits.is_empty() {
             String::new()
         } else {
-            format!("It rests on {}. ", self.habits.join(", "))
+            format!("The answer assumes {}. ", self.habits.join(", "))
         };
         format!("{habits}This is about the design: defects of the product are not covered.")
     }

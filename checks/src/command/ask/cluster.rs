@@ -1,4 +1,4 @@
-//! `check ask --cluster FILE`: the configuration that nodes run with a file, as the flags of its family.
+//! Implements `check ask --cluster FILE`, by translating a node's cluster file into the flags of the protocol that it configures.
 
 use std::ffi::OsString;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! Where the command line differs from the input. A fact that contradicts the input is refused. A setting may replace the input's
-//! value, because users ask what would happen if they changed it.
+//! Handles differences between the command line and the input files. A fact about the deployment that contradicts the input is refused. A
+//! setting may replace the value in the input, because users want to ask what would happen if they changed that setting.
 
 use holdfast_products::Product;
 use holdfast_products::file::Claim;

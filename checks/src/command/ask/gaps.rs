@@ -1,5 +1,6 @@
-//! What the input leaves open. A file can show that writes are lost, but never that they are safe: a *yes* needs every fact stated,
-//! and a *no* has to hold whatever the open facts are.
+//! Finds the facts that the input does not state, such as the number of servers. A configuration file can show that writes are lost, but
+//! never that they are safe. So the answer is *yes* only if every fact is stated, and *no* only if the violation occurs whatever the
+//! missing facts are.
 
 use holdfast_products::{Chosen, Product};
 

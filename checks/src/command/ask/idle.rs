@@ -1,4 +1,4 @@
-//! Idle settings: those whose other values lead to the same reachable states.
+//! Finds settings that had no effect on an answer. Such a setting is called idle: its other values lead to the same reachable states.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};

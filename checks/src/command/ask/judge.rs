@@ -1,5 +1,5 @@
-//! `check ask table`: a test of `check ask` itself. What a scenario shows violated must not be said to hold, and what it
-//! shows to hold must not be said to be violated by the same requests and faults.
+//! `check ask table` tests `check ask` against the scenarios. If a scenario violates a property, `check ask` must not answer that the
+//! property holds. If a property holds in a scenario, `check ask` must not report a violation that uses the same requests and faults.
 
 use std::io::Write;
 use std::time::Duration;
@@ -29,12 +29,12 @@ const STRICT: &str = "unseen";
 /// Default time limit for each scenario.
 const USUAL_TIME: Duration = Duration::from_secs(20);
 
-const ABOUT: &str = "Asks about the configuration of every scenario, and compares";
+const ABOUT: &str = "Tests this command by comparing its answers with the results of the scenarios";
 const DETAILS: &str = "\
-Asks about the configuration of every scenario, without its bounds. Of its faults only those are told \
-that its operator knows: that machines lose power or disks, and that clocks differ. What the scenario \
-shows violated must not come out as holds, and what it shows to hold must not come out as violated by \
-its own requests and faults.";
+Asks about the configuration of every scenario, without giving the scenario's bounds. The question includes only the faults that an \
+operator would know about, such as power loss, lost disks and clock skew. If the scenario violates a property, the answer must not be \
+that the property holds. If the property holds in the scenario, the answer must not report a violation that uses only the scenario's \
+requests and faults.";
 
 pub(super) fn command() -> Command {
     let filter = Arg::new(FILTER).value_name("FILTER");
@@ -42,8 +42,10 @@ pub(super) fn command() -> Command {
     Limits::augment_args(Command::new(NAME))
         .about(ABOUT)
         .long_about(DETAILS)
-        .arg(filter.help("Only scenarios that `check list` lists for it"))
-        .arg(strict.help("Leaves out the situation that only the scenario itself has"))
+        .arg(filter.help("Tests only the scenarios that `check list` shows for this filter"))
+        .arg(
+            strict.help("Does not use the scenario under test as a known way to break a guarantee"),
+        )
         .mut_arg("time", |time| time.help("How long each scenario may take [default: 20s]"))
 }
 

@@ -47,7 +47,7 @@ use words::Words;
 const USUAL_TIME: Duration = Duration::from_mins(1);
 
 /// The limit of a promise that is kept with `--only-small`.
-const ONLY_SMALL: &str = "With --only-small, no known way to break a promise was tried. Without it, the answer may be no.";
+const ONLY_SMALL: &str = "With --only-small, no known way to break a guarantee was tried. Without that flag, the answer may be no.";
 
 /// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
@@ -92,8 +92,8 @@ impl Args for Ask {
             .arg(
                 // Replaced before the command line is parsed: see `cluster`.
                 Arg::new("cluster").long("cluster").value_name("FILE").help(
-                    "Asks about the cluster that a node's own file describes. Flags of its protocol may \
-                     follow",
+                    "Asks about the configuration in this Holdfast cluster file. You may add the flags of its \
+                     protocol",
                 ),
             )
             .subcommand_required(true)

@@ -7,17 +7,21 @@ use clap::{Args, Command, ValueEnum};
 use super::Limits;
 
 pub(super) const JUDGED: &str = "\
-Judged: whether acknowledged writes are kept, clients read their own writes, and no read is stale. \
-Each answer is yes, no or not decided. Every state is explored of small worlds made for the \
-configuration, and of all known ways to break the promise: clients, network and faults of the \
-scenarios that do. Flags about clients, network and faults are limits. Without them messages are \
-lost, repeated and late, processes crash, replicas are suspected rightly or wrongly, and clocks \
-differ by a tick; machines lose power where the configuration does not sync what it acknowledges. A \
-lost disk is --amnesias 1. A client that repeats a write where no replica recognises it is --retries 1.
+Judged: whether acknowledged writes are kept, whether clients read their own writes, and whether reads can be stale. Each answer is \
+yes, no or not decided.
 
-Not judged: more than a few updates, and a partition that heals while a request waits for that.
+The command explores every state of several small scenarios that it builds for your configuration. It also tries every known way to \
+break each guarantee: it takes the clients, network and faults of each scenario that violates the guarantee, and runs them with your \
+settings.
 
-Exit codes: 0 yes; 1 no, or a promise that nothing puts to the test; 3 not decided.";
+Flags about clients, network and faults set upper limits. Without such flags, messages can be lost, duplicated and delayed, processes \
+can crash, replicas can be suspected rightly or wrongly, and clocks can differ by one tick. Machines can also lose power if the \
+configuration acknowledges writes before it syncs them. To allow a lost disk, add --amnesias 1. To let a client retry a write that no \
+replica recognises as a duplicate, add --retries 1.
+
+Not judged: runs with more than a few updates, and a partition that heals while a request is waiting for it to heal.
+
+Exit codes: 0 for yes; 1 for no, or if no run exercises a guarantee; 3 for not decided.";
 
 // The flags for properties and output. Comments of fields are their help.
 #[derive(Args, Debug, Default)]
@@ -26,31 +30,32 @@ pub(super) struct Options {
     /// Asks about this property only. May be repeated.
     #[arg(long = "property", id = "property", value_name = "NAME")]
     pub(super) properties: Vec<String>,
-    /// Asks in the smallest worlds only: what holds there may be violated elsewhere.
+    /// Explores only the smallest scenarios. This is faster, but a guarantee that holds in them may still be violated in a larger one.
     #[arg(long)]
     pub(super) only_small: bool,
-    /// Does not look for what to change, which takes up to ten seconds after a no, or thirty for a product.
+    /// Skips the search for settings that prevent a violation. That search takes up to ten seconds, or up to thirty for a database.
     #[arg(long)]
     pub(super) no_advice: bool,
-    /// Tells every counterexample, not only the nearest.
+    /// Prints every counterexample, instead of only the shortest one for the most important guarantee.
     #[arg(long)]
     pub(super) traces: bool,
-    /// Tells also what replicas keep among themselves, and every world.
+    /// Also reports the internal invariants of the protocol, and lists every scenario that was explored.
     #[arg(long)]
     pub(super) all: bool,
-    /// How the answer is written.
+    /// The output format.
     #[arg(long, value_name = None, default_value = "text")]
     pub(super) format: Format,
-    /// Prints the diagram of the nearest counterexample for Mermaid, and nothing else.
+    /// Prints only the diagram of the main counterexample, in Mermaid syntax.
     #[arg(long, conflicts_with = "format")]
     pub(super) mermaid: bool,
-    /// Prints the question as a scenario for the table, in Rust, and nothing else.
+    /// Prints only the Rust source of a scenario with this name that asks the same question. You can paste it into a table of
+    /// scenarios.
     #[arg(long, value_name = "NAME", conflicts_with_all = ["format", "mermaid"])]
     pub(super) save: Option<String>,
-    /// Opens the nearest counterexample in the browser, as `explore` does.
+    /// Opens the main counterexample in the browser, as `explore` does.
     #[arg(long, conflicts_with_all = ["format", "mermaid", "save"])]
     pub(super) explore: bool,
-    /// Writes its diagram to this file, as SVG.
+    /// Writes the diagram of the main counterexample to this file, as SVG.
     #[arg(long, value_name = "FILE")]
     pub(super) svg: Option<PathBuf>,
 }
@@ -81,7 +86,7 @@ impl Options {
 /// Adds the flags for limits, properties and output.
 pub(super) fn with_limits(command: Command) -> Command {
     let about = command.get_about().cloned().unwrap_or_default();
-    let memory = "How much memory the process may use [default: 12G, at most three quarters of the machine's]";
+    let memory = "How much memory the process may use [default: 12G, but at most three quarters of the machine's memory]";
     let command = Limits::augment_args(command.next_help_heading("Limits"))
         .about(about)
         .mut_arg("time", |time| time.help("How long exploring may take [default: 1m]"))

@@ -1,4 +1,4 @@
-//! The page "Your database": what each product promises with its usual and with its safest settings.
+//! Generates the manual's page "Your database", which shows what each product guarantees with its usual and with its safest settings.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -28,14 +28,14 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 const HEAD: &str = "\
 # Your database
 
-`check ask` tells you whether a database with your settings can lose acknowledged writes or return stale data. A configuration file does not say \
-how many servers there are, where their data lives, or what clients ask for. So `check ask postgresql --config postgresql.conf` has two answers:
+`check ask` reports whether a database with your settings can lose acknowledged writes or return stale data. A configuration file does not say \
+how many servers there are, where their data lives, or what clients ask for. So with only a file, as in `check ask postgresql --config postgresql.conf`, you get one of two answers:
 
 - **It can lose writes,** whatever the missing facts are (exit code 1). The answer names the line that is responsible.
 - **Not decided** (exit code 3). The answer ends with a command that has a placeholder for each missing fact, and says how to look up each one \
 on a running server. The command is refused until you have replaced all placeholders.
 
-A *yes* needs every fact, from a flag or from a server's report. It is about the product's design, so **bugs in the product are never covered.** \
+The answer is *yes* only if you supply every fact, by a flag or by a server's status output. A *yes* is about the product's design, so **bugs in the product are never covered.** \
 If writes are kept but reads can be stale, the exit code is still 1. The answer then gives the `--property` that asks only about lost writes.
 
 | Input | What is read |
@@ -49,17 +49,20 @@ With several servers, topics or connections, the answer is about the weakest one
 servers.
 
 **Nothing is ignored silently.** The answer names each setting that it does not understand, and each included file or part of a manifest that it \
-has skipped. These prevent a *yes* until you accept them by name, for example with `--accept-unknown=compose.yml,env_file`. Without names, the flag \
-accepts all unknown settings and an uncovered release, but nothing that was skipped.
+has skipped. Such settings and files prevent a *yes* until you accept them by name, for example with `--accept-unknown=compose.yml,env_file`. Without names, the flag \
+accepts all unknown settings and a release that the model does not cover, but nothing that was skipped.
 
-**A fact that contradicts the input is refused,** for example `--members 3` beside an `rs.conf()` with one member. A flag or pasted line may replace a \
+**A fact that contradicts the input is refused,** for example `--members 3` together with an `rs.conf()` with one member. A flag or pasted line may replace a \
 setting of your file, to ask what that change would do. The answer then begins by saying so.
 
 ## Designs
 
-Without a file, `check ask` answers about a design, as this table does: three servers on lasting disks, or two of PostgreSQL, MySQL, MariaDB, \
-Elasticsearch and DRBD. Each row has the usual settings, or the safest. *Yes* means that a model of the manual is proved to keep the promise, or that \
-no known way breaks it there. Only the last column was seen on servers. Each answer of `check ask` says what its model leaves out.
+Without a file, `check ask` assumes a typical deployment, and so does the table below. That deployment has three servers with persistent \
+disks, or two servers for PostgreSQL, MySQL, MariaDB, Elasticsearch and DRBD. Each row shows either the usual settings or the safest settings.
+
+The answers come from a model that follows the product's manual. *Yes* means that the guarantee is proved for that model, or that none of the known \
+ways to break the guarantee works in it. Only the last column reports experiments on real servers. Each answer of `check ask` says what its model \
+leaves out.
 
 This page is generated: `check ask databases > spec-docs/your-database.md`.
 ";
@@ -69,7 +72,7 @@ const REAL: &str = "\
 ## See it on your own servers
 
 `check reenact` shows the loss on servers that are installed on your machine: SERVERS. They run on loopback, in a \
-temporary folder, and end with the command. After the product come its settings, a line each.
+temporary folder, and end with the command. To try other settings, add them after the product's name, one quoted line for each.
 
 ```console
 $ check reenact postgresql
@@ -90,15 +93,17 @@ PostgreSQL 15.18 with its usual settings
 ✗ Lost: x = 1 was acknowledged, and standby a does not have it.
 ```
 
-Where the table says *yes*, `--rounds 100` tries that many failovers, and looks for what was acknowledged. For PostgreSQL, MySQL, MariaDB \
-and Redis, it runs the recipe that `check ask` prints, and names what it adds. There, followers also restart before a promotion, and all servers are \
-killed at once. Three Sentinels promote Redis replicas, which take a slow full sync in every second round: `WAIT` loses a write then, and \
-`WAITAOF` does not. No machine loses power.
+Where the table says *yes*, add `--rounds 100` to run 100 failovers and check that every acknowledged write survives. For PostgreSQL, MySQL, \
+MariaDB and Redis, the command follows the recipe that `check ask` prints, and reports what it adds to that recipe. For these four products, it also \
+restarts followers before a promotion, and kills all servers at once.
+
+With Redis, three Sentinels promote the replicas, and in every second round the replicas take a slow full sync. `WAIT` loses a write in that case, but \
+`WAITAOF` does not. None of these experiments cuts the power of a machine.
 ";
 
 pub(super) fn command() -> Command {
     Limits::augment_args(Command::new(NAME))
-        .about("Prints what usual and safest settings promise")
+        .about("Prints a table of what each database guarantees with its usual and with its safest settings")
         .mut_arg("time", |time| time.help("How long each configuration may take [default: 1m]"))
 }
 
@@ -163,12 +168,15 @@ pub(super) fn execute(
         let servers = holdfast_servers::names().map(|name| format!("`{name}`"));
         write!(out, "\n{}", REAL.replace("SERVERS", &servers.collect::<Vec<_>>().join(", ")))?;
     }
-    writeln!(out, "\n## How promises break\n")?;
+    writeln!(out, "\n## How guarantees break\n\n{WAYS}\n")?;
     for way in &ways {
         write(way, out)?;
     }
     Ok(if is_open { Status::Truncated } else { Status::Fine })
 }
+
+/// The paragraph above the counterexamples. Its anchor keeps an earlier address of the section valid.
+const WAYS: &str = "<a id=\"how-promises-break\"></a>Each *no* in the table links to one of these counterexamples.";
 
 const OPEN: &str = "not decided";
 
@@ -263,7 +271,7 @@ fn broken(
 fn write(way: &Way, out: &mut dyn Write) -> Result<(), Failure> {
     writeln!(out, "### {}\n", capitalised(&way.why))?;
     let concerns: Vec<_> = way.concerns.iter().copied().collect();
-    writeln!(out, "Concerns {}. In {}:\n", concerns.join(", "), way.example)?;
+    writeln!(out, "This affects {}. For example, in {}:\n", concerns.join(", "), way.example)?;
     for (index, step) in way.steps.iter().enumerate() {
         writeln!(out, "{}. {step}.", index + 1)?;
     }

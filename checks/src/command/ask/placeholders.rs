@@ -1,4 +1,5 @@
-//! The command that ends an undecided answer. It repeats the input, and has a placeholder for each fact that the input does not show.
+//! Builds the command that is printed at the end of an undecided answer. The command repeats the user's input, and has a placeholder for
+//! each fact that the input does not state.
 
 use holdfast_products::file::Claim;
 use holdfast_products::{Chosen, Product};
@@ -39,7 +40,7 @@ impl Missing {
             None => (chosen.setting(name).about.to_owned(), chosen.setting(name).choices.join("|")),
         };
         let then = if name == "overrides" {
-            " Add all that does as further files or lines, and then write none."
+            " Pass every such override as a further file or line, and then give this flag the value none."
         } else {
             ""
         };

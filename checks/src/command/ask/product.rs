@@ -1,4 +1,5 @@
-//! Subcommands for products: databases with their own settings, translated to settings of a protocol.
+//! The subcommands for database products, such as `check ask postgresql`. They translate a product's settings into the settings of one of
+//! Holdfast's protocols.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -30,8 +31,8 @@ pub(super) const ACCEPT: &str = "accept-unknown";
 /// The release of a product, whose defaults count.
 const RELEASE: &str = "release";
 
-const ABOUT_ACCEPT: &str = "Says that these skipped or unknown settings and files do not matter. Without names, it accepts all \
-                            unknown settings, but nothing that was skipped";
+const ABOUT_ACCEPT: &str = "Declares that the named settings and files, which were skipped or not understood, do not affect the \
+                            answer. Without names, it accepts all unknown settings, but nothing that was skipped";
 
 /// One subcommand for each product.
 pub(super) fn commands() -> impl Iterator<Item = Command> {
@@ -40,11 +41,11 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
             .visible_aliases(product.aliases.to_vec())
             .about(format!("Asks about {}", product.title))
             .next_help_heading("Settings");
-        let lines = Arg::new(LINES)
-            .num_args(0..)
-            .value_name("LINE")
-            .help_heading(None)
-            .help(format!("Lines as in {}, each in quotes", product.file.0));
+        let lines =
+            Arg::new(LINES).num_args(0..).value_name("LINE").help_heading(None).help(format!(
+                "Settings, written like the lines of {}. Put each line in quotes",
+                product.file.0
+            ));
         let config = Arg::new(CONFIG)
             .long(CONFIG)
             .value_name("FILE")
@@ -52,7 +53,7 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
             .action(ArgAction::Append)
             .help(format!("Reads the settings in a {}. May be repeated", product.file.0));
         let release = Arg::new(RELEASE).long(RELEASE).value_name("VERSION").help(format!(
-            "The release, if it has other defaults: the same as {}-VERSION",
+            "The release, which determines the default settings. You can also write {}-VERSION",
             product.name
         ));
         let more = Arg::new(MORE)
@@ -61,7 +62,9 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
             .allow_hyphen_values(true)
             .value_name("FLAGS")
             .help_heading(None)
-            .help("Flags of the protocol behind the settings, such as --suspicions 2");
+            .help(
+                "Further flags for the protocol that models this database, such as --suspicions 2",
+            );
         let accept = Arg::new(ACCEPT)
             .long(ACCEPT)
             .value_name("NAMES")

@@ -1,4 +1,4 @@
-//! Promises to clients, in words that need no knowledge of this project.
+//! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of Holdfast.
 
 use holdfast_contract::consistency::Guarantee;
 use holdfast_products::Promise;

@@ -1,5 +1,5 @@
-//! Configuration files of a product with what they include, and pasted lines. Every setting in them is modelled, known not to
-//! matter, or not understood.
+//! Reads a product's configuration files, the files that they include, and lines pasted on the command line. Each setting is classified
+//! as modelled, known to be irrelevant, or not understood.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,4 +1,5 @@
-//! The words of an answer: roles instead of replicas' numbers, and a product's terms instead of this project's.
+//! Adapts the wording of an answer to its reader. Replicas are named by their roles instead of their numbers, and a product's own terms
+//! replace Holdfast's terms, for example "primary" for "leader".
 
 use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;

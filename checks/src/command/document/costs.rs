@@ -1,4 +1,4 @@
-//! What a write and a read cost while nothing fails, as the model counts it.
+//! Generates the table of what a write and a read cost in the model while nothing fails: message delays, messages and disk syncs.
 
 use crate::describe::configuration;
 use crate::report::{Outcome, cell, markdown_table};
@@ -17,6 +17,7 @@ pub(super) fn costs(outcomes: &[&Outcome<'_>]) -> String {
         [entry.family.to_owned(), settings, write, read, format!("`{}`", entry.name)]
     });
     let heads = ["protocol", "configuration", "write", "read", "scenario"];
-    let legend = "Message delays until the client has its answer / messages between replicas / syncs of all disks.";
+    let legend = "Each cost has three numbers: the message delays until the client has its answer / the messages between replicas / \
+                  the disk syncs on all replicas.";
     format!("{legend}\n\n{}", markdown_table(&heads, 2..4, rows))
 }

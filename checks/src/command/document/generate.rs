@@ -1,4 +1,4 @@
-//! Generators of the text between two markers.
+//! The generators of the manual's generated sections. The marker that opens a section names its generator and the arguments.
 
 use std::ffi::OsString;
 use std::path::Path;

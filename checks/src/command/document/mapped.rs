@@ -1,4 +1,4 @@
-//! Atlases in the documents. They come from recorded results: exploring them takes minutes.
+//! Puts the atlases into the manual. They are generated from recorded results, because exploring an atlas takes minutes.
 
 use std::path::{Path, PathBuf};
 
@@ -16,9 +16,9 @@ pub(super) const ATLAS: &str = "atlas";
 /// The families that have an atlas.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Mapped {
-    /// Grids over n, w and r, repairs, versions, faults.
+    /// Varies n, w and r, read repair, the versioning rule and the faults.
     Leaderless,
-    /// Grids over conflict rules, data types, home regions, locks, certification, faults.
+    /// Varies conflict rules, data types, home regions, locks, certification and the faults.
     MultiLeader,
 }
 

@@ -1,4 +1,4 @@
-//! Pages with generated sections between markers.
+//! Parses a page of the manual into hand-written text and generated sections. A generated section is enclosed by two markers.
 
 use std::mem::take;
 use std::path::PathBuf;

@@ -1,4 +1,5 @@
-//! Recorded results of `check bench`. They depend on the machine, so only the documents are compared with them.
+//! The recorded results of `check bench`. Benchmark results depend on the machine, so `check document` does not measure again. It only
+//! checks that the manual matches the record.
 
 use std::path::{Path, PathBuf};
 

@@ -1,6 +1,6 @@
-//! `check document`: compares generated sections of the documents with current results, or rewrites them.
+//! `check document`: checks that the generated sections of the manual match the current results, or rewrites them.
 //!
-//! State counts, traces and tables stand between markers. Nothing measured is typed by hand.
+//! Numbers of states, traces and tables are generated between markers in the pages, so that no measured value is typed by hand.
 
 mod costs;
 mod generate;
@@ -41,8 +41,8 @@ pub struct Document {
     /// Rewrites the sections that are out of date.
     #[arg(long)]
     write: bool,
-    /// The scenarios to explore. Results of the others come from checks/recorded/thorough.json, which `--write --tier all`
-    /// rewrites.
+    /// Selects the scenarios to explore. The results of the other scenarios are read from checks/recorded/thorough.json, which
+    /// `--write --tier all` rewrites.
     #[arg(long, value_enum, default_value_t)]
     tier: Tiers,
     /// The folder with README.md and spec-docs [default: the nearest with a Cargo.lock].
@@ -110,7 +110,7 @@ impl Document {
         if stale_records > 0 {
             writeln!(out, "checks/recorded/thorough.json is out of date: {REWRITE} --tier all")?;
         } else if !stale.is_empty() {
-            writeln!(out, "to mend it: {REWRITE}")?;
+            writeln!(out, "to fix it: {REWRITE}")?;
         }
         let differs = stale_records > 0 || !stale.is_empty();
         Ok(if differs { Status::Differs } else { Status::Fine })

@@ -1,4 +1,4 @@
-//! Recorded results of thorough scenarios: they take too long to explore for each comparison of the documents.
+//! The recorded results of the thorough scenarios. They take too long to explore each time that the manual is checked.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -78,8 +78,8 @@ impl Records {
     /// If there is no record, if the scenario has changed since, or if a path leads elsewhere.
     pub fn outcome<'a>(&self, entry: &'a Entry) -> Result<Outcome<'a>, Failure> {
         let stale = |why: &str| {
-            let mend = format!("{} --tier all", super::REWRITE);
-            Failure::Usage(format!("{FILE}: {} {why}; to mend it: {mend}", entry.name))
+            let fix = format!("{} --tier all", super::REWRITE);
+            Failure::Usage(format!("{FILE}: {} {why}; to fix it: {fix}", entry.name))
         };
         let record = self.0.get(entry.name).ok_or_else(|| stale("is missing"))?;
         if record.put_as != entry.put_as {

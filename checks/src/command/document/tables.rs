@@ -1,4 +1,4 @@
-//! Tables and counterexamples in the documents.
+//! Formats tables of results and counterexamples for the manual.
 
 use crate::describe::configuration;
 use crate::explore::Trace;

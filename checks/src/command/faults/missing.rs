@@ -1,6 +1,8 @@
-//! The scenario that is missing where a fault survives: one in which a property breaks with the fault only.
+//! Suggests a scenario for a mutant that no scenario detects. It looks for a scenario in which a property is violated with the mutant,
+//! but holds without it.
 //!
-//! Worlds near the scenarios are explored first. Random walks come later: they reach further, and miss more.
+//! Small variations of the existing scenarios are explored first. Random walks come second, because they reach deeper states but can miss
+//! a violation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;

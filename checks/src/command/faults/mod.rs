@@ -1,4 +1,4 @@
-//! `faults`: which mistakes in a protocol of one's own its scenarios notice.
+//! `faults`: mutation testing for a protocol in a user's own package. It reports which bugs the package's scenarios detect.
 
 use std::collections::BTreeSet;
 use std::env;
@@ -27,19 +27,20 @@ use missing::{Place, Questions, seek};
 use package::{Mutant, Package};
 
 const ABOUT: &str = "\
-Builds a copy of this package with a switch for each mistake, and explores the quick scenarios with one after the other. \
-A mistake that none of them notices may show that a scenario or a property is missing. If some configuration of the \
-table has a guarantee only without the mistake, the scenario that shows this is printed.
+Builds a copy of this package in which each bug (a mutant) can be switched on, and explores the quick scenarios with one bug at a \
+time. If no scenario detects a bug, a scenario or a property may be missing. The command then looks for a configuration of your \
+scenarios in which the bug breaks a guarantee, and prints a new scenario that shows this.
 
-Without a file, the mistakes follow from the sources: other comparisons, conditions that always or never hold, statements and \
-fields that are left out, disks that are synced later. Some of them are harmless. A file lists your own:
+Without a file, the bugs are derived from the sources. For example, a comparison is changed, a condition becomes always true or \
+always false, a statement or a field is left out, or the disk is synced later. Some of these bugs are harmless. You can also list \
+your own bugs in a file:
 
   [[fault]]
   id = \"early\"
   what = \"the primary acknowledges a write before it is stored\"
   file = \"src/protocol.rs\"
-  find = \"text that occurs there once\"
-  replace = \"what stands there instead\"";
+  find = \"text that occurs exactly once in that file\"
+  replace = \"the text that replaces it\"";
 
 /// How many times longer than all scenarios without a mistake one may take with it. Some mistakes leave it no end.
 const SLOWDOWN: u32 = 20;
@@ -47,18 +48,18 @@ const SLOWDOWN: u32 = 20;
 /// Small scenarios may take this long all the same.
 const LEAST_TIME: Duration = Duration::from_secs(5);
 
-/// Which mistakes.
+/// Options of `faults`.
 #[derive(Args, Debug)]
 #[command(long_about = ABOUT)]
 pub struct Faults {
-    /// The file that lists them [default: they follow from the sources].
+    /// The file that lists the bugs [default: derive them from the sources].
     file: Option<PathBuf>,
-    /// Names of those to try: all if none is named.
+    /// The names of the bugs to try [default: all].
     names: Vec<String>,
-    /// Only mistakes in the functions that differ from the last commit.
+    /// Tries only the bugs in functions that differ from the last commit.
     #[arg(long)]
     changed: bool,
-    /// How long each scenario may take at most.
+    /// The time limit of each scenario.
     #[arg(long, value_name = "TIME", default_value = "2m")]
     time: String,
     /// For a program with a fault: looks for what it violates near the scenarios, and prints a scenario of this name.

@@ -1,7 +1,8 @@
-//! Worlds near those of the scenarios: one more kind of fault, write or replica, or two leaders in turn.
+//! Builds small variations of the existing scenarios: with one more kind of fault, one more write or one more replica, or with two
+//! successive leaders.
 //!
-//! A mistake often needs just one fault that the scenario about it lacks, such as a repeated message. And most mistakes in
-//! elections need two leaders whose logs differ.
+//! A bug often shows only with one fault that the relevant scenario lacks, such as a duplicated message. Most bugs in elections show only
+//! with two leaders whose logs differ.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! A copy of this program's package, built with mistakes. What it depends on is compiled already.
+//! Builds a copy of the user's package that contains the mutants. The copy reuses the dependencies that are already compiled.
 
 use std::collections::BTreeMap;
 use std::env;

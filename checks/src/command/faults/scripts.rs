@@ -1,4 +1,4 @@
-//! Clients near those of a scenario: they ask other replicas, or write once more.
+//! Builds small variations of a scenario's clients, which send their requests to other replicas or write once more.
 
 use holdfast_cluster::{Ask, At, Client, Step};
 

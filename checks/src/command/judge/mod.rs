@@ -1,4 +1,5 @@
-//! `check judge`: recorded histories. A violation by nodes becomes a scenario.
+//! `check judge`: checks recorded histories. If a history of Holdfast nodes violates a guarantee, `--save` turns the violation into a
+//! scenario.
 
 mod requests;
 mod run;
@@ -29,17 +30,17 @@ use search::Broken;
 pub struct Judge {
     #[command(flatten)]
     histories: holdfast_judge::command::Judge,
-    /// Prints the smallest scenario that breaks the same guarantee, in Rust, and nothing else. For the history of a
-    /// cluster whose nodes wrote traces
+    /// Prints only the Rust source of the smallest scenario that breaks the same guarantee, under this name. The history has to come
+    /// from a Holdfast cluster whose nodes wrote traces
     #[arg(long, value_name = "NAME", requires = "cluster", requires = "traces")]
     save: Option<String>,
-    /// The cluster file of these nodes
+    /// The cluster file of the nodes that produced the history
     #[arg(long, value_name = "FILE", requires = "save")]
     cluster: Option<PathBuf>,
     /// The folder with the traces of all nodes
     #[arg(long, value_name = "DIR", requires = "save")]
     traces: Option<PathBuf>,
-    /// The program `node` [default: the one beside this program]
+    /// The path of the program `node` [default: the one in the same folder as this program]
     #[arg(long, value_name = "FILE", requires = "save")]
     node: Option<PathBuf>,
 }

@@ -1,4 +1,4 @@
-//! The operations of a history as scripts of a scenario's clients.
+//! Converts the operations of a recorded history into the requests that a scenario's clients send.
 
 use std::collections::BTreeMap;
 

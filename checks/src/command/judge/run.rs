@@ -1,4 +1,4 @@
-//! The configuration and faults of a run, from its cluster file and the traces of its nodes.
+//! Reconstructs the configuration and the faults of a real run, from its cluster file and the traces of its nodes.
 
 use std::path::PathBuf;
 

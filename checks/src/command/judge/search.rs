@@ -1,4 +1,4 @@
-//! The search for a recorded violation in the model.
+//! Searches the model for the violation that was recorded on real nodes.
 
 use std::time::Duration;
 

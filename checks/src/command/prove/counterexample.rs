@@ -25,7 +25,7 @@ pub(super) fn tell(found: &Counterexample, all: bool, out: &mut dyn Write) -> Re
         let sign = if fact.after { "from then on" } else { "no longer" };
         writeln!(out, "    {sign}: {}", fact.words)?;
     }
-    writeln!(out, "  It is false for {}.\n", found.broken_for.join(", "))?;
+    writeln!(out, "  The statement is now false for {}.\n", found.broken_for.join(", "))?;
     Ok(())
 }
 
@@ -85,7 +85,12 @@ pub(super) fn reached(
     } else {
         writeln!(out, "No trace was found: {} is {}.\n", judged.statement.name, judged.finding)?;
     }
-    writeln!(out, "  {} explain {}  the same, drawn", crate::catalog::program(), entry.name)?;
+    writeln!(
+        out,
+        "  {} explain {}  show this trace as a diagram",
+        crate::catalog::program(),
+        entry.name
+    )?;
     Ok(if judged.is_fine() && judgement.status() != Status::Panicked {
         Status::Fine
     } else {

@@ -1,4 +1,4 @@
-//! `check prove`: what holds for any number of replicas.
+//! `check prove`: proves the theorems, which hold for any number of replicas, and prints their statements.
 
 mod counterexample;
 mod trial;
@@ -25,19 +25,19 @@ use counterexample::{draw_it, tell};
 /// Options of `check prove`.
 #[derive(Args, Debug)]
 pub struct Prove {
-    /// A theorem: tells its statements, and the safeguards that it needs.
+    /// The theorem to prove. Its statements and the safeguards that it needs are printed too [default: prove all theorems].
     theorem: Option<String>,
-    /// Leaves out a safeguard or an assumption, and shows the steps that go wrong then.
+    /// Removes a safeguard or an assumption from the theorem, and shows a step that breaks the proof without it.
     #[arg(long, value_name = "SAFEGUARD", requires = "theorem")]
     without: Option<String>,
-    /// Tries its statements first, in the states of small clusters: a wrong one is refuted by a trace. What is true there and
-    /// not proved is too weak.
+    /// Before the proof, evaluates the theorem's statements in the reachable states of small clusters. A false statement is refuted
+    /// with a trace. If a statement is true there but cannot be proved, the invariant is too weak and needs a further statement.
     #[arg(long = "try", requires = "theorem", conflicts_with = "without")]
     tries: bool,
-    /// Writes the obligations of each theorem to a file of SMT-LIB 2 in this folder, for another solver.
+    /// Writes the proof obligations of each theorem to an SMT-LIB 2 file in this folder, so that another solver can confirm them.
     #[arg(long, value_name = "DIR", conflicts_with = "theorem")]
     smtlib: Option<PathBuf>,
-    /// Prints the theorem's formulas. With --without: everything that holds in a counterexample, not only what matters.
+    /// Prints the theorem's formulas. With --without, prints every fact of the counterexample instead of only the relevant facts.
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -94,7 +94,10 @@ impl Prove {
         let title = format!("{} without {safeguard}", theorem.name);
         writeln!(out, "{}", styled(Tone::Loud, &title))?;
         let Some(found) = theorem.refuted(safeguard, threads) else {
-            writeln!(out, "No step has a small counterexample: the proof may not need it.")?;
+            writeln!(
+                out,
+                "No small counterexample was found, so the proof may not need this safeguard."
+            )?;
             return Ok(Status::Differs);
         };
         broken([&found], self.all, out)?;
@@ -115,7 +118,10 @@ impl Prove {
             entry.without == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
         };
         let Some(entry) = entries.find(lacks_it) else { return Ok(Status::Fine) };
-        writeln!(out, "The same in the protocol that runs, from its first state on:\n")?;
+        writeln!(
+            out,
+            "Without the safeguard, the real protocol fails too. This trace begins in its initial state:\n"
+        )?;
         counterexample::reached(entry, &self.limits, out)
     }
 }
@@ -129,7 +135,7 @@ fn write_smtlib(all: &[&Theorem], folder: &Path, out: &mut dyn Write) -> Result<
     }
     writeln!(
         out,
-        "A theorem is confirmed if a solver answers `unsat` to each question in its file."
+        "A theorem is confirmed if a solver answers `unsat` to every query in its file."
     )?;
     Ok(Status::Fine)
 }
@@ -156,18 +162,20 @@ fn prove_all(
         }
     }
     let said = match status {
-        Status::Fine => "Proved of each theorem's own actions, for any number of replicas",
+        Status::Fine => {
+            "Each theorem is proved for its abstract protocol with any number of replicas"
+        }
         Status::Truncated | Status::Differs | Status::Panicked => "Not everything is proved",
     };
-    writeln!(out, "\n{said}, in {}.\n", seconds(begun.elapsed()))?;
+    writeln!(out, "\n{said} ({}).\n", seconds(begun.elapsed()))?;
     if let Some(theorem) = all.first() {
         let check = program();
-        writeln!(out, "  {check} prove {}  what it states, and what it needs", theorem.name)?;
+        writeln!(out, "  {check} prove {}  list its statements and safeguards", theorem.name)?;
     }
     Ok(status)
 }
 
-/// Tells the statements of a theorem, and what goes wrong without each safeguard.
+/// Proves a theorem, and prints its statements and the safeguards that it needs.
 fn explain(
     theorem: &'static Theorem,
     threads: usize,
@@ -176,25 +184,22 @@ fn explain(
     let tried = tried(theorem, threads);
     writeln!(out, "{}", styled(Tone::Loud, theorem.sentence))?;
     let statements = theorem.statements();
-    writeln!(out, "\nTrue at first, and kept by every step:")?;
-    for statement in &statements {
-        writeln!(out, "  {}", wrap_whole(statement, width() - 4).join("\n    "))?;
-    }
+    write_statements(theorem, out)?;
     if !theorem.safeguards().is_empty() {
-        writeln!(out, "\nIt needs, and would fail without:")?;
+        writeln!(out, "\nThe proof needs these safeguards. To see how it fails without one, run:")?;
     }
     for safeguard in theorem.safeguards() {
         writeln!(out, "  {} prove {} --without {safeguard}", program(), theorem.name)?;
     }
-    writeln!(out, "\nIts formulas:\n  {} prove {} --all", program(), theorem.name)?;
+    writeln!(out, "\nTo see the formulas, run:\n  {} prove {} --all", program(), theorem.name)?;
     if !theorem.left_out().is_empty() {
-        writeln!(out, "\nIt leaves out: {}.", theorem.left_out().join("; "))?;
+        writeln!(out, "\nThe theorem does not cover: {}.", theorem.left_out().join("; "))?;
     }
     writeln!(out)?;
     if tried.proof.is_complete() {
         let (steps, took) = (tried.proof.obligations.len() / statements.len(), seconds(tried.took));
         let said = format!(
-            "Proved in {took}: {} statements, kept by each of {steps} steps.",
+            "Proved in {took}: each of the {steps} actions preserves all {} statements.",
             statements.len()
         );
         writeln!(out, "{}", styled(Tone::Good, &said))?;
@@ -204,7 +209,30 @@ fn explain(
     Ok(status_of(&tried.proof))
 }
 
-/// Tells the steps that break a statement: the first with a diagram.
+/// Prints the terms of a theorem with their definitions, and then its statements under their headings.
+fn write_statements(theorem: &Theorem, out: &mut dyn Write) -> Result<(), Failure> {
+    let item = |text: &str| wrap_whole(text, width().saturating_sub(4)).join("\n    ");
+    let terms = theorem.terms();
+    if !terms.is_empty() {
+        writeln!(out, "\nThe statements below use these terms:")?;
+    }
+    for (term, definition) in terms {
+        writeln!(out, "  {}", item(&format!("{term}: {definition}")))?;
+    }
+    writeln!(
+        out,
+        "\nThe proof shows that these statements hold initially and after every action."
+    )?;
+    for (heading, statements) in theorem.sections() {
+        writeln!(out, "\n{}", styled(Tone::Loud, &format!("{heading}:")))?;
+        for statement in statements {
+            writeln!(out, "  {}", item(statement))?;
+        }
+    }
+    Ok(())
+}
+
+/// Prints the steps that break a statement, and a diagram of the first one.
 fn broken<'a>(
     open: impl IntoIterator<Item = &'a Obligation>,
     all: bool,
@@ -214,7 +242,7 @@ fn broken<'a>(
     for Obligation { action, statement, answer } in open {
         let said = match *statement {
             POSSIBLE => {
-                format!("✗ \"{action}\" is not shown to be possible, so the proof may be empty")
+                format!("✗ \"{action}\" is not shown to be possible, so the proof may be vacuous")
             }
             _ => format!("✗ After \"{action}\", this need not hold: {statement}"),
         };

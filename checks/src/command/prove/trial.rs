@@ -1,4 +1,4 @@
-//! `check prove NAME --try`: statements in the states of small clusters, before they are proved.
+//! `check prove NAME --try`: evaluates a theorem's statements in the reachable states of small clusters, before it tries to prove them.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -24,7 +24,10 @@ pub(super) fn try_it(
 ) -> Result<Status, Failure> {
     let tried = family_of(families, theorem).and_then(|of| (of.tried)(theorem, MOST_STATES));
     let Some(Trial { explored, statements }) = tried else {
-        let said = format!("no state shows what {} speaks of: list that in SHOWN", theorem.name);
+        let said = format!(
+            "the protocol's states are not mapped to the relations of {}: add the mapping to SHOWN",
+            theorem.name
+        );
         return Err(Failure::Usage(said));
     };
     for (scenario, states, is_complete) in explored {
@@ -50,8 +53,9 @@ pub(super) fn try_it(
     }
     if untried > 0 {
         let names = unseen.into_iter().collect::<Vec<_>>().join(", ");
-        let said =
-            format!("Not tried: {untried} others. They speak of what no state shows: {names}");
+        let said = format!(
+            "Not tried: {untried} other statements, which use relations that cannot be read from a state: {names}"
+        );
         writeln!(out, "{}", wrap_whole(&said, width()).join("\n"))?;
     }
     writeln!(out)?;

@@ -1,4 +1,4 @@
-//! The input of `node reenact`: the configuration of a scenario as in a cluster file, and the steps of a trace.
+//! Writes the input for `node reenact`: the scenario's configuration in the format of a cluster file, and the steps of the trace.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -120,7 +120,7 @@ fn step(
             );
         }
         Act::Crash { crash: Crash::Amnesia | Crash::Forgetful, .. } => {
-            return no("a disk forgets what was synced, and a node notices that");
+            return no("a disk loses synced data, and a real node would detect that");
         }
         Act::Crash { replica, crash: Crash::Clean | Crash::Permanent, .. } => {
             toml! { kill = { replica = (replica.0), power = true } }

@@ -1,4 +1,5 @@
-//! `check reenact`: the shortest counterexample on real processes: of nodes, or of a database.
+//! `check reenact`: reproduces the shortest counterexample on real processes, which are either Holdfast nodes or the servers of a
+//! database.
 
 mod directions;
 mod redis;
@@ -28,22 +29,22 @@ use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};
 /// The arguments of `check reenact`.
 #[derive(Args, Debug)]
 pub struct Reenact {
-    /// The scenario, or a database whose servers are installed here, such as postgresql. `databases` tries all that are
-    /// installed, and prints the table of what was seen.
+    /// The scenario, or a database whose servers are installed on this machine, such as postgresql. `databases` tries every installed
+    /// database, and prints a table of what the servers did.
     scenario: String,
-    /// The property [default: the one that answers the scenario's question]. For a product, its settings as in its
-    /// configuration file, each line in quotes.
+    /// The property [default: the one that answers the scenario's question]. For a database, give its settings here instead, as quoted
+    /// lines of its configuration file.
     property: Vec<String>,
     /// Waits for you to type the clients' commands, with redis-cli in another terminal.
     #[arg(long)]
     by_hand: bool,
-    /// For a product: tries so many failovers instead, after which everything that was acknowledged has to be there.
+    /// For a database: runs this many failovers instead of a counterexample, and checks that no acknowledged write is lost.
     #[arg(long, value_name = "N")]
     rounds: Option<usize>,
     /// Writes the counterexample to this file, for `node reenact FILE`, and starts no node.
     #[arg(long, value_name = "FILE")]
     write: Option<PathBuf>,
-    /// The program `node` [default: the one beside this program].
+    /// The path of the program `node` [default: the one in the same folder as this program].
     #[arg(long, value_name = "FILE")]
     node: Option<PathBuf>,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! Operations as Redis commands, and their results as `redis-cli` prints them.
+//! Formats operations as Redis commands, and their results as `redis-cli` prints them.
 
 use holdfast_contract::vocabulary::{Edit, Key, Operation, Outcome};
 

@@ -1,4 +1,4 @@
-//! The released paths of what is now the package `holdfast-servers`.
+//! Deprecated wrappers around the package `holdfast-servers`, which keep the paths of earlier releases working.
 
 /// The names of all databases whose servers can be started.
 #[doc(hidden)]

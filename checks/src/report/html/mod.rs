@@ -1,4 +1,4 @@
-//! HTML pages: a list of scenarios, and the page of a trace. They load nothing from elsewhere.
+//! The HTML report: a list of scenarios, and a page for each trace. The pages load nothing from the network.
 
 mod overview;
 pub(crate) mod trace;

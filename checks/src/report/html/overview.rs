@@ -94,8 +94,8 @@ fn page_of(name: &str) -> String {
 
 fn overview(said: &str, rows: &[Row<'_>]) -> String {
     let mut out = format!(
-        "<h1>What replication promises, and when it breaks</h1>\n\
-         <p>{said} A violation can be what is claimed: it shows what a setting costs.</p>\n"
+        "<h1>What replication guarantees, and when it fails</h1>\n\
+         <p>{said} Many scenarios expect a violation, to show which guarantee a setting gives up.</p>\n"
     );
     out.push_str(
         "<div class=\"filters\"><input id=\"search\" type=\"search\" \
@@ -126,7 +126,7 @@ fn overview(said: &str, rows: &[Row<'_>]) -> String {
     let body = format!(
         "{out}</tbody>\n</table>\n<script type=\"application/json\" id=\"properties\">{sentences}</script>\n"
     );
-    whole("Holdfast: what replication promises", &body, ("", JS))
+    whole("Holdfast: what replication guarantees", &body, ("", JS))
 }
 
 fn row(

@@ -1,4 +1,5 @@
-//! The page of a trace. `explore` serves it, and `explain --html` and reports write it with its paths inside.
+//! The HTML page of a trace. `explore` serves this page. `explain --html` and the HTML report write it to a file, with the traces
+//! embedded.
 
 use std::collections::BTreeMap;
 

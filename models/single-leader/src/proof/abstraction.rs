@@ -1,4 +1,5 @@
-//! What states of the machine that runs say about the [`proof`]: with that, its statements can be tried.
+//! Maps a state of the real state machine to the relations of the [`proof`], so that `check prove NAME --try` can evaluate statements in
+//! it.
 
 use std::collections::BTreeSet;
 

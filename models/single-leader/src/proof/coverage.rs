@@ -1,4 +1,4 @@
-//! Which configurations the theorems are about, and which properties follow from them.
+//! Determines which configurations each theorem covers, and which properties follow from the theorem.
 
 use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget};
 use holdfast_contract::consistency::Guarantee;

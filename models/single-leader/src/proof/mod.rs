@@ -1,24 +1,28 @@
-//! A replicated log is safe for any number of replicas, epochs and entries: five theorems, and their link to the machine.
+//! Five theorems that a replicated log is safe for any number of replicas, epochs (Raft's terms) and entries, and their link to the real
+//! code.
 //!
-//! They share the state, and most actions and statements, of `log/`, and differ in whom a leader needs:
+//! The theorems share the state in `log/`, and most of its actions and statements. They differ in which replicas a leader depends on:
 //!
 //! | Theorem | A leader is chosen by | An entry is committed by |
 //! |---|---|---|
 //! | `replicated_log.rs` | any electing quorum | any acknowledging quorum |
-//! | `raft.rs` | a majority of members that change one by one | the same |
-//! | `recovery/` | a majority, while disks may forget | the same |
-//! | [`joint`] | majorities of the old and the new members | the same |
-//! | [`in_sync`] | a registry | all replicas in sync |
+//! | `raft.rs` | a majority of the members, which change one at a time | such a majority |
+//! | `recovery/` | a majority, while disks may lose synced data | such a majority |
+//! | [`joint`] | majorities of both the old and the new members | such majorities |
+//! | [`in_sync`] | a registry | all in-sync replicas |
 //!
-//! Entries form a tree. One leader writes an epoch, so an entry's epoch and position name its whole prefix. A log is a
-//! path in that tree. `refinement/` says which actions a step of the machine takes. `progress` proves that the obliged actions of
-//! `raft` elect a leader and commit.
+//! In the theorems, the entries of all logs form a tree, and a log is a path from the root of that tree. This works because only one
+//! leader appends entries in an epoch, so an entry's epoch and position identify all the entries before it.
+//!
+//! `refinement/` maps each step of the real state machine to actions of a theorem. `progress` proves that the required actions of `raft`
+//! elect a leader and commit an entry. `outline` defines the terms that the statements use.
 
 pub mod abstraction;
 mod coverage;
 pub mod in_sync;
 pub mod joint;
 mod log;
+mod outline;
 pub(crate) mod progress;
 pub(crate) mod raft;
 pub(crate) mod recovery;

@@ -1,13 +1,16 @@
-//! Raft makes progress for any number of replicas: from every state of `raft`, its obliged actions elect a leader and commit.
+//! Proves that Raft makes progress for any number of replicas: from every state of `raft`, the required actions (`obliged` in the code)
+//! elect a leader and commit an entry.
 //!
-//! The replicas that are *up* are a majority of the members, and the candidate has the most up-to-date log among them. Of timers
-//! it assumes that the candidate's fires once it knows the latest epoch, and that no other fires before the commit.
+//! The theorem assumes that a majority of the members is *up*, and that the candidate has the most up-to-date log among these replicas.
+//! It also makes two assumptions about timers. The candidate's election timer fires once the candidate knows the latest epoch, and no
+//! other replica's timer fires before the commit.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::progress::{Run, Stage, stage};
 
 use super::log::Logs;
 use super::log::statements::{about_elections, about_epochs, about_logs};
+use super::outline::TERMS;
 use super::raft::{actions, changes, majority};
 use super::vocabulary::*;
 
@@ -23,6 +26,7 @@ pub(crate) const RAFT_PROGRESS: Theorem = Theorem {
                 "the search for where two logs agree",
                 "which timer fires first",
             ])
+            .with_terms(TERMS)
     },
 };
 

@@ -1,4 +1,4 @@
-//! Raft as nodes run it is safe for any number of replicas, and any sequence of changes of one member.
+//! Proves that Raft, as nodes run it, is safe for any number of replicas and any sequence of changes that each add or remove one member.
 //!
 //! The proof follows Ongaro (*Consensus*, 2014, §4.1, with the correction of July 2015).
 
@@ -9,6 +9,7 @@ use super::log::actions::{
     votes,
 };
 use super::log::{CLOCKS, Logs, statements};
+use super::outline::{HEADINGS, TERMS};
 use super::vocabulary::*;
 
 fixed! {
@@ -28,12 +29,14 @@ const RECOVERY_AND_CHANGES: &str = "recovery while members change (otherwise: ra
 /// The theorem.
 pub(crate) const RAFT: Theorem = Theorem {
     name: "raft",
-    sentence: "While disks keep what they synced, an acknowledged write is in the log of the latest leader, and later reads return it.",
+    sentence: "As long as no disk loses synced data, an acknowledged write is in the log of the latest leader, and later reads return it.",
     system: |safeguards| {
         let axioms = [epochs_and_entries(), members()].concat();
         let actions = actions(&Logs::before(), safeguards);
         System::from(Protocol { axioms, actions, statements: all })
             .leaving_out(&[RECOVERY_AND_CHANGES, CLOCKS])
+            .with_terms(TERMS)
+            .with_headings(HEADINGS)
     },
 };
 

@@ -1,4 +1,4 @@
-//! Released names that no theorem uses.
+//! Deprecated types that no theorem uses. They exist because earlier releases exported them.
 #![allow(deprecated)]
 
 use holdfast_prove::prelude::*;

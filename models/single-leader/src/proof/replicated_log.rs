@@ -1,11 +1,12 @@
-//! A replicated log with fixed members needs no majorities (Howard, Malkhi & Spiegelman, *Flexible Paxos*, 2016): an entry is
-//! acknowledged by some *acknowledging quorum*, and leaders are elected by some *electing quorum*. Both kinds may have any
-//! size, as long as they meet.
+//! Proves that a replicated log with fixed members is safe with flexible quorums instead of majorities (Howard, Malkhi & Spiegelman,
+//! *Flexible Paxos*, 2016). An *acknowledging quorum* commits an entry, and an *electing quorum* elects a leader. The quorums may have
+//! any size, as long as every electing quorum intersects every acknowledging quorum and every other electing quorum.
 
 use holdfast_prove::prelude::*;
 
 use super::log::actions::{Action, arrival, epochs, first_state, reads, replication, votes};
 use super::log::{CLOCKS, FORGETTING, Logs, statements};
+use super::outline::{HEADINGS, TERMS};
 use super::vocabulary::*;
 
 fixed! {
@@ -35,6 +36,8 @@ pub const REPLICATED_LOG: Theorem = Theorem {
         ];
         System::from(Protocol { axioms, actions: actions.concat(), statements: all })
             .leaving_out(&["changes of members", FORGETTING, CLOCKS])
+            .with_terms(TERMS)
+            .with_headings(HEADINGS)
     },
 };
 

@@ -1,4 +1,4 @@
-//! The sorts of the theorems, and the order of epochs and entries.
+//! The sorts (the types of objects) that the theorems use, and the axioms that order epochs and entries.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The answer for people: yes, no or not decided; what to change; and the shortest story of a loss.
+//! Prints the answer as text: yes, no or not decided for each guarantee, the settings to change, and the shortest trace to a violation.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -87,7 +87,8 @@ pub(super) fn write(
                 }
             }
             (Told::Untested(why), _) => {
-                let said = format!("Nothing is known of the promise \"{name}\": {why}.");
+                let said =
+                    format!("Nothing is known about the guarantee \"{name}\", because {why}.");
                 put(out, Tone::Bad, &said)?;
             }
             (Told::Open, _) if report.decision.ended_early() => is_missed = true,
@@ -95,8 +96,10 @@ pub(super) fn write(
         }
     }
     if !report.asked.iter().any(|name| report.decision.judges(name)) {
-        let said =
-            format!("Not decided: no world that was explored judges {}.", report.asked.join(", "));
+        let said = format!(
+            "Not decided: none of the explored scenarios checks {}.",
+            report.asked.join(", ")
+        );
         put(out, Tone::Open, &said)?;
     }
     if is_missed {
@@ -177,8 +180,8 @@ fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
     let facts = gaps.missing.iter().filter_map(|it| Some((it.name, it.help.clone()?)));
     let names = [
-        "What was skipped or is not understood, by name.",
-        "Name only what does not matter, with commas between.",
+        "The names of the settings and files that were skipped or not understood.",
+        "List only those that cannot affect the answer, separated by commas.",
     ];
     writeln!(out)?;
     put(out, Tone::Loud, "To decide it, look up these facts:")?;
@@ -190,7 +193,7 @@ fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     }
     let may_be_alone = gaps.missing.iter().any(|it| it.name == "replication" && it.help.is_some());
     let alone = if may_be_alone {
-        " With --replication off, leave out those about other servers."
+        " With --replication off, leave out the flags about other servers."
     } else {
         ""
     };
@@ -207,7 +210,7 @@ fn told(report: &Report<'_>, answer: Option<&Answer<'_>>, name: &str) -> Told {
         Finding::Decided(Verdict::Violated { .. }) => Told::Broken,
         _ if report.decision.is_open(name) => Told::Open,
         Finding::Decided(Verdict::Holds) if answer.is_not_asked() => {
-            Told::Untested("no client here asks for what could break it".to_owned())
+            Told::Untested("no client sends a request that could violate it".to_owned())
         }
         Finding::Decided(Verdict::Holds) if answer.is_vacuous() => {
             let never = match answer.needs.first() {
@@ -248,7 +251,7 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
     let steps = report.words.story(trace);
     let left_out = steps.len().saturating_sub(MOST_STEPS);
     if left_out > 0 {
-        writeln!(out, "     ({left_out} steps before: --traces)")?;
+        writeln!(out, "     ({left_out} earlier steps are left out: --traces shows them)")?;
     }
     for (index, step) in steps.iter().enumerate().skip(left_out) {
         let lines = wrap(&format!("{step}."), width() - 5);
@@ -283,8 +286,8 @@ fn open(report: &Report<'_>, statement: &Statement, out: &mut dyn Write) -> Resu
     if let Some((world, cause)) = missing.first() {
         let count = missing.len();
         let said = format!(
-            "Missing: {count} of {} worlds were not explored to the end ({cause}), such as {}. Give it more \
-             --time.",
+            "Missing: {count} of {} scenarios were not explored to the end ({cause}), for example {}. Run it \
+             again with more --time.",
             report.decision.worlds(),
             world.name
         );
@@ -320,7 +323,7 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
     let then = match (report.unknown.is_accepted, has_yes) {
         (true, _) => "You have accepted that they do not matter",
         (false, true) => {
-            "They may change the answer. If you know that they do not: --accept-unknown"
+            "They may change the answer. If you know that they do not, add --accept-unknown"
         }
         (false, false) => "The answer is about the other settings",
     };
@@ -348,9 +351,11 @@ fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
             }
             (false, _) => format!("Explored: {explored}"),
         };
-        put(out, Tone::Quiet, &format!("{said}. More: --all."))?;
+        put(out, Tone::Quiet, &format!("{said}. Add --all for details."))?;
         if let Some(count) = decision.fewer() {
-            let said = format!("Explored with {count} replicas: further ones change nothing.");
+            let said = format!(
+                "Explored with {count} replicas, because more replicas would not change the answer."
+            );
             put(out, Tone::Quiet, &said)?;
         }
     }
@@ -372,7 +377,7 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let what = if proved.len() == report.asked.len() {
         "This".to_owned()
     } else if proved.len() == kept.len() {
-        "What is kept".to_owned()
+        "Each guarantee that holds here".to_owned()
     } else {
         let promises = proved.iter().filter_map(|name| report.statement(name));
         let promises: Vec<_> = promises.map(|one| lowered(&report.says(&one, true))).collect();
@@ -380,16 +385,19 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     };
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
-    let of = if report.words.product.is_some() { " of its model, not of the product," } else { "" };
-    let mut said =
-        format!("{what} is proved{of} for any number of replicas: {}.", commands.join(", "));
+    let mut said = format!("{what} is proved for any number of replicas: {}.", commands.join(", "));
+    if report.words.product.is_some() {
+        said += " The proof is about a model of the product, not about its code.";
+    }
     if proved.iter().any(|name| is_on_paper(name)) {
-        said += " For reads, the last step is an argument on paper.";
+        said += " For reads, the last step of the proof is an argument on paper, which no machine has checked.";
     }
     let left_out = report.left_out();
     if !left_out.is_empty() {
-        said +=
-            &format!(" The proof leaves out what only scenarios explore: {}.", left_out.join("; "));
+        said += &format!(
+            " The proof does not cover the following, which only scenarios explore: {}.",
+            left_out.join("; ")
+        );
     }
     put(out, Tone::Quiet, &said)
 }

@@ -1,4 +1,4 @@
-//! The answers, one row for each property.
+//! Prints the table of `--all`, which has one row for each property.
 
 use std::io::Write;
 
@@ -36,7 +36,7 @@ pub(super) fn vacuous(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(),
         let untested =
             answers.iter().filter(|answer| answer.is_vacuous() && answer.needs.contains(&name));
         let untested: Vec<_> = untested.map(|answer| answer.judged.statement.name).collect();
-        let heading = format!("{name} is unreachable. Never: {sentence}");
+        let heading = format!("{name} is unreachable. This never happens: {sentence}");
         write!(out, "\n{}\n", styled(Tone::Bad, &heading))?;
         if !untested.is_empty() {
             writeln!(out, "  So nothing is known about {}.", untested.join(", "))?;

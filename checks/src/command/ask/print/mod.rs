@@ -189,7 +189,7 @@ impl Report<'_> {
         let ways: Vec<_> =
             self.family.entries().filter(|entry| tried.contains(entry.name)).collect();
         if !ways.is_empty() {
-            let heading = "Known ways to break a promise that were tried";
+            let heading = "Known ways to break a guarantee that were tried";
             writeln!(out, "\n{}", styled(Tone::Loud, heading))?;
         }
         for way in ways {

@@ -1,4 +1,4 @@
-//! Counterexamples: the nearest one, or all.
+//! Selects and prints counterexamples. The *nearest* counterexample is the shortest one for the most important violated property.
 
 use std::io::Write;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The explored worlds, and how far each was searched.
+//! Prints the scenarios that were explored for an answer (`worlds` in the code), and whether each search finished.
 
 use std::io::Write;
 
@@ -18,7 +18,7 @@ pub(super) fn describe(
 ) -> Result<(), Failure> {
     let exploration = &judgement.exploration;
     let end = match &exploration.end {
-        End::Exhausted | End::Satisfied => "that is all".to_owned(),
+        End::Exhausted | End::Satisfied => "fully explored".to_owned(),
         End::Truncated(cause) => styled(Tone::Open, &format!("truncated: {cause}")),
         End::Panicked { message, .. } => styled(Tone::Bad, &format!("panicked: {message}")),
     };

@@ -1,5 +1,5 @@
-//! What is known of a protocol's promises and safeguards: by theorems, and by the claims of the table, which `check`
-//! compares with its searches.
+//! Generates the tables of evidence for a protocol's guarantees and safeguards. The evidence comes from the theorems, and from the claims
+//! of the scenarios, which every `check` run verifies.
 
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;
@@ -20,11 +20,11 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
         let rows = promise.properties.iter().map(|property| {
             let name = property.name;
             let elsewhere = if promise.is_generated() {
-                "Left to the generated worlds."
+                "Checked by the generated scenarios."
             } else if alone.iter().any(|world| world.property(name).is_ok()) {
                 "Explored by the [single-replica check](../alone.md)."
             } else {
-                "In no quick scenario."
+                "No quick scenario checks it."
             };
             let explored = explored(family, name).unwrap_or_else(|| elsewhere.to_owned());
             let evidence = proved(nodes, family, name).into_iter().chain([explored]);
@@ -32,18 +32,24 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
             [format!("`{name}`"), cell(property.sentence), cell(&evidence)]
         });
         let table = markdown_table(&["property", "definition", "evidence"], 0..0, rows);
-        tables.push(format!("Promised {}:\n\n{table}", promise.when));
+        tables.push(format!("Guaranteed {}:\n\n{table}", promise.when));
     }
     tables.join("\n")
 }
 
 fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<String> {
     if let Some(theorem) = nodes.theorem(property, &FAULTS, &[]) {
-        return Some(format!("**Proved** for nodes: `{}`.", theorem.name));
+        return Some(format!(
+            "**Proved** for the settings that nodes use, by the theorem `{}`.",
+            theorem.name
+        ));
     }
     family.entries().find_map(|entry| {
         let (_, theorem) = entry.proved.iter().find(|(name, _)| *name == property)?;
-        Some(format!("Proved as in `{}`: `{}`.", entry.name, theorem.name))
+        Some(format!(
+            "Proved for the settings of the scenario `{}`, by the theorem `{}`.",
+            entry.name, theorem.name
+        ))
     })
 }
 
@@ -60,7 +66,8 @@ fn explored(family: &Family, property: &str) -> Option<String> {
     let entry = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)))?;
     let others = match holding.len() - 1 {
         0 => String::new(),
-        more => format!(", and {more} more"),
+        1 => " and in 1 more scenario".to_owned(),
+        more => format!(" and in {more} more scenarios"),
     };
     Some(format!("Explored in `{}`{others}.", entry.name))
 }
@@ -77,10 +84,14 @@ pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Syntax) -> Str
         let counterexample = without.iter().find_map(|entry| {
             entry.claims.iter().rev().find_map(|(of, verdict)| {
                 let Verdict::Violated { steps } = verdict else { return None };
-                Some(format!("`{}` violates `{}` in {steps} steps", entry.name, of.name))
+                Some(format!(
+                    "The scenario `{}` violates `{}` in {steps} steps.",
+                    entry.name, of.name
+                ))
             })
         });
-        let counterexample = counterexample.unwrap_or_else(|| "no scenario".to_owned());
+        let counterexample =
+            counterexample.unwrap_or_else(|| "No scenario shows a violation.".to_owned());
         [format!("`{name}`"), cell(about.trim()) + &place, counterexample]
     });
     markdown_table(&["safeguard", "what it does", "without it"], 0..0, rows)

@@ -1,5 +1,5 @@
-//! The generated parts of the specifications: types and rules from the sources, settings, evidence and theorems from the
-//! protocols. None needs a search.
+//! Generates parts of the specifications. Types and rules are read from the source code, while settings, evidence and theorems come from
+//! the compiled protocols. No part needs a search.
 
 mod evidence;
 mod rules;

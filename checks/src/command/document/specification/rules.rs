@@ -1,16 +1,17 @@
-//! The rules of a protocol, from the comments of its handlers:
+//! Extracts the rules of a protocol's specification from the doc comments of its handlers. Such a comment looks like this:
 //!
 //! ```text
-//! # Rule 2.5: On message `RequestVote`, unless it is in doubt
+//! # Rule 2.5: On message `RequestVote`, unless it is recovering
 //! 1. A step, which may *name* another rule, or give its number (1.3).
 //!
 //! On the first page.
 //!
 //! # Other settings
-//! - `election fenced`: the difference to the rules.
+//! - `election fenced`: how this setting changes the rules.
 //! ```
 //!
-//! Each rule links to its shortest test vector. `seed-faults --rules` tests that the vectors reach every handler.
+//! In the specification, each rule links to the shortest test vector that exercises it.
+//! `seed-faults --rules` tests that the vectors reach every handler.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Theorems as a person would present them: promise, assumptions, actions, and the statements that carry the proof.
+//! Presents each theorem in a specification: what it guarantees, its assumptions, its actions, and the central statements of its proof.
 
 use std::collections::BTreeSet;
 
@@ -27,15 +27,17 @@ pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Fa
         let shown = shown.ok_or_else(said)?;
         let needs = theorem.safeguards().join("; ").replace('-', " ");
         let lines = [
-            ("Assumes these safeguards", needs),
-            ("Leaves out", theorem.left_out().join("; ")),
-            ("Actions", actions(theorem, &mut told)),
+            ("The proof depends on these safeguards and assumptions", needs),
+            ("The theorem does not cover", theorem.left_out().join("; ")),
         ];
         let lines = lines.iter().filter(|(_, said)| !said.is_empty());
         let lines: String = lines.map(|(what, said)| format!("- **{what}:** {said}.\n")).collect();
         text.push(format!(
-            "### `{name}`\n\n{}\n\n{lines}- **Every action keeps** {} statements. These carry the proof:\n{}.\n",
+            "### `{name}`\n\n{}\n\n{lines}\
+             - **Actions.** These are the steps of the abstract protocol. Letters are their arguments, such as a replica.\n{}\
+             - **Invariant.** Every action preserves {} statements, which `check prove {name}` lists. The central ones are:\n{}.\n",
             theorem.sentence,
+            actions(theorem, &mut told),
             all.len(),
             shown.trim_end_matches([';', '\n'])
         ));
@@ -43,19 +45,20 @@ pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Fa
     Ok(text.join("\n"))
 }
 
-/// The actions in words. Those that were `told` before have their names only.
+/// The actions as a nested list. An action that an earlier theorem has described (it is in `told`) is only named.
 fn actions(theorem: &Theorem, told: &mut BTreeSet<String>) -> String {
     let (notation, mut new, mut known) = (theorem.notation(), Vec::new(), Vec::new());
     let headings = notation.lines().map(|line| line.trim_start_matches("obliged "));
     for heading in headings.filter_map(|line| line.strip_prefix("action ")) {
         let name = heading.split('(').next().unwrap_or_default();
         match heading.split_once("-- ").filter(|_| told.insert(name.to_owned())) {
-            Some((_, words)) => new.push(format!("*{name}* ({words})")),
+            Some((_, words)) => new.push(format!("  - *{name}*: {words}.\n")),
             None => known.push(name),
         }
     }
-    new.extend(
-        (!known.is_empty()).then(|| format!("as above, in their own terms: {}", known.join(", "))),
-    );
-    new.join("; ")
+    if !known.is_empty() {
+        let known = known.join(", ");
+        new.push(format!("  - Described above, and adapted to this theorem: {known}.\n"));
+    }
+    new.concat()
 }

@@ -1,4 +1,4 @@
-//! Tables of state, messages and the types in them.
+//! Generates the tables of a protocol's state and messages, and of the types that they contain.
 
 use std::collections::BTreeMap;
 

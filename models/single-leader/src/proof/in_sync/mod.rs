@@ -1,10 +1,11 @@
-//! An in-sync set is safe for any number of replicas: a proof for logs whose leader a registry appoints.
+//! Proves that replication with an in-sync set is safe for any number of replicas. Here a registry appoints the leader, like Kafka's
+//! controller.
 //!
-//! This is Kafka's replication. A leader waits for every replica in sync, however few they are. The registry appoints one of
-//! them, and takes changes of the set only from the leader that it appointed last. Eligible leader replicas (KIP-966) count as
-//! in sync: no entry is committed while there are any.
+//! This is Kafka's replication. A leader waits for every replica in the in-sync set, however small that set is. The registry appoints a
+//! replica from the set as the leader, and accepts changes to the set only from the leader that it appointed last. The theorem counts
+//! eligible leader replicas (KIP-966) as in sync. That is safe because no entry is committed while there are any eligible replicas.
 //!
-//! The registry is a participant of its own. Each of its versions lists the replicas that may lead.
+//! The registry is modelled as a separate participant. Each version of the registry lists the replicas that may become leader.
 
 mod statements;
 
@@ -12,6 +13,7 @@ use holdfast_prove::prelude::*;
 
 use super::log::actions::{Action, epochs, first_state, replication};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
+use super::outline::{HEADINGS, TERMS};
 #[allow(deprecated)]
 pub use super::released::InSync;
 use super::vocabulary::*;
@@ -37,7 +39,7 @@ fn members() -> Quorum {
 /// The theorem.
 pub const IN_SYNC_SET: Theorem = Theorem {
     name: "in-sync-set",
-    sentence: "What every replica in sync has acknowledged is in the log of every leader that a registry appoints later.",
+    sentence: "An entry that every in-sync replica has acknowledged is in the log of every leader that a registry appoints later.",
     system: |safeguards| {
         let s = &Logs::before();
         let actions = [
@@ -56,6 +58,8 @@ pub const IN_SYNC_SET: Theorem = Theorem {
         let axioms = [epochs_and_entries(), versions].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements })
             .leaving_out(&["reads", FORGETTING, CLOCKS])
+            .with_terms(TERMS)
+            .with_headings(HEADINGS)
     },
 };
 

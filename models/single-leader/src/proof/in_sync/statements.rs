@@ -1,4 +1,4 @@
-//! The statements that every step of an in-sync set keeps, beside those of every log.
+//! The statements that the theorem `in-sync-set` adds to the shared statements about logs.
 
 use holdfast_prove::prelude::*;
 

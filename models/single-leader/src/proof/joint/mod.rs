@@ -1,8 +1,8 @@
-//! Joint consensus is safe for any number of replicas: a proof for logs whose members change.
+//! Proves that changing members by joint consensus is safe for any number of replicas.
 //!
-//! Old and new members decide together until the change has ended, and then the new ones alone (Ongaro, *Consensus*, 2014,
-//! §4.3). A leader may replace the new members again before it ends the change, as often as it likes. The proof is about
-//! one change from the old members.
+//! Until the change has ended, elections and commits need a majority of the old members and a majority of the new members. After that,
+//! only the new members count (Ongaro, *Consensus*, 2014, §4.3). Before a leader ends the change, it may replace the set of new members
+//! any number of times. The proof covers one change, starting from the old members.
 
 mod statements;
 
@@ -10,6 +10,7 @@ use holdfast_prove::prelude::*;
 
 use super::log::actions::{Action, Append, epochs, first_state, replication, votes};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
+use super::outline::{HEADINGS, TERMS};
 #[allow(deprecated)]
 pub use super::released::{Joint, Majority};
 pub use super::vocabulary::Members;
@@ -56,12 +57,10 @@ pub const JOINT_CONSENSUS: Theorem = Theorem {
             parts.into_iter().flat_map(|part| part(s)).collect()
         };
         let axioms = [epochs_and_entries(), sets()].concat();
-        System::from(Protocol { axioms, actions: actions.concat(), statements }).leaving_out(&[
-            "reads",
-            "a second change",
-            FORGETTING,
-            CLOCKS,
-        ])
+        System::from(Protocol { axioms, actions: actions.concat(), statements })
+            .leaving_out(&["reads", "a second change", FORGETTING, CLOCKS])
+            .with_terms(TERMS)
+            .with_headings(HEADINGS)
     },
 };
 

@@ -1,4 +1,5 @@
-//! The statements that every step keeps: which members elect, commit, or miss an entry.
+//! The statements that the theorem `joint-consensus` adds. They say which set of members has elected a leader, has committed an entry, or
+//! will never acknowledge an entry.
 
 use holdfast_prove::prelude::*;
 

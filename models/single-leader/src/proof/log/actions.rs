@@ -1,4 +1,4 @@
-//! The actions that the theorems share, and the parts of those in which they differ.
+//! The actions that all theorems share, and building blocks for the actions in which the theorems differ, such as winning and committing.
 
 use holdfast_prove::prelude::*;
 

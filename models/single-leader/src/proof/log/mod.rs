@@ -1,11 +1,11 @@
-//! What the theorems share: a log with snapshots, a leader's disk that works beside the followers, and crashes that lose what
-//! was not synced (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
+//! The abstract protocol that all theorems share. It has a log with snapshots, a leader that writes to its disk in parallel with its
+//! followers, and crashes that lose unsynced entries (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
 //!
-//! A snapshot stands for the entries that it replaces. Pre-vote, check-quorum and learners only keep a replica from steps, or
-//! let it join an epoch or step down, which it may do at any time.
+//! A snapshot is modelled as the entries that it replaces. Pre-vote, check-quorum and learners need no actions of their own. They only
+//! prevent a replica from taking steps, or make it move to a later epoch or step down, and the abstract protocol allows both at any time.
 //!
-//! The first argument of an action is the replica that takes it. Every guard reads only that replica's own relations, and
-//! facts that stay true. So a step of the machine can be judged at its replica alone.
+//! The first argument of an action is the replica that takes the action. Every guard reads only that replica's own relations, and facts
+//! that stay true once they hold. A step of the real state machine can therefore be checked by looking only at the replica that takes it.
 
 pub(super) mod actions;
 pub(super) mod statements;

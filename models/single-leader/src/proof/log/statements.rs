@@ -1,4 +1,4 @@
-//! The statements that the theorems share. None speaks of quorums.
+//! The statements that the theorems share. They do not mention quorums, because each theorem has its own kind of quorum.
 
 use holdfast_prove::prelude::*;
 

@@ -1,10 +1,14 @@
-//! Raft with fixed members survives any number of disks that forget, if their replicas are in doubt until a fresh entry is
-//! committed without them (compare Michael and others, *Recovering Shared Objects Without Stable Storage*, 2017).
+//! Proves that Raft with fixed members is safe however many disks lose synced data. The condition is that a replica with such a disk
+//! stays in recovery (`doubt` in the code) until the other replicas have committed a fresh entry without it. Compare Michael and others,
+//! *Recovering Shared Objects Without Stable Storage*, 2017.
 //!
-//! A voter may forget its vote, and vote again. But it returns only through a committed entry that the first candidate's log
-//! lacks. That candidacy is *doomed*: the majority that has the entry never votes for it. So two votes in one epoch do no
-//! harm, if each counts only for the candidacy that asked. The contract sees to that: a start stands once in an epoch, and an
-//! answer reaches no later start.
+//! The difficulty is that a voter can lose the record of its vote, and then vote for a second candidate in the same epoch. But the voter
+//! leaves recovery only through a committed entry that the first candidate's log lacks. The first candidacy is then *doomed*, because the
+//! majority that has this entry never votes for it.
+//!
+//! Two votes in one epoch are therefore harmless, provided that each vote counts only for the candidacy that asked for it. The contract
+//! between a protocol and its node ensures this: between two boots, a replica starts at most one election in an epoch, and an answer is
+//! never delivered to a later boot of the replica that asked.
 
 mod statements;
 
@@ -14,6 +18,7 @@ use super::log::actions::{
     Action, Commit, Election, Vote, arrival, epochs, first_state, reads, replication,
 };
 use super::log::{CLOCKS, Logs};
+use super::outline::{HEADINGS, TERMS};
 use super::vocabulary::*;
 
 /// The relations of this theorem alone that belong to their first argument.
@@ -32,7 +37,7 @@ fixed! {
 /// The theorem.
 pub(crate) const RAFT_RECOVERY: Theorem = Theorem {
     name: "raft-recovery",
-    sentence: "However many disks forget and are doubted, an acknowledged write is in the log of the latest leader, and later reads return it.",
+    sentence: "Even if any number of disks lose synced data, provided that their replicas go through recovery, an acknowledged write is in the log of the latest leader, and later reads return it.",
     system: |safeguards| {
         let s = &Logs::before();
         // Those of the log are shown by `raft`.
@@ -58,6 +63,8 @@ pub(crate) const RAFT_RECOVERY: Theorem = Theorem {
         let axioms = [epochs_and_entries(), axioms()].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements: statements::all })
             .leaving_out(&["changes of members", "a disk that forgets and is not doubted", CLOCKS])
+            .with_terms(TERMS)
+            .with_headings(HEADINGS)
     },
 };
 

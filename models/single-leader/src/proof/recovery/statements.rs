@@ -1,5 +1,5 @@
-//! The statements of `raft-recovery`. Where `raft` says that a replica remembers, these add: or it is in doubt, or it no
-//! longer matters.
+//! The statements of `raft-recovery`. Where a statement of `raft` says that a replica still has its votes or entries, the statement here
+//! allows two exceptions: the replica is recovering, or the lost vote or entry can no longer affect the outcome.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,5 @@
-//! The last joint change in a log. The theorem is about one change, so a later one is judged as if it was the first.
+//! Finds the last joint change of members in a log. The theorem covers only one change, so a later change is checked as if it were the
+//! first.
 
 use holdfast_contract::vocabulary::{Command, LogMark, ReplicaSet, is_majority};
 

@@ -1,4 +1,5 @@
-//! The mapping to `raft-recovery`: doubts, and votes with the log that they are for.
+//! The part of the refinement mapping that only `raft-recovery` needs: the start and end of a recovery (`doubt` in the code), and votes
+//! together with the candidate's log for which they were granted.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;

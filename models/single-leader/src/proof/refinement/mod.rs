@@ -1,8 +1,9 @@
-//! The refinement mapping: which actions a step of the machine takes. The theorem says whether they are allowed.
+//! The refinement mapping, which translates each step of the real state machine into actions of a theorem. The theorem's guards then
+//! decide whether these actions are allowed.
 //!
-//! `things` names entries and replicas, `shown` says what states and messages mean, and `registry` does both for in-sync sets.
-//! `doubt` has the steps in which a doubt begins and ends, `obliged` the actions that a step must not omit, and `results` the
-//! values in replies.
+//! `things` names the entries and replicas of a step. `shown` translates states and messages into the theorem's relations. `registry`
+//! maps the steps and states of in-sync sets, and `doubt` maps the steps in which a recovery begins or ends. `obliged` lists the required
+//! actions that a step must not omit, and `results` checks the values in replies to clients.
 
 mod change;
 mod doubt;

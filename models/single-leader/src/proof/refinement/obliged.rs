@@ -1,5 +1,5 @@
-//! The obliged actions that the input of a step calls for, and that the step does not take. The theorem says whether their
-//! guards are false.
+//! Lists the required actions (`obliged` in the code) that the input of a step calls for, but that the step does not take. Omitting such
+//! an action is allowed only if its guard in the theorem is false.
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId};

@@ -1,6 +1,8 @@
-//! In-sync sets: the steps of the registry and of the leaders that it appoints, and what both say.
+//! The refinement mapping for in-sync sets. It maps the steps and the messages of the registry, and of the leaders that the registry
+//! appoints.
 //!
-//! The theorem lists the replicas that may lead: the in-sync set, and the eligible ones.
+//! In the theorem, the registry has a single list of the replicas that may lead. That list corresponds to the in-sync set together with
+//! the eligible leader replicas.
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};

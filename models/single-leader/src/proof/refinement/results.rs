@@ -1,4 +1,5 @@
-//! The values in replies. In the theorems a client is told an entry; the log up to there says what that means.
+//! Checks the values in replies to clients. In the theorems, a reply only names an entry. The value that the client must receive is
+//! determined by the log up to that entry.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;
