@@ -76,7 +76,7 @@ impl Seeded {
     pub fn sentence(&self) -> String {
         format!(
             "- Mutation testing puts one small bug at a time into the protocols' handlers. Of {} such\n  \
-             [mutants](spec-docs/testing.md#mistakes-in-the-protocols), `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
+             [mutants](testing.md#mistakes-in-the-protocols), `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
              nothing: no explored state reaches the changed code in a way that affects the result. {} undetected mutants have a written\n  \
              argument for why they are harmless, and {} remain undetected without an explanation.\n",
             thousands(self.sum(|it| it.tried)),
