@@ -1,4 +1,4 @@
-//! Finds the commit that `--version` tells, in a checkout or in a package.
+//! Finds the commit that `--version` prints, either in a git checkout or in a published package.
 
 use std::fs;
 use std::process::Command;

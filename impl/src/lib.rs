@@ -1,4 +1,4 @@
-//! Nodes and clients: they run the checked state machines on a network.
+//! Nodes, which run the model-checked state machines on a real network and disk, and their clients.
 //!
 //! | Speaks to | Module |
 //! |---|---|

@@ -1,10 +1,12 @@
-//! The starts that a disk remembers. What another replica has heard has to fit them, or the disk has forgotten something.
+//! The lineage of a disk: its recent boots, each with the number of records that were synced when the boot began. If what a peer has
+//! seen from this replica does not fit the lineage, the disk has lost synced data.
 //!
-//! A number of synced records alone would not do: a replica that runs on an older copy soon has as many as it has lost.
+//! Comparing only the number of synced records would not be enough, because a replica that runs on an older copy soon writes as many
+//! new records as it has lost.
 
 use serde::{Deserialize, Serialize};
 
-/// The number of starts that are kept. Earlier ones are judged by their numbers of records alone.
+/// The number of boots that are kept. For older boots, only the numbers of synced records are compared.
 const KEPT: usize = 32;
 
 /// A start of a replica, with a number of synced records.
@@ -23,7 +25,8 @@ pub(crate) struct Start {
 pub(crate) struct Lineage(Vec<Start>);
 
 impl Lineage {
-    /// That of a disk which is doubted at `start`: nothing that was heard before counts against it.
+    /// The lineage of a disk that enters recovery at `start`. Nothing that peers have seen before that boot counts as evidence of a
+    /// further loss.
     pub(crate) fn anew(start: Start) -> Self {
         Self(vec![Start { synced: u64::MAX, ..start }])
     }

@@ -1,4 +1,4 @@
-//! Time of a driver: real on a node, simulated in a test.
+//! The driver's type for points in time. The time is real on a node, and simulated in tests.
 
 use std::ops::{Add, Sub};
 use std::time::Duration;

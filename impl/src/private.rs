@@ -1,4 +1,4 @@
-//! Folders and files that only their owner can read: they hold the data of clients.
+//! Creates folders and files that only their owner can read, because they hold clients' data.
 
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind};

@@ -1,4 +1,5 @@
-//! Log lines about connections that a node closes because of what they send. A client cannot fill the log with them.
+//! Logs connections that a node closes because of what they send. The messages are rate-limited, so that a client cannot flood the
+//! log.
 
 use std::fmt::Display;
 use std::net::SocketAddr;

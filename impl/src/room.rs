@@ -1,4 +1,4 @@
-//! Socket buffers for datagrams that arrive while a thread is busy.
+//! Enlarges socket buffers, so that they can hold the datagrams that arrive while a thread is busy.
 
 use std::os::fd::AsFd;
 

@@ -1,10 +1,10 @@
 //! The interface between gateways, which talk to clients, and the driver, which owns the state machine.
 //!
-//! A gateway submits a request with a callback for the answer. The callback runs at most once, on the driver's
-//! thread, and must not block. Without an answer it is dropped: a state machine may never answer, so gateways have
-//! deadlines.
+//! A gateway submits a request together with a callback for the answer. The callback runs at most once, on the driver's thread, and
+//! must not block. A state machine may never answer a request. The callback is then dropped without being called, which is why
+//! gateways have deadlines.
 //!
-//! A client has at most one request outstanding. Submitting the same request again replaces the callback.
+//! Each client has at most one outstanding request. Submitting the same request again replaces its callback.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -285,7 +285,7 @@ impl Submitter {
         self.shared.status.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Whether the node was told to stop. Gateways then accept no new connections.
+    /// Whether the node was asked to stop. Gateways then accept no new connections.
     #[must_use]
     pub fn is_stopping(&self) -> bool {
         self.shared.is_stopping.load(Ordering::Acquire)

@@ -1,4 +1,5 @@
-//! The clocks that gateways and starting nodes read: the machine's, or those of a simulation on this thread.
+//! The clocks that gateways and starting nodes read. They are the machine's clocks, unless a simulation has replaced them for the
+//! current thread.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};

@@ -11,16 +11,16 @@ use holdfast_allocator as _;
 
 const PROGRAM: &str = "holdfast";
 
-const ABOUT: &str = "A formally checked specification of replication: check a change, browse a counterexample, run the nodes";
+const ABOUT: &str = "Model-checked replication protocols: check a change to a protocol, explore a counterexample, or run a cluster";
 
 const EXAMPLES: &str = "Examples:
-  holdfast check                        does every scenario come out as claimed?
-  holdfast explore old-entries-count    a counterexample, in the browser
-  holdfast demo                         three nodes here that answer redis-cli
-  holdfast ask postgresql               can it lose writes that it has confirmed?
+  holdfast check                        check that every scenario has its expected result
+  holdfast explore old-entries-count    step through a counterexample in the browser
+  holdfast demo                         start three local nodes that redis-cli can talk to
+  holdfast ask postgresql               can PostgreSQL lose acknowledged writes?
   holdfast ask redis --config redis.conf
-  holdfast reenact postgresql           see it happen on real servers
-  holdfast judge log.jsonl              which guarantees did a database keep?";
+  holdfast reenact postgresql           reproduce such a loss on real servers
+  holdfast judge log.jsonl              check a recorded history for consistency violations";
 
 /// The commands in the order in which newcomers need them. Others join the last group.
 const GROUPS: [(&str, &[&str]); 5] = [
@@ -78,7 +78,7 @@ fn whole(check: Command) -> Command {
     let node = node::CommandLine::command();
     let demo = node.find_subcommand("demo").cloned();
     let check_alone = command::CommandLine::command()
-        .about("Explores every scenario: does it come out as claimed?");
+        .about("Model-checks the scenarios, and compares each result with the expected one");
     let others = [check_alone, node, kv::CommandLine::command()];
     let all = check
         .name(PROGRAM)

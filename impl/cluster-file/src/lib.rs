@@ -1,6 +1,7 @@
-//! The reader of cluster files. Nodes and `check ask --cluster` share it, so a question is about what nodes run.
+//! The parser for cluster files. Nodes and `check ask --cluster` both use it, so the model checker explores the same configuration
+//! that the nodes run.
 //!
-//! It checks the structure and the policies. Nodes check the other values: addresses, timers and limits.
+//! This crate checks the structure of a file and its policies. Nodes check the remaining values: addresses, timers and limits.
 
 mod policies;
 mod source;

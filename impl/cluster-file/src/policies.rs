@@ -1,4 +1,4 @@
-//! The policies that a cluster file names, read by the table of the protocol.
+//! Reads the table `[policies]` of a cluster file, and checks it against the settings that the protocol declares.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -64,7 +64,7 @@ fn text(value: &Value) -> String {
 #[derive(Clone, Copy, Debug)]
 pub struct Policy {
     name: &'static str,
-    /// Whether it stands in the table of the log below the protocol.
+    /// Whether the policy belongs in `[policies.log]`, which configures the log that the protocol is built on.
     is_of_log: bool,
 }
 
@@ -140,7 +140,7 @@ impl<P> ClusterFile<P> {
             source.wrong(
                 self.replicas.span(),
                 "replicas",
-                format!("{count} of them; there are 1 to {most}"),
+                format!("the file lists {count} replicas, but a cluster has 1 to {most}"),
             )
         })
     }

@@ -211,7 +211,7 @@ fn latencies(latencies: &Latencies, text: &mut String) {
     let _ = writeln!(text, "{name}_sum {}\n{name}_count {count}", latencies.seconds());
 }
 
-/// The resident memory of the process in bytes; 0 if the system does not tell.
+/// The resident memory of the process in bytes, or 0 if the operating system does not report it.
 fn resident_memory() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));

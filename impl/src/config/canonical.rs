@@ -1,7 +1,8 @@
-//! The canonical text of a configuration: independent of the file's layout and of omitted defaults.
+//! The canonical text of a configuration, which depends neither on the layout of the file nor on whether defaults are written out.
 //!
-//! Replicas compare its digest, also during a rolling upgrade. So the lists of names below never change: a policy that is
-//! not in them is written only if it differs from its default, which is how older replicas behave.
+//! Replicas exchange messages only if the digests of their texts are equal, and that has to work during a rolling upgrade. So the
+//! lists of names below must never change. A newer policy is written only if it differs from its default, and that default is how
+//! older replicas behave.
 
 use holdfast_models::multi_leader::locking::{LockLife, Locking};
 use holdfast_models::settings::Configured;
@@ -30,8 +31,8 @@ pub(super) fn canonical(family: &Family) -> String {
     format!("protocol = {protocol}\n{}", lines.collect::<String>())
 }
 
-/// The policies called `names`, and others that differ from their defaults. Each replica decides alone about those in
-/// `own`.
+/// The lines for the policies in `names`, and for any other policy that differs from its default. The policies in `own` are left
+/// out, because they may differ between replicas.
 fn lines<C: Configured>(policy: &C, names: &[&'static str], own: &[&str]) -> Vec<Line> {
     let table = C::table();
     let usual = table.usual_for(policy);

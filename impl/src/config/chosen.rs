@@ -1,4 +1,4 @@
-//! The protocol of a cluster file, and cluster files of protocols from outside.
+//! The interface to the protocol that a cluster file chooses, and the loading of cluster files for a user's own protocol.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -78,8 +78,8 @@ impl Chosen for Family {
         matches!(self, Self::SingleLeader(policy) if policy.witnesses.contains(replica))
     }
 
-    /// The log of a single leader tells who has become a member since. The controller's id depends on the number of
-    /// replicas.
+    /// Only single-leader replication allows this, because its log records later changes of the members. A cluster with a controller
+    /// is excluded, because the controller's id depends on the number of replicas.
     fn begun_with(&self, members: ReplicaSet) -> Option<Self> {
         let Self::SingleLeader(policy) = self else { return None };
         let begun = SingleLeader { members, ..*policy };

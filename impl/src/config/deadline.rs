@@ -1,6 +1,6 @@
 //! `deadline` under `[clients]`: the time within which a node answers a Redis command.
 //!
-//! The released types of a configuration have no room for it, so it is read beside the [`Cluster`](super::Cluster).
+//! Adding a field to [`Cluster`](super::Cluster) would break the released API, so this setting is read separately.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -35,9 +35,9 @@ pub(super) fn of(
     let Some(said) = &table.deadline else { return Ok(None) };
     let wrong = |problem| source.wrong(said.span(), "clients.deadline", problem);
     match super::timers::duration(said.get_ref()).map_err(wrong)? {
-        deadline if deadline < LEAST => {
-            Err(wrong(format!("less than {LEAST:?}: few writes would be synced in time")))
-        }
+        deadline if deadline < LEAST => Err(wrong(format!(
+            "less than {LEAST:?}, which is too short for most writes to be synced"
+        ))),
         deadline => Ok(Some(deadline)),
     }
 }

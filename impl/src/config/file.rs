@@ -1,4 +1,4 @@
-//! The limits and timers of a cluster file, checked.
+//! Validates the limits and timers of a cluster file, and fills in their defaults.
 
 use holdfast_cluster_file::{ConfigError, LimitTable, Source, TimerTable};
 use toml::Spanned;
@@ -20,7 +20,8 @@ pub(super) fn limits(table: &LimitTable, source: &Source<'_>) -> Result<Limits, 
         None => Ok(usual),
         Some(said) if *said.get_ref() >= 1 << 16 => Ok(*said.get_ref()),
         Some(said) => {
-            let problem = format!("{} is less than {}, bytes", said.get_ref(), 1 << 16);
+            let problem =
+                format!("{} is less than the minimum of {} bytes", said.get_ref(), 1 << 16);
             Err(source.wrong(said.span(), &format!("limits.{field}"), problem))
         }
     };
@@ -67,11 +68,12 @@ pub(super) fn timers(table: &TimerTable, source: &Source<'_>) -> Result<Timers, 
         return Err(source.wrong(said(&table.suspect_at_most), "timers.suspect-at-most", problem));
     }
     if timers.suspect < timers.heartbeat * 2 {
-        let problem = "less than two heartbeats: one lost datagram would depose a leader";
+        let problem = "less than two heartbeats, so a single lost datagram would depose a leader: raise it, or lower timers.heartbeat";
         return Err(source.wrong(said(&table.suspect), "timers.suspect", problem));
     }
     if timers.deadline < timers.heartbeat * 2 {
-        let problem = "less than two heartbeats: one lost datagram would end a request";
+        let problem = "less than two heartbeats, so a single lost datagram would make a request fail: raise it, or lower \
+             timers.heartbeat";
         return Err(source.wrong(said(&table.deadline), "timers.deadline", problem));
     }
     Ok(timers)

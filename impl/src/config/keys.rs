@@ -46,7 +46,7 @@ impl Secret {
 
 /// Parses 32 bytes from hexadecimal digits. `written` completes the error.
 pub(super) fn digits(text: &str, written: &str) -> Result<[u8; 32], String> {
-    let wanted = || format!("64 hexadecimal digits, {written}");
+    let wanted = || format!("64 hexadecimal digits are expected, {written}");
     if text.len() != 64 || !text.is_ascii() {
         return Err(wanted());
     }
@@ -65,7 +65,7 @@ pub(crate) fn read_secret(path: &Path) -> Result<String, ConfigError> {
     // Systemd and Kubernetes mount secrets so that the group of the service reads them.
     if mode & 0o037 != 0 {
         let problem = format!(
-            "others than its owner and its group may read it, or write it (mode {:03o}): chmod 600",
+            "other users can access this file, or its group can change it (mode {:03o}): run chmod 600 on it",
             mode & 0o777
         );
         return Err(ConfigError::of_file(path, problem));
@@ -108,7 +108,7 @@ impl Keys {
         };
         if let Some(cluster) = &file.cluster {
             if !file.pairs.is_empty() {
-                let problem = "either one secret for the cluster or one for each pair, not both";
+                let problem = "a key file has either one secret for the cluster or one for each pair of replicas, not both";
                 return Err(source.wrong(cluster.span(), "cluster", problem));
             }
             return Ok(Self::Cluster(secret(cluster, "cluster")?));
@@ -116,7 +116,9 @@ impl Keys {
         let mut pairs = BTreeMap::new();
         for other in (0..count as u8).filter(|other| *other != me.0) {
             let Some(said) = file.pairs.get(&other.to_string()) else {
-                let problem = format!("no secret for replica {other}");
+                let problem = format!(
+                    "no secret for replica {other}: generate key files for all replicas with `node keygen --pairs`"
+                );
                 return Err(ConfigError::of_file(path, problem));
             };
             pairs.insert(ReplicaId(other), secret(said, &format!("pairs.{other}"))?);
@@ -141,8 +143,8 @@ impl Keys {
         match Self::load(path, ReplicaId(0), 1)? {
             Self::Cluster(secret) => Ok(secret),
             Self::Pairs(_) => {
-                let problem =
-                    "secrets of replicas; clients have one, as `node keygen FILE` makes it";
+                let problem = "this file has secrets for pairs of replicas, but clients need a single secret: generate it with `node \
+                     keygen FILE`";
                 Err(ConfigError::of_file(path, problem.to_owned()))
             }
         }

@@ -10,7 +10,7 @@ use toml::Spanned;
 
 use super::Member;
 
-/// Stands for the address of a host name that has none yet. A socket refuses to send to it.
+/// The placeholder address for a host name that does not resolve yet. A socket refuses to send to it.
 const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
 
 /// The treatment of host names.
@@ -42,7 +42,7 @@ pub(super) fn name(source: &Source<'_>, name: &Spanned<String>) -> Result<String
     let allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let text = name.get_ref();
     if text.is_empty() || text.len() > 64 || !text.chars().all(allowed) {
-        let problem = "1 to 64 letters, digits, - or _";
+        let problem = "1 to 64 letters, digits, - or _ are expected";
         return Err(source.wrong(name.span(), "name", problem));
     }
     Ok(text.clone())
@@ -79,13 +79,16 @@ pub(super) fn members(
             let wrong = |problem| Err(source.wrong(said.span(), &field, problem));
             if address.port() == 0 || transport == "udp" && address.ip().is_unspecified() {
                 return wrong(format!(
-                    "{address} cannot be reached; peers and clients send to this address"
+                    "{address} cannot be reached: give the address and port that peers and clients send to. To listen at all \
+                     interfaces, use `bind`"
                 ));
             }
             // One socket sends to all of them.
             let is_ipv6 = address.is_ipv6();
             if transport == "udp" && *kinds.entry(name.to_owned()).or_insert(is_ipv6) != is_ipv6 {
-                return wrong(format!("{address} is not reached from the others: IPv4 and IPv6"));
+                return wrong(format!(
+                    "{address} is not reached from the other replicas: use either IPv4 or IPv6 for all of them"
+                ));
             }
             match seen.insert((transport, address), field.clone()) {
                 Some(other) => wrong(format!("{address} is also that of {other}")),
@@ -107,7 +110,8 @@ pub(super) fn members(
     let speaks_resp = listed.len() > 1 && listed.iter().any(|table| table.resp.is_some());
     if let Some(table) = listed.iter().find(|table| speaks_resp && table.client.is_none()) {
         let field = format!("replicas[{}].client", table.id.get_ref());
-        let problem = "missing; nodes with a resp address forward requests to it";
+        let problem = "missing; nodes with a resp address forward requests to the client addresses of the other replicas, so \
+             every replica needs one";
         return Err(source.wrong(table.id.span(), &field, problem));
     }
     Ok(members.into_iter().flatten().collect())
@@ -168,7 +172,10 @@ impl Named {
     pub fn look_up(&mut self) -> Result<Option<SocketAddr>, String> {
         let found = look_up(&self.host)?;
         if self.is_found() && found.is_ipv4() != self.address.is_ipv4() {
-            return Err(format!("{found} is not reached from {}: IPv4 and IPv6", self.address));
+            return Err(format!(
+                "the name now resolves to {found}, which cannot replace {}: IPv4 and IPv6 cannot be mixed",
+                self.address
+            ));
         }
         let earlier = std::mem::replace(&mut self.address, found);
         Ok((found != earlier).then_some(found))
@@ -219,7 +226,7 @@ fn parse(
             }
         }
         (Err(_), _) => format!(
-            "\"{text}\" is no address and port, such as 10.0.0.1:7000, [::1]:7000 or node-0.example:7000"
+            "\"{text}\" is not an address with a port, such as 10.0.0.1:7000, [::1]:7000 or node-0.example:7000"
         ),
     };
     Err(source.wrong(said.span(), field, problem))
@@ -230,7 +237,7 @@ fn host_and_port(text: &str) -> Option<(&str, u16)> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.' || c == '_';
     let (host, port) = text.rsplit_once(':')?;
     let port = port.parse().ok()?;
-    // Numbers alone are a mistyped address.
+    // A host without any letter is a mistyped IP address, not a name.
     let is_name = host.chars().any(|c| c.is_ascii_alphabetic());
     (is_name && host.chars().all(allowed)).then_some((host, port))
 }
@@ -253,11 +260,16 @@ fn bind(
     let field = format!("{field}.bind");
     let wrong = |problem: String| source.wrong(said.span(), &field, problem);
     let ip: IpAddr = said.get_ref().parse().map_err(|_| {
-        wrong(format!("\"{}\" is no IP address, such as 0.0.0.0; ports stay", said.get_ref()))
+        wrong(format!(
+            "\"{}\" is not an IP address without a port, such as 0.0.0.0",
+            said.get_ref()
+        ))
     })?;
     let public = parse(resolver, peers, &field)?;
     if public.ip() != NOWHERE && ip.is_ipv4() != public.is_ipv4() {
-        return Err(wrong(format!("{ip} is not reached at the other addresses: IPv4 and IPv6")));
+        return Err(wrong(format!(
+            "{ip} does not match the other addresses of this replica: use either IPv4 or IPv6 for all of them"
+        )));
     }
     Ok(ip)
 }
@@ -300,6 +312,6 @@ mod tests {
         let refused = with_file("no..where:7000", Cluster::load_with_all_names).expect_err("now");
         assert!(refused.to_string().contains("line 6, replicas[0].peers"), "{refused}");
         let refused = with_file("10.0.0.256:7000", Cluster::load).expect_err("it is no name");
-        assert!(refused.to_string().contains("is no address and port"), "{refused}");
+        assert!(refused.to_string().contains("is not an address with a port"), "{refused}");
     }
 }

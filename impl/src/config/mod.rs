@@ -319,7 +319,10 @@ pub const ANYBODY: &str = "anybody-without-a-password";
 fn clients(source: &Source<'_>, table: &ClientTable) -> Result<Clients, ConfigError> {
     let folder = source.path.parent().unwrap_or(Path::new(""));
     if let Some(said) = table.access.as_ref().filter(|said| said.get_ref() != ANYBODY) {
-        let problem = format!("\"{}\" is not possible: \"{ANYBODY}\", or nothing", said.get_ref());
+        let problem = format!(
+            "\"{}\" is not possible: write \"{ANYBODY}\", or remove the line",
+            said.get_ref()
+        );
         return Err(source.wrong(said.span(), "clients.access", problem));
     }
     if let (Some(said), Some(_)) = (&table.access, &table.users) {

@@ -1,5 +1,5 @@
-//! Policies of a cluster file: the settings of its protocol, as its package deploys them. Safeguards are none: a node
-//! always has all of them.
+//! Converts the policies of a cluster file into the settings of its protocol, with the defaults that the protocol's package defines
+//! for deployment. Safeguards are not policies: a file cannot switch them off, so a node always has all of them.
 
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment, GivenUp};
@@ -66,7 +66,7 @@ pub(super) fn written(family: &Family) -> String {
     format!("[policies]\n{own}{log}")
 }
 
-/// A sentence for each promise of the defaults that the policies give up.
+/// One warning for each guarantee that the default policies provide and these policies give up.
 pub(crate) fn warnings(family: &Family) -> Vec<String> {
     with_protocol!(family, policy => warnings_of(policy))
 }
@@ -78,7 +78,7 @@ fn warnings_of<P: Deployed>(policy: &P) -> Vec<String> {
         let chosen = settings.find(|it| it.name == setting).map(|it| value(&it.text(policy)));
         let chosen = chosen.unwrap_or_default();
         format!(
-            "{setting} = {chosen} gives up the promise {property}: `holdfast explain {scenario}` shows what can happen"
+            "{setting} = {chosen} gives up the guarantee {property}: `holdfast explain {scenario}` shows what can happen"
         )
     };
     policy.gives_up().into_iter().map(told).collect()

@@ -25,7 +25,7 @@ pub struct Timers {
     pub lazy_sync: Duration,
     /// The greatest delay of messages that no client waits for, so that they leave together.
     pub linger: Duration,
-    /// How long a coordinator waits for replicas before it uses stand-ins (sloppy quorum).
+    /// How long a coordinator waits for the replicas of a key before it asks fallback replicas (sloppy quorum).
     pub fallback: Duration,
     /// How long a coordinator waits before it gives up.
     pub deadline: Duration,
@@ -91,11 +91,11 @@ impl Patience {
 /// Parses a duration such as `50ms`, `2s` or `250us`.
 pub(super) fn duration(text: &str) -> Result<Duration, String> {
     let duration = holdfast_text::duration(text).map_err(|_| {
-        format!("\"{text}\" is no duration: a number and a unit, such as 50ms or 2s")
+        format!("\"{text}\" is not a duration: write a number and a unit, such as 50ms or 2s")
     })?;
     let longest = Duration::from_secs(24 * 60 * 60);
     match duration {
-        Duration::ZERO => Err(format!("\"{text}\": nothing can be waited for that long")),
+        Duration::ZERO => Err(format!("\"{text}\": a duration must be greater than zero")),
         long if long > longest => Err(format!("\"{text}\" is longer than a day")),
         usable => Ok(usable),
     }

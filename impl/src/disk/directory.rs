@@ -1,4 +1,4 @@
-//! A disk in a folder of the operating system.
+//! The implementation of a disk that real nodes use: a folder in the file system.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions, TryLockError};

@@ -50,13 +50,13 @@ impl DiskError {
     }
 
     pub(crate) fn forgotten() -> Self {
-        Self::failed("comparing", "the folder with what others have heard")(io::Error::other(
-            Forgotten,
-        ))
+        Self::failed("comparing", "the data folder with what other replicas have seen of it")(
+            io::Error::other(Forgotten),
+        )
     }
 
-    /// Whether another replica has heard of more than the disk has. The disk knows that now: start the replica again, and it
-    /// is in doubt.
+    /// Whether a peer has seen synced data that is no longer on this disk. The loss is recorded on the disk by then, so the replica
+    /// recovers when it is restarted.
     #[must_use]
     pub fn has_forgotten(&self) -> bool {
         matches!(self, Self::Failed { error, .. } if error.get_ref().is_some_and(|it| it.is::<Forgotten>()))
@@ -77,16 +77,21 @@ impl fmt::Display for DiskError {
             Self::Foreign { file, reason } => write!(f, "{file}: {reason}"),
             Self::TooLarge { length } => write!(
                 f,
-                "one change takes {length} bytes on disk, and a record holds less than 4 GiB"
+                "a single change takes {length} bytes on disk, but a log record must be smaller than 4 GiB"
             ),
-            Self::InUse => write!(f, "another process uses this folder"),
+            Self::InUse => {
+                write!(f, "another process uses this folder: is the node already running?")
+            }
             Self::Empty => write!(
                 f,
-                "no replica was ever started here. One that has lost its disk has forgotten what it \
-                 promised, and must not come back under its id, unless spec-docs/runbook.md says under \
-                 \"A disk is lost\" that it may. If it never ran, say so with --new"
+                "no replica was ever started here. If this is the first start of the replica, add --new. Otherwise check the \
+                 path. A replica that has lost its disk has lost its votes and acknowledged writes, and must not come back \
+                 under its id, except as spec-docs/runbook.md#a-disk-is-lost describes"
             ),
-            Self::NotNew => write!(f, "a replica was started here before, so it is not --new"),
+            Self::NotNew => write!(
+                f,
+                "a replica was started here before, so it is not --new: start the node without that flag"
+            ),
         }
     }
 }
@@ -98,7 +103,7 @@ struct Forgotten;
 
 impl fmt::Display for Forgotten {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("it has forgotten something. Start the replica again, and it recovers")
+        f.write_str("the disk has lost synced data. Restart the node, and the replica will recover")
     }
 }
 

@@ -1,9 +1,11 @@
-//! Detection of lost writes: a disk that no longer has what was synced.
+//! Detects that a disk has lost data that was already synced.
 //!
-//! The file `synced` holds the number of synced records and its own inode stamp. It is written after each sync of the
-//! log, before dependent messages leave. So a log that ends earlier has lost its end, and a file with another stamp
-//! is in a copy of the folder. The file itself is not synced, which would cost as much as syncing the log: after a
-//! power failure its number may be too low, but never too high.
+//! The file `synced` holds the number of synced records, and a stamp derived from its own inode. The node writes it after each sync
+//! of the log, before it sends any message that depends on that sync. So if the log has fewer records than this number, the end of
+//! the log was lost. If the stamp does not match the file's inode, the folder is a copy.
+//!
+//! The file itself is never synced, because that would cost as much as syncing the log. After a power failure its number may
+//! therefore be too low, but it is never too high.
 
 use std::fmt;
 
@@ -37,7 +39,7 @@ impl fmt::Display for Evidence {
                 write!(f, "the folder is a copy, and may be older than what was synced")
             }
             Self::Unreadable => {
-                write!(f, "{SYNCED} cannot be read, which says how much was synced")
+                write!(f, "the file {SYNCED}, which records how much was synced, cannot be read")
             }
         }
     }
@@ -64,7 +66,8 @@ pub(super) fn find<D: Disk>(
     Ok((!is_itself).then_some(Evidence::Copied))
 }
 
-/// Marks a folder as a copy. Its stamp alone would not, once its files are written over those of the original.
+/// Labels a folder as a copy. The inode stamp in the file `synced` is not enough for that: it would match again if the copied files
+/// were written over the original ones.
 ///
 /// # Errors
 /// If the disk fails.
@@ -72,7 +75,7 @@ pub fn mark_as_copy<D: Disk>(disk: &D) -> Result<(), DiskError> {
     replace(disk, SYNCED, &content(0, &OF_NO_FILE))
 }
 
-/// The stamp in a marked copy.
+/// The stamp that labels a copy. No real file has this stamp.
 const OF_NO_FILE: [u8; 16] = [0xFF; 16];
 
 /// The writer of the file `synced`.

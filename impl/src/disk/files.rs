@@ -52,7 +52,7 @@ impl Head {
         let foreign = |reason| Err(DiskError::Foreign { file: file.to_owned(), reason });
         if !(FORMAT..=LONG_FORMAT).contains(&self.format) {
             return foreign(format!(
-                "written in format {} by another release; this one reads {FORMAT} to {LONG_FORMAT}",
+                "written in format {} by another release; this release reads formats {FORMAT} to {LONG_FORMAT}",
                 self.format
             ));
         }
@@ -64,7 +64,10 @@ impl Head {
             return foreign(format!("it belongs to replica {theirs}, and this is replica {own}"));
         }
         if self.segment != segment {
-            return foreign(format!("it says that it is number {}", self.segment));
+            return foreign(format!(
+                "the file's header has the number {}, which does not match its name",
+                self.segment
+            ));
         }
         Ok(())
     }
@@ -146,7 +149,11 @@ pub(super) fn decode<T: DeserializeOwned>(
     head.check(identity, 0, name)?;
     let (value, end) = whole_record(content, start, name)?;
     if end < content.len() {
-        return Err(DiskError::unreadable(name, end, "there should be nothing more"));
+        return Err(DiskError::unreadable(
+            name,
+            end,
+            "unexpected data follows the end of the content",
+        ));
     }
     postcard::from_bytes(&value).map_err(|error| DiskError::unreadable(name, start, unknown(error)))
 }
@@ -161,7 +168,7 @@ pub(super) fn read_head(content: &[u8], name: &str) -> Result<(Head, usize), Dis
 /// Why data with a correct checksum cannot be read.
 pub(super) fn unknown(error: postcard::Error) -> String {
     format!(
-        "its checksum is right, so a newer release may have written it, and can read it ({error})"
+        "its checksum is correct, so a newer release may have written it. Start the node with that release ({error})"
     )
 }
 

@@ -1,7 +1,7 @@
-//! The label of a data folder: the protocol that wrote it, the first members of its cluster, and the replicas that it has
-//! ever heard of.
+//! The label of a data folder. It records which protocol wrote the folder, the initial members of the cluster, and every peer from
+//! which the replica has ever received a message.
 //!
-//! Folders of earlier releases lack some of that, and get it.
+//! If a folder from an earlier release lacks some of these entries, the node adds them.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 

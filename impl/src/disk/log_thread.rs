@@ -1,4 +1,4 @@
-//! The log thread. It syncs the log and begins new segments, so that the loop of a node never waits for its disk.
+//! The thread that syncs the log and starts new segments, so that the event loop of a node never waits for the disk.
 
 use std::io;
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};

@@ -1,23 +1,24 @@
 //! Durable storage of a replica: a write-ahead log with snapshots.
 //!
 //! ```text
-//! identity             whose disk this is
-//! boot                 how often the replica was started on it
-//! protocol             which protocol wrote this, the first members of its cluster, and who was heard
+//! identity             the cluster and the replica that own this disk
+//! boot                 how many times the replica has started on it
+//! protocol             the protocol that wrote it, the initial members, and the peers heard so far
 //! synced               how many records were synced
-//! log-0000000000000003 what has changed since segment 3 began, record after record
-//! snapshot-…0003       everything as it was when segment 3 began; there is none for the first
+//! log-0000000000000003 segment 3 of the log: one record for each change since the segment began
+//! snapshot-…0003       the whole state when segment 3 began; the first segment has no snapshot
 //! ```
 //!
 //! The last segment ends with zeros, reserved for later records.
 //!
-//! A record has the difference between two durable states, a checksum, and how much of the segment was synced when it
-//! was written. So a start can tell two kinds of damage apart. Unsynced data that a crash has lost is cut off. If
-//! synced data is damaged, the replica does not start: it could break its promises.
+//! A record holds the difference between two durable states, a checksum, and the number of bytes of the segment that were synced
+//! when the record was written. With that number, a starting node can distinguish two kinds of damage. If a crash has damaged
+//! unsynced data, the node truncates the log there. If synced data is damaged, the node does not start, because its peers may rely
+//! on the votes and entries in that data.
 //!
-//! A failed write or sync stops the node. After it the content of the disk is unknown: a second sync may succeed
-//! although the data of the first is lost, and lost data can be read until the machine restarts. So the next start
-//! writes again all data that may be unsynced.
+//! A failed write or sync stops the node, because the contents of the disk are unknown afterwards. A second sync may succeed
+//! although the data of the first was lost, and the lost data can still be read from the page cache until the machine restarts. So
+//! at its next start, the node rewrites all data that may be unsynced.
 
 mod directory;
 mod error;

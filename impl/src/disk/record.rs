@@ -5,11 +5,11 @@
 //! payload
 //! ```
 //!
-//! `synced` is the number of bytes of the segment that were synced when the record was written. A record without
-//! payload only says that.
+//! `synced` is the number of bytes of the segment that were synced when the record was written. A record without a payload serves
+//! only to store that number.
 //!
-//! Payloads are whitened and padded to eight bytes. So if eight bytes at the beginning of a sector are zeros, the
-//! sector was never written.
+//! Payloads are whitened (scrambled so that they do not contain runs of zeros), and padded to a multiple of eight bytes. So if a
+//! sector begins with eight zero bytes, that sector was never written.
 
 use super::DiskError;
 
@@ -21,8 +21,8 @@ const MAGIC: [u8; 4] = *b"HFRC";
 /// The unit in which disks lose unsynced data.
 pub(super) const SECTOR: usize = 512;
 
-pub(super) const DAMAGED_HEADER: &str = "the header of a record has another checksum than it says";
-pub(super) const DAMAGED_PAYLOAD: &str = "a record has another checksum than it says";
+pub(super) const DAMAGED_HEADER: &str = "the checksum of a record's header does not match";
+pub(super) const DAMAGED_PAYLOAD: &str = "the checksum of a record does not match";
 
 /// The header of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Recovery at a start: reads the durable state, and checks that no synced data is missing.
+//! Reads the durable state from disk when a node starts, and checks that no synced data is missing.
 
 use serde::{Deserialize, Serialize};
 
@@ -30,10 +30,10 @@ pub(super) struct Recovered<J> {
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Starts {
     pub(super) count: u64,
-    /// What is added to the number of synced records that other replicas are told.
+    /// An offset that is added to the number of synced records before that number is reported to peers.
     pub(super) skipped: u64,
     pub(super) lineage: Lineage,
-    /// Whether the replica has run although the disk had forgotten something, and has not doubted it yet.
+    /// Whether the replica has run on this disk after the disk lost synced data, and has not started its recovery yet.
     pub(super) is_outlived: bool,
 }
 
@@ -60,7 +60,7 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
     }
     if names.iter().any(|name| name == BOOT) {
         let content = read(disk, BOOT)?;
-        // Earlier releases write the count alone, and ignore what follows it.
+        // Earlier releases write only the boot count, and ignore any fields after it.
         let count = || decode(&content, BOOT, identity);
         let earlier = |_| count().map(|count| Starts { count, ..Starts::default() });
         return decode(&content, BOOT, identity).or_else(earlier);
@@ -68,8 +68,7 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
     let first = segment_name(FIRST_SEGMENT);
     for name in names.iter().filter(|name| is_content(name)) {
         if *name != first || read(disk, name)? != beginning(identity, FIRST_SEGMENT, 0) {
-            let reason =
-                "it is missing, so new messages cannot be told from those before the restart";
+            let reason = "it is missing, so other replicas could not distinguish new messages from those of earlier boots";
             return Err(DiskError::unreadable(BOOT, 0, reason));
         }
     }
@@ -221,7 +220,11 @@ impl<J: Journal> Recovered<J> {
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
             (Some(durable), Change::Part(part)) => durable.changed(part)?,
-            (None, Change::Part(_)) => return Err("a change of nothing".to_owned()),
+            (None, Change::Part(_)) => {
+                return Err(
+                    "the record changes a state that no earlier record has created".to_owned()
+                );
+            }
         });
         Ok(())
     }
@@ -244,11 +247,14 @@ fn refuse_unless_torn(
     let unreadable = |reason: String| Err(DiskError::unreadable(name, offset, reason));
     if !is_last {
         return unreadable(
-            "although a later segment exists, which is only begun after a sync".to_owned(),
+            "a later segment exists, so this segment was synced completely".to_owned(),
         );
     }
     if offset == 0 {
-        return unreadable("its head is missing, which is synced before any record".to_owned());
+        return unreadable(
+            "its head is missing, although the head is synced before any record is written"
+                .to_owned(),
+        );
     }
     let synced = known_to_be_synced(rest, 0);
     if synced > offset as u64 {

@@ -1,6 +1,7 @@
-//! Snapshot files: a head, and a durable state in one record, or in several if it is longer than four gigabytes.
+//! Snapshot files. Each has a header, followed by the durable state in one record, or in several records if the state exceeds four
+//! gigabytes.
 //!
-//! They are written and read piece by piece, so that the state is not in memory a second time.
+//! Snapshots are written and read in pieces, so that the state is never held in memory twice.
 
 use postcard::{Deserializer, de_flavors, ser_flavors};
 use serde::Serialize;
@@ -182,7 +183,7 @@ impl<'a, D: Disk> Checked<'a, D> {
         file.check_record(lengths)?;
         while !file.bytes(file.length, 1)?.is_empty() {
             if head.format < LONG_FORMAT {
-                return Err(file.unreadable("there should be nothing more"));
+                return Err(file.unreadable("unexpected data follows the end of the snapshot"));
             }
             file.check_record(lengths)?;
         }

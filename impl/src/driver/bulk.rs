@@ -1,6 +1,8 @@
-//! Pacing of bulky messages that travel whole: long updates of convergent replicas, small stores, and stores for earlier
-//! releases. Encoding one takes long, so a job does it. Protocols repeat them with each heartbeat until they are acknowledged;
-//! most repetitions are dropped here.
+//! Rate limiting for large messages that are sent whole: long updates of convergent replicas, small stores, and stores for replicas
+//! of earlier releases.
+//!
+//! Encoding such a message takes a long time, so a background job does it. Protocols resend these messages with every heartbeat
+//! until they are acknowledged, and this module drops most of those repetitions.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::task::Poll;

@@ -1,5 +1,5 @@
-//! Reads after a restart. A restarted replica does not know the commit index yet: until it does, a read would miss
-//! acknowledged updates that are in its log.
+//! Decides when a restarted replica can serve reads again. After a restart, the replica does not know the commit index. Until it
+//! does, a read could miss acknowledged updates that are in its log but not applied yet.
 
 use holdfast_models::vocabulary::{LogPosition, Outcome, Refusal, Reply, Token};
 

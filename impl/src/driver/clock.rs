@@ -1,6 +1,8 @@
-//! The clock of a node: it shows the time of day and never goes back. It runs on while the machine is suspended, so
-//! that an older lease has expired afterwards. After a correction of the machine's clock it runs up to a hundredth
-//! faster or slower until it shows the same time, since a jump would end leases too early.
+//! The clock of a node. It follows the time of day, but never goes backwards.
+//!
+//! The clock keeps running while the machine is suspended, so that a lease from before the suspension has expired afterwards. When
+//! the machine's clock is corrected, this clock does not jump, because a jump could end leases too early. It runs up to 1 % faster
+//! or slower until the two agree.
 
 use std::cell::Cell;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! Commits: one write for all steps since the last commit, and the release of everything that the disk holds by then.
+//! Group commit: writes the changes of all steps since the last commit as one record, and releases the messages and replies whose
+//! state is on disk by then.
 
 use holdfast_models::protocol::{Input, SyncPolicy};
 use holdfast_models::vocabulary::ReplicaId;
@@ -16,8 +17,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// synced what it depends on.
     ///
     /// # Errors
-    /// If the disk fails, or [has forgotten](DiskError::has_forgotten) what another replica has heard of. Then nothing that
-    /// depends on the write has left, and the driver must not be used any more.
+    /// If the disk fails, or [has lost synced data](DiskError::has_forgotten) that a peer has seen. In that case nothing that
+    /// depends on the write has been sent, and the driver must not be used any more.
     pub fn commit(
         &mut self,
         now: Moment,
@@ -89,7 +90,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.syncing_since = self.store.is_syncing().then_some(since);
     }
 
-    /// Tells the replica what its disk has synced, if it waits for that.
+    /// Reports completed syncs to the state machine, if it is waiting for them.
     fn tell_synced(&mut self, now: Moment) {
         let (last, synced) = (self.store.last(), self.store.progress().synced);
         if synced == self.synced {

@@ -1,5 +1,5 @@
-//! Transfer of a message that has a large store, without a common log. The store travels as its [differences](super::ranges)
-//! to the receiver's store, and jobs beside the loop compute them.
+//! Transfers a message that contains a large store, in the protocols without a common log. Only the [differences](super::ranges)
+//! from the store of the receiver are sent. Background jobs compute them outside the event loop.
 //!
 //! ```text
 //! sender    --Page-->     receiver   digests of the next ranges, and the keys of the last ranges that differed
@@ -8,7 +8,8 @@
 //! sender    --Poll-->     receiver   repeated while no answer comes
 //! ```
 //!
-//! The replica gets the whole message after the last piece, so to the protocol it is a message that took long.
+//! The receiving state machine gets the whole message after the last piece has arrived. To the protocol, the transfer is just a slow
+//! message.
 
 use std::collections::BTreeMap;
 use std::task::Poll;

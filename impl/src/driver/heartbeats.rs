@@ -1,8 +1,10 @@
-//! Heartbeats while messages wait for the disk.
+//! Keeps a leader's heartbeats going while its messages wait for the disk.
 //!
-//! A sync may take longer than the election timeout. Followers would then depose a leader that works. So the last
-//! heartbeats are repeated: they have left before, and networks may duplicate any message, so they promise nothing that
-//! is not on disk. They end after a while, and so do all other messages, so that a leader whose disk hangs is deposed.
+//! A sync may take longer than the election timeout, and followers would then depose a healthy leader. So the driver resends the
+//! last heartbeats. This is safe because they were sent before and the network may duplicate any message, so they claim nothing that
+//! is not on disk.
+//!
+//! After a while the driver stops sending these heartbeats and all other messages, so that a leader whose disk hangs is deposed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

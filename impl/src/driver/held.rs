@@ -1,7 +1,6 @@
-//! Held timers, for `check reenact`: each fires only after its name was received.
+//! Timers that are held back for `check reenact`: each one fires only after the node has received its name.
 //!
-//! A held timer fires late, as on a slow machine, and never early. So every run with held timers is also possible
-//! without them.
+//! A held timer can fire late, as on a slow machine, but never early. So every run with held timers is also possible without them.
 
 use std::fmt::Debug;
 use std::sync::mpsc::{Receiver, TryRecvError};

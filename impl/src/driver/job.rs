@@ -1,4 +1,5 @@
-//! Work whose duration grows with the store. It runs beside the loop, on clones of persistent maps.
+//! Background jobs, for work that takes longer the larger the store is. A job runs outside the event loop, on cheap clones of the
+//! store's persistent (copy-on-write) maps.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, TryRecvError, channel};

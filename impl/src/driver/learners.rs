@@ -1,8 +1,9 @@
-//! Whether a learner has caught up. A replica that joins while it lags would stop all commits that need it.
+//! Decides whether a learner has caught up. If a lagging replica became a member, every commit that needs it would stall.
 //!
-//! A learner has caught up once it holds every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014,
-//! §4.2.1). The state machine has no measure of time for that. It only guarantees `new-members-hold-the-log`, which in any
-//! cluster older than ten election timeouts follows from this rule if clients write at an even rate.
+//! A learner has caught up once it has every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014, §4.2.1).
+//! The driver checks this, because the state machine does not measure that time. The state machine guarantees only the property
+//! `new-members-hold-the-log`. That property follows from the driver's rule if the cluster is older than ten election timeouts and
+//! clients write at a steady rate.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! Messages that no client waits for. They are delayed a little, to be sent together.
+//! Briefly delays messages that no client is waiting for, so that several of them can be sent together.
 
 use std::time::Duration;
 

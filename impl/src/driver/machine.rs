@@ -1,8 +1,8 @@
-//! The state machine, out of the driver's reach.
+//! A wrapper that hides the state machine from the rest of the driver, so that protocol logic cannot end up in the driver.
 //!
-//! Only [`Machine::step`] gets the replica together with an input. The rest of the driver cannot name the replica, and no view
-//! of it here takes a message, a request or a reply. So a rule that decides about an input by the replica's state does not
-//! compile anywhere but in the protocol, where `check` explores it.
+//! Only [`Machine::step`] has access to both the replica's state and an input. The rest of the driver cannot access the replica
+//! directly, and none of the accessors here takes a message, a request or a reply. So code that handles an input depending on the
+//! replica's state compiles only inside the protocol, where `check` explores it.
 
 use std::cell::RefCell;
 

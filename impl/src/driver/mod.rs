@@ -1,12 +1,14 @@
-//! The event loop around `Protocol::step`. It contains no protocol rule.
+//! The driver: the event loop around `Protocol::step`. It contains no protocol logic.
 //!
-//! Inputs are handled as they arrive. Their effects are kept until [`Driver::commit`], which writes the durable state,
-//! begins to sync it, and releases what the disk holds by then. So nothing leaves before the state that it depends on is
-//! durable, and the driver never waits: the log thread syncs, and one sync serves all inputs since the last began (group
-//! commit).
+//! The driver passes each input to the state machine as it arrives, and holds back the resulting messages and replies.
+//! [`Driver::commit`] then writes the durable state, starts a sync, and releases the messages and replies whose state is already on
+//! disk. So nothing is sent before the state that it depends on is durable.
 //!
-//! The driver opens no socket and reads no clock: [`run`] does that on a node, a simulation in tests, both with this
-//! driver.
+//! The driver never waits for the disk. A separate thread syncs the log, and one sync covers all inputs since the previous sync
+//! began (group commit).
+//!
+//! The driver opens no socket and reads no clock. On a real node [`run`] does that, and in tests a simulation does, so both use the
+//! same driver.
 
 mod admission;
 mod bulk;
@@ -142,7 +144,7 @@ pub struct Driver<P: Hosted, D> {
     syncing_since: Option<Moment>,
     /// Whether that has taken so long that nothing is released.
     hangs: bool,
-    /// What the replica is told once the record of this number is synced.
+    /// Record numbers, each with the message to deliver to the state machine once that record is synced.
     unsynced: VecDeque<(u64, P::Message)>,
     /// Called after several answers.
     announce: Box<dyn Fn() + Send>,
@@ -355,7 +357,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.waiting.count() > 0 || self.lingering.deadline().is_some() || !self.outbox.is_empty()
     }
 
-    /// Tells the replica that it is about to stop, so that another may take over at once.
+    /// Informs the state machine that the node is about to stop, so that a leader can hand over to another replica immediately.
     pub fn leave(&mut self, now: Moment) {
         if let Some(timer) = self.machine.farewell() {
             self.alarms.remove(&timer);

@@ -1,4 +1,5 @@
-//! Drivers with a mistake, which the traces of their replicas show although each state machine is right.
+//! Tests with deliberately buggy drivers. Replaying the replicas' traces has to reveal each bug, even though the state machines are
+//! correct.
 
 use std::time::Duration;
 
@@ -29,11 +30,12 @@ enum Mistake {
     AnswersEarly,
     /// A refusal is reported as success.
     Embellishes,
-    /// The replica is told that its disk has synced what was only written.
+    /// The driver reports a write to the state machine as synced before the disk has synced it.
     CountsEarly,
 }
 
-/// A leader that acknowledges updates alone, or counts its disk with those of its followers.
+/// The policy under which the bug shows: the leader either acknowledges updates without waiting for followers, or counts its own
+/// disk together with theirs.
 fn policy(mistake: Mistake) -> SingleLeader {
     let majority = SingleLeader::majority(3);
     match mistake {
@@ -55,7 +57,7 @@ fn node(me: ReplicaId, policy: SingleLeader, trace: Memory) -> Node {
     Driver::start(policy, settings, store.expect("it is empty"), wire, Some(tracer), Moment(0))
 }
 
-/// As [`Driver::datagram`], with that mistake.
+/// Does the same as [`Driver::datagram`], but with the given bug.
 fn receive(node: &mut Node, datagram: &mut [u8], now: Moment, mistake: Mistake) {
     if mistake != Mistake::HandlesTwice {
         return node.datagram(datagram, now);
@@ -68,7 +70,7 @@ fn receive(node: &mut Node, datagram: &mut [u8], now: Moment, mistake: Mistake) 
     }
 }
 
-/// As [`Driver::commit`], with that mistake.
+/// Does the same as [`Driver::commit`], but with the given bug.
 fn commit(
     node: &mut Node,
     now: Moment,

@@ -1,4 +1,4 @@
-//! Reports of a driver about its replica and itself.
+//! The driver's reports on the state of its replica and on its own counters, for the admin pages and the gateway.
 
 use std::time::{Duration, Instant};
 

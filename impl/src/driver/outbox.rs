@@ -1,7 +1,7 @@
-//! Effects of steps that wait for the disk.
+//! The outbox, in which messages and replies wait for the disk.
 //!
-//! What a step says leaves once the disk holds what the step has persisted, as safely as it demands, and so what earlier
-//! steps have persisted: later ones rely on it. Everything leaves in the order of the steps.
+//! The output of a step is released once the state that the step persisted is on disk, with the durability that the step asked for.
+//! The state from earlier steps has to be on disk too, because later steps rely on it. Output is released in the order of the steps.
 
 use std::collections::{BTreeMap, VecDeque};
 

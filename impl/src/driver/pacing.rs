@@ -1,15 +1,16 @@
-//! Log compaction by size. State machines count entries; the driver also counts bytes, since a few long entries take
-//! as much memory as many short ones, and a compaction is written to disk in one go.
+//! Triggers log compaction by size. The state machines count only entries, but a few large entries take as much memory as many small
+//! ones, and a compaction is written to disk all at once. So the driver also counts bytes.
 
 use crate::hosted::Pace;
 
-/// Bytes written at the log's base and at the last compaction mark.
+/// Decides by size when to compact the log. Compaction has two phases: the state machine first chooses the position up to which it
+/// will compact (the compaction point, `mark` in the code), and later compacts the log to that position.
 pub(super) struct Pacing {
-    /// Bytes of log before a compaction mark is set, and again before the log is compacted to it.
+    /// The bytes of log that are written before a compaction point is chosen, and again before the log is compacted to that point.
     limit: u64,
     /// Bytes written when the present log began.
     base: u64,
-    /// Bytes written when the state machine set its mark.
+    /// The total of bytes written when the state machine chose its compaction point.
     mark: Option<u64>,
 }
 
@@ -23,8 +24,8 @@ impl Pacing {
         written - self.base
     }
 
-    /// How the next step treats the log, after `written` bytes since the start. `has_mark`: the state machine has set
-    /// a compaction mark.
+    /// Whether the next step should choose a compaction point or compact the log. `written` is the total of bytes written since the
+    /// boot, and `has_mark` is whether the state machine has chosen a compaction point.
     pub(super) fn pace(&mut self, written: u64, has_mark: bool) -> Pace {
         match (self.mark, has_mark) {
             (None, true) => self.mark = Some(written),
@@ -52,7 +53,7 @@ mod tests {
             (11, true, Pace::Usual),
             (20, true, Pace::Usual),
             (21, true, Pace::Compact),
-            // The log begins where the mark was: at 11.
+            // The log now begins at the compaction point, which was chosen at byte 11.
             (22, false, Pace::Mark),
             (23, true, Pace::Usual),
         ] {

@@ -1,5 +1,5 @@
-//! Transfer of a message with one page of the sender's store, as in the recovery of a leaderless replica. The receiver often holds
-//! the same page, so a digest travels in its place.
+//! Transfers a message that contains one page of the sender's store, for example during the recovery of a leaderless replica. The
+//! receiver often has the same page already, so the sender first sends only a digest.
 //!
 //! ```text
 //! sender    --Offered-->  receiver   the digest of the whole message, and the message without its page

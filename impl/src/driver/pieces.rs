@@ -1,7 +1,8 @@
-//! Snapshots in pieces: first the registers in the order of their keys, then the log entries, then the rest of the message.
+//! Splits a snapshot into pieces, and reassembles it. The pieces carry first the registers (keys with their values) in key order,
+//! then the log entries, and then the rest of the message.
 //!
-//! Neither side has the whole in encoded form. The sender cuts pieces from its persistent map. The receiver applies them
-//! to a clone of its own, so that it needs memory only for the registers that differ.
+//! Neither side ever holds the whole encoded snapshot. The sender encodes each piece directly from its persistent (copy-on-write)
+//! map. The receiver applies the pieces to a clone of its own map, so it needs extra memory only for the registers that differ.
 
 use holdfast_models::vocabulary::{Content, Key, LogEntry, Map, Sequence};
 use serde::de::DeserializeOwned;

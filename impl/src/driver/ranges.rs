@@ -1,8 +1,8 @@
-//! Copies a store onto a similar one by comparing digests of key ranges, as rsync does with blocks of a file.
+//! Copies a store onto a similar store by comparing digests of key ranges, as rsync does with the blocks of a file.
 //!
-//! The sender lists its ranges one page at a time. The receiver computes the digests of the same ranges in a clone of its own
-//! store, and names those that differ. The next page brings their keys. The result shares all other keys with the receiver's
-//! store, so merging it takes time only for the differences.
+//! The sender lists its ranges with their digests, one page at a time. The receiver computes the digests of the same ranges in a
+//! clone of its own store, and replies with the ranges that differ. The next page carries the keys of those ranges. The resulting
+//! store shares the memory of all other keys with the receiver's store, so merging the two takes time only for the differences.
 
 use holdfast_models::vocabulary::{Key, Map};
 use ring::digest::{SHA256, digest};

@@ -1,4 +1,5 @@
-//! What a node does once after its start, as soon as its replica is not recovering from a lost or restored disk.
+//! Work that a node does once per boot, as soon as its replica is not recovering from a lost or restored disk: it skips boot numbers
+//! that were already used, and repeats any saved writes.
 
 use holdfast_models::protocol::Input;
 

@@ -49,13 +49,13 @@ impl From<DiskError> for NodeError {
 const PEERS: Token = Token(0);
 const SUBMISSIONS: Token = Token(1);
 
-/// The longest wait, so that a signal to stop is noticed.
+/// The longest time that the loop waits for input, so that it reacts promptly to a signal to stop.
 const LONGEST_WAIT: Duration = Duration::from_millis(50);
 
 /// How often the published status of the replica is renewed.
 const PUBLISHED_EVERY: Duration = Duration::from_millis(5);
 
-/// How long clients are still answered after the node was told to stop.
+/// How long the node keeps answering waiting clients after it was asked to stop.
 const DRAINED_WITHIN: Duration = Duration::from_secs(2);
 
 /// The longest datagram.
@@ -156,7 +156,7 @@ pub trait Audience {
     fn tell(&self, report: Report);
 }
 
-/// Runs a replica until it is told to stop, by `stop` or through its submitter, or its disk fails.
+/// Runs a replica until `stop` is set, its submitter asks it to stop, or its disk fails.
 ///
 /// # Errors
 /// If the disk fails. Then nothing that depends on the failed write has left.
@@ -201,7 +201,10 @@ pub fn run<P: Hosted, D: Disk>(
             audience.tell(driver.report(submitter, sockets.unsent));
         }
         if stop.load(Ordering::Acquire) && drain_until.is_none() {
-            tracing::info!(waiting = driver.waiting(), "told to stop: taking no more requests");
+            tracing::info!(
+                waiting = driver.waiting(),
+                "shutting down: no new requests are accepted"
+            );
             submitter.stop();
             drain_until = Some(now + DRAINED_WITHIN);
             // Submissions that arrived during this commit are handled in the next round.
@@ -241,7 +244,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         true
     }
 
-    /// Tells the gateway what a commit has released.
+    /// Passes to the gateway the results that a commit has released.
     pub fn hand_out(&mut self, submitter: &Submitter) {
         for (client, reply) in self.take_strays() {
             submitter.pass_on(client, reply);

@@ -1,4 +1,4 @@
-//! Release of messages and replies: to the network, and to waiting clients.
+//! Sends released messages to the network, and released replies to the waiting clients.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
 use postcard::experimental::serialized_size;
@@ -28,12 +28,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         match (std::mem::replace(&mut self.hangs, hangs), hangs) {
             (false, true) if self.store.is_replacing() => {
                 tracing::info!(
-                    "this replica writes a snapshot of the leader, and sends clients there meanwhile"
+                    "this replica is writing a snapshot from the leader to disk, and redirects clients to the leader meanwhile"
                 );
             }
             (false, true) => tracing::warn!(
                 after = ?patience_with_disk,
-                "the disk hangs: this replica is silent until a sync ends, and sends clients to the leader if there is one"
+                "the disk hangs: this replica sends no messages until a sync completes, and redirects clients to the leader \
+                 if there is one"
             ),
             (true, false) => tracing::info!("the disk has synced again"),
             (false, false) | (true, true) => {}
@@ -218,7 +219,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 kind,
                 length,
                 limit,
-                "longer than `message` under [limits], so not sent: the replica stays behind"
+                "a message exceeds `message` under [limits] and was not sent, so its receiver cannot catch up: raise that limit"
             );
             self.wire.reject(Dropped::Oversized);
         }

@@ -5,8 +5,8 @@
 //! receiver  --Wanted-->  sender     the next one; after the last, once the snapshot is on its disk
 //! ```
 //!
-//! Both keep their place through a pause. The replica gets one message when all pieces are there, so to the protocol it is
-//! a message that took long.
+//! Both sides remember their progress, so a transfer resumes after a pause. The receiving state machine gets one message when all
+//! pieces have arrived. To the protocol, the transfer is just a slow message.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -36,7 +36,7 @@ pub(super) const LONGEST_PAUSE: Duration = Duration::from_secs(120);
 /// the next one waits, since the receiver's acknowledgement may be under way.
 const HEARTBEATS: u32 = 10;
 
-/// What the two sides tell each other. A piece is followed by its bytes.
+/// The messages between the sender and the receiver of a snapshot. The note for a piece is followed by that piece's bytes.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 enum Note {
     Piece { place: Place, holds: Holds },
@@ -143,7 +143,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.snapshots.outgoing.insert(to, outgoing);
             self.snapshots.size = self.store.size();
             self.messages.count_sent(kind);
-            tracing::info!(to = to.0, "a replica is sent a snapshot");
+            tracing::info!(to = to.0, "sending a snapshot to a replica");
         }
     }
 

@@ -1,4 +1,4 @@
-//! Tests of the driver alone, and of the main loop.
+//! Tests of the driver in isolation, and of the main loop.
 
 #![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
 
@@ -61,7 +61,7 @@ fn write(client: u64, length: usize, answer: impl FnOnce(Reply) + Send + 'static
     Submission { client: ClientId(client), request, answer: Box::new(answer) }
 }
 
-/// The first answer submits the second request and tells the node to stop.
+/// The callback for the first answer submits the second request, and then asks the node to stop.
 #[test]
 fn requests_submitted_before_a_stop_are_answered() {
     let own = SocketAddr::from(([127, 0, 0, 1], 0));

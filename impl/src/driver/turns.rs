@@ -1,5 +1,5 @@
-//! Fairness between the kinds of bulky messages that compete for one link. Without it, a stream of updates would keep the
-//! messages of a recovery out for ever.
+//! Lets the different kinds of large messages take turns on a link. Otherwise a steady stream of updates could block the messages of
+//! a recovery forever.
 
 use crate::config::Timers;
 use crate::moment::Moment;

@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{ClientId, Outcome, Reply, RequestId};
 use crate::moment::Moment;
 use crate::submission::Answer;
 
-/// A client is forgotten after this long: gateways time out much earlier.
+/// The driver drops a waiting client after this time. Its gateway will have timed out long before.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60);
 
 /// How often expired clients are looked for.

@@ -1,17 +1,18 @@
-//! Client ids and request numbers. They are unique across the cluster and its restarts, and few.
+//! Allocates client ids and request numbers. Each pair of them is unique across the cluster and across restarts, although there are
+//! only few ids.
 //!
-//! Replicas remember the last update of every client id, so ids are reused. Each replica has a fixed range: one half
-//! for operations of its own connections, lowest ids first, so that the client table stays as short as the greatest
-//! number of concurrent operations; the other half for native clients, in turn.
+//! Replicas remember the last update of every client id, so ids are reused to keep that table small. Each replica has a fixed range
+//! of ids. One half is for the operations of its Redis connections. These take the lowest free id, so that the table grows only to
+//! the highest number of concurrent operations. The other half is handed out to native clients in rotation.
 //!
 //! ```text
 //! client id        replica << 32 | place in its range
 //! request number   start of the replica: 20 bits | turn of the id: 20 bits | count: 24 bits
 //! ```
 //!
-//! The numbers of an id only grow, for all clients that have had it. If a native client still uses an id that was given to
-//! another, its numbers are too low: replicas ignore its requests, and it gets no answers. So no client ever gets the
-//! answer to another client's request.
+//! The request numbers of an id only increase, even when the id passes to another client. If a native client still uses an id that
+//! was given to another client, its numbers are too low, so replicas ignore its requests and it gets no answers. No client ever gets
+//! the answer to another client's request.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, RequestId};
 

@@ -71,7 +71,7 @@ pub(super) enum Taken {
     More,
     /// The data is no valid command.
     Malformed,
-    /// Another protocol, as told here. The connection is closed without an answer.
+    /// The client speaks another protocol, which the text describes. The connection is closed without an answer.
     Foreign(String),
 }
 

@@ -1,11 +1,11 @@
-//! The gateway for clients: the Redis protocol over TCP and the native protocol over UDP, on one thread.
+//! The gateway, which serves clients on one thread: the Redis protocol over TCP, and the native protocol over UDP.
 //!
-//! A gateway is a client of its own node. It submits operations under client ids of its own, and forwards them to the
-//! leader by the native protocol if that is another replica. So every node answers every command, with the same
-//! result.
+//! To the replicas, the gateway is itself a client. It submits operations to its own node, under client ids that it owns. If another
+//! replica is the leader, it forwards the operations there by the native protocol. So every node answers every command, with the
+//! same result.
 //!
-//! All resources are bounded: connections, their unanswered commands, unread responses, queued operations, and the
-//! client table of the replicas. At a limit, the answer is a definite `BUSY`, or no more is read.
+//! All resources are bounded: connections, unanswered commands, unread responses, queued operations, and the replicas' client table.
+//! At a limit, the gateway either answers `BUSY`, which means that nothing was changed, or stops reading from the connection.
 
 mod clients;
 mod connection;

@@ -1,8 +1,8 @@
-//! Expired keys that no client asks for. The gateway of the leader's node looks for them in turn and reads them: a leader
-//! deletes an expired key that is read.
+//! Removes expired keys that no client reads. A leader deletes an expired key when the key is read, so the gateway on the leader's
+//! node scans for expired keys and reads them.
 //!
-//! While any key has a deadline, it also lets the leader log the cluster time now and then. A replica that restarts continues from the
-//! last logged time, so without that a long TTL could begin again.
+//! While any key has a TTL, this module also makes the leader write the cluster time to the log periodically. A restarted replica
+//! continues from the last logged time, so without these entries a long TTL could start again from the beginning.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};

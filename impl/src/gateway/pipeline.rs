@@ -1,11 +1,11 @@
-//! The pipelined commands of one connection: executed concurrently where that has no visible effect, answered in
-//! order.
+//! The pipelined commands of one connection. They run concurrently where the client cannot observe that, and are answered in order.
 //!
-//! A command about keys may start before earlier ones have finished if all of them read, or all update, and they have
-//! no key in common. Any other command waits for all earlier ones.
+//! A command on keys may start before earlier commands have finished, if they have no key in common and are either all reads or all
+//! updates. Any other command waits for all earlier commands.
 //!
-//! A short command can name a long value many times. Its answers share their values, and a response copies them. So a long
-//! response is made only when it is the next, and there is room for it.
+//! A short command can request the same long value many times, for example `MGET k k k`. The results share that value in memory, but
+//! the encoded response has a copy for each. So a long response is encoded only when it is the next to be sent, and there is room
+//! for it.
 
 use std::collections::VecDeque;
 use std::time::Instant;
@@ -20,7 +20,7 @@ use crate::redis::resp::{Arguments, Response};
 /// The greatest number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 128;
 
-/// The greatest number of their keys. A command with more keys runs alone.
+/// The maximum number of keys in the commands that run concurrently. A command with more keys runs by itself.
 const MOST_KEYS: usize = 2048;
 
 /// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a MiB.
@@ -232,7 +232,7 @@ impl Pipeline {
                 Some(operations)
             }
             Step::Answer(response) => {
-                // Without room for more watched keys, the connection watches none, and its client is told so.
+                // If there is no room for more watched keys, the connection stops watching all keys, and the client gets an error.
                 let response = if running.task.put_watched(&mut self.watched) {
                     response
                 } else {

@@ -1,4 +1,4 @@
-//! The gateway's thread: it waits for the sockets of the operating system, and tells the [`Server`] what is ready.
+//! The gateway's thread. It polls the sockets, and reports to the [`Server`] which of them are ready.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;

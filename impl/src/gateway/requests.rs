@@ -1,4 +1,5 @@
-//! Unfinished operations of connections. Each has a client id of its own until its answer or timeout.
+//! The operations that are in progress for Redis connections. Each operation has a client id to itself until it is answered or times
+//! out.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap, VecDeque};

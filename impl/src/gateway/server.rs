@@ -1,4 +1,5 @@
-//! The gateway without its thread: connections, answers and deadlines. It waits for nothing, so a simulation runs it, too.
+//! The logic of the gateway: connections, answers and deadlines. It never blocks and has no thread of its own, so a simulation can
+//! run it too.
 
 mod turns;
 

@@ -1,4 +1,4 @@
-//! Operations of connections, and their results.
+//! The operations that connections ask the gateway to perform, and their results.
 
 use std::time::Instant;
 

@@ -79,7 +79,8 @@ pub struct RegisterFacts {
     pub compared: Option<String>,
     /// The number of restarts on its disk. Its answers carry it.
     pub incarnation: u64,
-    /// Whether its disk may have forgotten something. Then it serves no client until the others have told it.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
+    /// their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -105,7 +106,8 @@ pub struct CellFacts {
     pub untold: usize,
     /// A digest of all data: equal for replicas that hold the same.
     pub digest: String,
-    /// Whether its disk may have forgotten something. Then it serves no client until the others have told it.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
+    /// their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -138,7 +140,8 @@ pub struct RegionFacts {
     pub records: usize,
     /// The regions that it suspects to be down.
     pub suspected: Vec<ReplicaId>,
-    /// Whether its disk may have forgotten something. Then it serves no client until the others have told it.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
+    /// their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -158,7 +161,8 @@ pub struct LockFacts {
     pub decided: usize,
     /// The number of registers ever locked, deleted ones included.
     pub registers: usize,
-    /// Whether its disk may have forgotten something. Then it serves no client until the others have told it.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
+    /// their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -178,7 +182,7 @@ impl Facts {
         }
     }
 
-    /// Whether the replica's disk may have forgotten something.
+    /// Whether the replica is recovering, because its disk may have lost synced data.
     #[must_use]
     pub const fn in_doubt(&self) -> bool {
         match self {

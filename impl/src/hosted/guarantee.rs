@@ -1,4 +1,4 @@
-//! The number of followers that an acknowledgement guarantees.
+//! Computes how many followers are guaranteed to have an acknowledged update, for `WAIT`.
 
 use holdfast_models::single_leader::{AckRule, AckTimeout, Eviction, SingleLeader};
 use holdfast_models::vocabulary::majority;

@@ -1,4 +1,4 @@
-//! Multi-leader replication with home regions, on a node: each key's home takes its updates.
+//! Runs multi-leader replication with home regions on a node. Each key has a home region, which executes all updates of that key.
 
 use holdfast_models::multi_leader::home_region::{
     Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,

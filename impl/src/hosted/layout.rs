@@ -1,4 +1,4 @@
-//! The wire layout of single-leader messages, which the wire version stands for.
+//! A test that pins the encoding of single-leader messages, so that the encoding cannot change without a new wire version.
 
 use holdfast_models::single_leader::{Message, Registry, SingleLeader};
 use holdfast_models::vocabulary::{

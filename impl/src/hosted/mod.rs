@@ -1,4 +1,4 @@
-//! The protocols that a node can run, and what it needs beyond their state machines.
+//! The protocols that a node can run, and the interface through which it gets what it needs besides their state machines.
 
 mod cells;
 mod convergent;
@@ -64,9 +64,9 @@ pub enum Pace {
     Usual,
     /// Another replica applies a snapshot: the entries after it are kept until it has done so.
     Patient,
-    /// Set a compaction mark: the position to which the log will be compacted.
+    /// Choose the compaction point: the position up to which the log will later be compacted.
     Mark,
-    /// Compact the log to its mark.
+    /// Compact the log up to the compaction point.
     Compact,
 }
 
@@ -94,8 +94,8 @@ pub trait Hosted:
     /// Whether keys can have deadlines, in ticks of the leader's clock.
     const EXPIRES: bool = false;
 
-    /// Whether merging relies on names that replicas give their updates. One that has run on a disk that forgot has given some
-    /// twice, so it returns as after the loss of its disk.
+    /// Whether merging relies on unique ids that replicas give their updates. A replica that has run on an old copy of its disk has
+    /// used some ids twice, so it has to recover from an empty state, as if it had lost its disk.
     const NAMES_UPDATES: bool = false;
 
     /// [`Self::KINDS`], also for protocols that derive the names at run time.
@@ -119,7 +119,8 @@ pub trait Hosted:
         self
     }
 
-    /// Whether replica `me` takes part with `durable` although it has reason to doubt it: the others cannot do without it.
+    /// Whether replica `me` has to take part with `durable` without recovering first, because the other replicas cannot make
+    /// progress without it.
     fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {
         false
     }
@@ -130,7 +131,7 @@ pub trait Hosted:
         None
     }
 
-    /// Whether the replica is in doubt, as [`Self::observe`] says, too.
+    /// Whether the replica is recovering from a possible loss of synced data. [`Self::observe`] reports the same.
     fn is_in_doubt(_replica: &Self::Replica) -> bool {
         false
     }
@@ -140,12 +141,12 @@ pub trait Hosted:
         false
     }
 
-    /// Whether the state machine has set a compaction mark.
+    /// Whether the state machine has chosen a compaction point: the position up to which it will compact its log.
     fn has_mark(_replica: &Self::Replica) -> bool {
         false
     }
 
-    /// The followers that lack log entries before the compaction mark.
+    /// The followers that still need log entries from before the compaction point.
     fn lagging(_replica: &Self::Replica) -> Vec<ReplicaId> {
         Vec::new()
     }

@@ -1,4 +1,4 @@
-//! Statistics about registers, updated from the differences since the last look.
+//! Statistics about registers. They are updated incrementally, from the changes since they were last computed.
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};

@@ -1,5 +1,5 @@
-//! Checks of messages between convergent replicas. An impossible message would have lasting effects: a timestamp from
-//! the far future wins over all later ones, and an update that claims to have seen future updates hides them.
+//! Rejects impossible messages between convergent replicas, because such a message would do lasting damage. For example, a timestamp
+//! far in the future wins over all later writes, and an update that claims to have seen future updates hides those updates.
 
 use holdfast_models::multi_leader::convergent::{
     Between, Cell, Change, Convergent, CounterRule, Event, Limit, RegisterRule, Stamp, Told, Want,

@@ -1,4 +1,4 @@
-//! The state of a replica of a protocol from outside.
+//! The state of a replica of a user's own protocol, in the form that operators see.
 
 use std::fmt::{self, Debug};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Causal contexts as text tokens, for clients that hold no state.
+//! Encodes causal contexts as text tokens, which a stateless client can pass from a read to a later write.
 
 use std::fmt::Write;
 

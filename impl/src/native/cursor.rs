@@ -1,4 +1,4 @@
-//! The cursor of an author while others change the text.
+//! Keeps an author's cursor in place while other authors change the text.
 
 use holdfast_models::vocabulary::Value;
 use similar::{Algorithm, DiffOp, capture_diff_slices};

@@ -12,7 +12,8 @@
 //!   |<-------------------------------|
 //! ```
 //!
-//! Replays need no window: a request is recognised by its number, and a second answer is ignored.
+//! This protocol needs no window against replayed datagrams. A replica recognises a repeated request by its number, and a client
+//! ignores a second answer.
 
 use holdfast_models::vocabulary::{
     ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Timed, Value,

@@ -1,8 +1,8 @@
-//! A shared text as one of its authors sees it: the node's last version with the author's own edits since.
+//! A shared text as one of its authors sees it: the last version received from the node, plus the author's own edits since then.
 //!
-//! Places refer to the text on the author's screen, and each edit carries the causal context of that text. So edits
-//! made offline keep their order and their meaning whenever they are sent, and text of other authors stays where they
-//! typed it.
+//! The position of an edit refers to the text on the author's screen, and the edit carries the causal context of that text. So edits
+//! that were made offline keep their order and their meaning, however late they are sent, and the text of other authors stays where
+//! they typed it.
 
 use std::collections::VecDeque;
 

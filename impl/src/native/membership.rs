@@ -1,4 +1,4 @@
-//! An operator's changes of the members: the procedures of `kv join`, `kv leave` and `kv replace`.
+//! The client side of membership changes: the procedures behind `kv join`, `kv leave` and `kv replace`.
 
 use std::time::{Duration, Instant};
 
@@ -77,7 +77,10 @@ impl Procedure {
         if let Self::Replace { new, .. } = self
             && !runs(operator, new, deadline)
         {
-            return Err(format!("replica {} does not answer, so nothing was changed", new.0));
+            return Err(format!(
+                "replica {} does not answer, so nothing was changed. Start its node, and repeat the command",
+                new.0
+            ));
         }
         let usual = Terms::knowing(Context::default());
         let mut step = |operation: Operation, terms: &Terms, gives_way: GivesWay<'_>| {
@@ -177,7 +180,9 @@ fn change(
         };
         operator.pause(PAUSE);
     }
-    Err(format!("not done until the deadline, and may be repeated: {heard}"))
+    Err(format!(
+        "the change was not confirmed before the deadline, and the command can safely be repeated: {heard}"
+    ))
 }
 
 /// What an outcome means for a change, in words.
@@ -185,14 +190,15 @@ fn explained(change: &Operation, outcome: &Outcome) -> String {
     match (change, outcome) {
         // A leader has one refusal for both causes.
         (Operation::AddReplica(new), Outcome::Refused(Refusal::ChangeUnderWay)) => format!(
-            "{new} has to run, and to copy the data first. If it has, an earlier change of members is not committed yet"
+            "{new} has to run, and to catch up with the log first. If it has caught up, an earlier membership change is not \
+             committed yet"
         ),
         (Operation::AddReplica(new), Outcome::Refused(Refusal::Unavailable)) => format!(
-            "{outcome}. With {new}, enough members have to answer to commit a write: remove a lost member first"
+            "{outcome}. After adding {new}, too few members would be answering to commit a write: remove a lost member first"
         ),
         (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) => format!(
-            "{outcome}. Without {member}, enough members have to answer to commit a write: remove a lost member first, or \
-             see `kv leave --force`"
+            "{outcome}. After removing {member}, too few members would be answering to commit a write: remove a lost member \
+             first, or see `kv leave --force`"
         ),
         _ => outcome.to_string(),
     }

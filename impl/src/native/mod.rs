@@ -1,8 +1,8 @@
 //! The native client protocol over UDP.
 //!
-//! A request is repeated, at the leader or coordinator of that moment, until it is answered or its deadline has
-//! passed. It keeps its number, so it takes effect at most once. An update without an answer is
-//! [`Failure::Indeterminate`], never a plain failure.
+//! A client resends a request to the current leader or coordinator until it gets an answer or the deadline passes. Every copy has
+//! the same request number, so the request takes effect at most once. An update that gets no answer may still have taken effect, so
+//! it ends as [`Failure::Indeterminate`], never as a definite failure.
 
 mod attempts;
 mod blocking;

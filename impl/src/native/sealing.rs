@@ -1,12 +1,12 @@
 //! Authentication and encryption of client datagrams.
 //!
-//! A datagram is a header and a body. The header has 4 bytes of protocol name, the version, and a tag of 16 bytes
-//! over version and body (HMAC). The tag's key is derived from the cluster's name and its client key. Without a
-//! client key it depends on the name alone: that prevents accidents, not attacks. Datagrams between gateways use the
-//! secret of their replicas.
+//! A datagram consists of a header and a body. The header has 4 bytes that name the protocol, the version, and a 16-byte HMAC tag
+//! over the version and the body. The HMAC key is derived from the cluster's name and its client key. If the cluster has no client
+//! key, the HMAC key depends only on the name, which prevents accidents but not attacks. Datagrams between two gateways use the
+//! secret that their replicas share.
 //!
-//! In version 2 the body is encrypted (AES-256-GCM), with a key that is derived from the tag. So no two bodies share a
-//! key, and a repeated body has the same datagram.
+//! In version 2, the body is also encrypted with AES-256-GCM, under a key that is derived from the tag. So two different bodies
+//! never share a key, and sending the same body again produces the same datagram.
 
 use std::fmt;
 

@@ -74,8 +74,8 @@ impl Welcome {
             } else {
                 tracing::warn!(
                     %address,
-                    "EVERY CLIENT that reaches this address can read and write all keys. Name a file of users under \
-                     [clients] of the cluster file, or say there that it is meant: access = \"{ANYBODY}\""
+                    "EVERY CLIENT that reaches this address can read and write all keys. Name a file of users under [clients] \
+                     of the cluster file. If open access is intended, set access = \"{ANYBODY}\" there"
                 );
             }
         }
@@ -128,7 +128,11 @@ pub(super) fn serve_clients(
     if let Some(room) = room_for_connections()
         && room < config.connections
     {
-        tracing::info!(connections = room, "no more, since so few files may be open (ulimit -n)");
+        tracing::info!(
+            connections = room,
+            "the limit on open files restricts the number of client connections: raise it \
+             (ulimit -n) to allow more"
+        );
         config.connections = room;
     }
     Gateway::start(sockets, config, submitter).map(Some).map_err(StartError::Clients)

@@ -73,7 +73,10 @@ impl fmt::Display for StartError {
         match self {
             Self::Config(error) => write!(f, "{error}"),
             Self::NoSuchReplica { me, count } => {
-                write!(f, "there is no {me}; the cluster file has {count}, from 0")
+                write!(
+                    f,
+                    "there is no {me}; the cluster file has {count} replicas, numbered from 0"
+                )
             }
             Self::Disk { folder, error } => write!(f, "{}: {error}", folder.display()),
             Self::Bind { what, address, error } => {
@@ -86,14 +89,16 @@ impl fmt::Display for StartError {
             Self::Random(error) => write!(f, "{error}"),
             Self::Disagreement { with: ReplicaId(with) } => write!(
                 f,
-                "replica {with} runs with other policies, or its cluster began with other members, so that this new replica \
-                 would begin another cluster: correct the cluster file. The log of replica {with} has the members"
+                "replica {with} runs with other policies, or its cluster began with other members. This new replica would \
+                 start a separate cluster, so it does not start. Correct the cluster file: the log messages of replica {with} \
+                 name the members"
             ),
             Self::NotNew { me } => write!(
                 f,
-                "{me} is not --new: others have heard of it. If its data folder is lost, its votes and acknowledged \
-                 updates are, too, and it must not come back as if it had none: see \"A disk is lost\" in runbook.md. To begin \
-                 anew, remove the folders of all replicas"
+                "{me} is not --new: other replicas have exchanged messages with it before. If its data folder is lost, so are \
+                 its votes and acknowledged writes, and it must not come back as a new replica: see \
+                 spec-docs/runbook.md#a-disk-is-lost. To start the whole cluster again without data, remove the folders of \
+                 all replicas"
             ),
             Self::Unfound { me: ReplicaId(me), what } => write!(
                 f,

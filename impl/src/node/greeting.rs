@@ -1,11 +1,14 @@
-//! The first start of a replica: it asks the others for their configuration. If theirs differs, they drop its messages, and
-//! new replicas with the same mistake would begin a cluster of their own: without the data, and open to clients. They also
-//! say if it has run before: then it is not new, and has lost its disk.
+//! The greeting: the questions that a starting node asks its peers before it takes part in the protocol.
 //!
-//! At every other start it asks how many records it has told them to have synced: a disk with fewer has forgotten something,
-//! however whole it looks. Those that answer too late are asked on while the replica runs.
+//! At its first boot, a replica asks for the peers' configuration. Peers with a different configuration would drop its messages, and
+//! several new replicas with the same wrong file would form a separate cluster, which serves clients without having the data. The
+//! peers also report whether they have heard from this replica before. If they have, the replica is not new, but has lost its disk.
 //!
-//! A replica whose disk was restored asks in the same way which of its starts they know: they drop messages of earlier ones.
+//! At every later boot, the replica asks how many records it had reported as synced. If its disk has fewer, the disk has lost data,
+//! even if it looks intact. The replica keeps asking slow peers while it runs.
+//!
+//! A replica whose disk was restored asks for the highest boot number that the peers have seen from it, because they drop messages
+//! with a lower number.
 
 use std::time::Duration;
 

@@ -1,5 +1,8 @@
-//! Members of a cluster whose file has changed. Its quorums count the first members until the log names others: new
-//! replicas that counted themselves, too, could outvote those that have the data. So could a witness.
+//! Determines the members of a cluster whose file has changed since its first start.
+//!
+//! Quorums consist of the initial members until the log records a membership change. If newly listed replicas counted themselves as
+//! members, they could outvote the replicas that have the data. A former witness, which has no data, is dangerous for the same
+//! reason.
 
 use std::borrow::Cow;
 use std::sync::mpsc::{Sender, channel};
@@ -40,13 +43,14 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
     let (first_ones, said) = (listed(first), listed(said));
     let Some(family) = cluster.family.begun_with(first) else {
         return Err(foreign(format!(
-            "this cluster began with the replicas {first_ones}, and the cluster file says {said}. With other replicas, \
-             quorums could miss acknowledged data"
+            "this cluster began with the replicas {first_ones}, and the cluster file says {said}. With different replicas, a \
+             quorum could miss acknowledged data: restore the original list in the cluster file"
         )));
     };
     tracing::error!(
-        "this cluster began with the replicas {first_ones}, and goes on with them, although the cluster file says {said}. Add \
-         members = {first_ones} under [policies] of the file, also for the new replicas, and make them members with `kv join`"
+        "this cluster began with the replicas {first_ones}, and keeps them as its initial members, although the cluster file \
+         says {said}. Add members = {first_ones} under [policies] of the file on every machine, and then add the new replicas \
+         with `kv join`"
     );
     Ok(Cow::Owned(Cluster { family, ..cluster.clone() }))
 }
@@ -61,7 +65,7 @@ impl Meetings {
         let writer = std::thread::spawn(move || {
             for other in met {
                 if let Err(error) = label_heard(&directory, ReplicaSet::EMPTY.with(other)) {
-                    tracing::warn!(%error, "another replica was heard for the first time, and this cannot be noted");
+                    tracing::warn!(%error, "the first contact with another replica cannot be recorded in the data folder");
                 }
             }
         });

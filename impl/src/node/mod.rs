@@ -176,7 +176,11 @@ impl Node {
             .limited(cluster.limits.store);
         // A longer loss is reported below.
         if store.cut() > 0 && store.evidence().is_none() {
-            tracing::warn!(bytes = store.cut(), "a record that a crash had torn was cut off");
+            tracing::warn!(
+                bytes = store.cut(),
+                "a crash left an incomplete record at the end of the log. It was never \
+                 synced, and has been removed"
+            );
         }
         // A director delivers only the messages of a trace, so no inquiry would be answered.
         let version = if names.is_some() { WITH_BINDING - 1 } else { VERSION };
@@ -219,7 +223,7 @@ impl Node {
         Ok(Self { submitter, board, gateway, drive })
     }
 
-    /// Settles with the other replicas which start this is, and whether the disk has forgotten something.
+    /// Asks the peers what they have seen from this replica, in order to choose the boot number and to detect a loss of synced data.
     fn announce<P: Hosted>(
         protocol: &P,
         cluster: &Cluster<impl Chosen>,
@@ -262,7 +266,8 @@ impl Node {
     /// Runs until `stop` is set or the disk fails.
     ///
     /// # Errors
-    /// If the disk fails, or [has forgotten](DiskError::has_forgotten) something. Then the replica has to be opened again.
+    /// If the disk fails, or turns out to [have lost synced data](DiskError::has_forgotten). The replica then has to be opened
+    /// again.
     pub fn run(self, stop: &AtomicBool) -> Result<(), NodeError> {
         let ended = (self.drive)(&self.submitter, &self.board, stop);
         // The gateway sends the driver's last answers, and then closes its connections.
@@ -295,7 +300,7 @@ fn directory(options: &Options) -> Result<Directory, DiskError> {
         (true, true) | (false, false) => {
             if private::is_open_to_all(&options.data) {
                 let folder = options.data.display();
-                tracing::warn!(%folder, "every user of this machine can read the data: chmod 700");
+                tracing::warn!(%folder, "every user of this machine can read the data: run chmod 700 on the folder");
             }
             Ok(directory)
         }

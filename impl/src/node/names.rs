@@ -1,5 +1,5 @@
-//! Host names of other replicas. A container that is started again often has a new address, and one that has not started
-//! yet often has none.
+//! Resolves the host names of peers repeatedly. This is needed because a restarted container often gets a new address, and a
+//! container that has not started yet often has none.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -16,8 +16,8 @@ const LOOKED_UP_EVERY: Duration = Duration::from_secs(5);
 /// The same while a name has never had an address.
 const AWAITED_EVERY: Duration = Duration::from_secs(1);
 
-/// Looks the names up on a thread of its own, and tells driver and gateway of changes, until the node stops. The board
-/// gets those that have no address yet. The node sends from `own`.
+/// Starts a thread that resolves the host names repeatedly until the node stops, and passes changed addresses to the driver and the
+/// gateway. Names that do not resolve yet are reported to the board, for `/readyz`. `own` is the address from which the node sends.
 pub(super) fn follow(
     mut names: Vec<Named>,
     relocate: impl Fn(ReplicaId, SocketAddr) + Send + 'static,

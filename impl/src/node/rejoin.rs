@@ -1,4 +1,5 @@
-//! Restart on a disk that may have lost writes.
+//! Restarts a replica on a disk that may have lost synced data. Such a replica is *recovering* (*in doubt* in the code) until it has
+//! caught up from its peers.
 
 use std::time::Duration;
 
@@ -13,7 +14,8 @@ use crate::time;
 /// An empty file in a folder that `node restore` has made, until its first start.
 pub(crate) const RESTORED: &str = "restored";
 
-/// Lets the protocol mark the durable state as in doubt, and syncs it, before the replica starts.
+/// Lets the protocol put the durable state into recovery if the disk may have lost data, and syncs that state before the replica
+/// starts.
 pub(super) fn rejoin<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
@@ -32,8 +34,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         && let Some(blank) = blank_in_doubt(protocol, me)
     {
         tracing::error!(
-            "this disk has forgotten something, and the replica has run on it. It takes the state of the others, repeats the \
-             updates that it has acknowledged meanwhile, and serves no client until then"
+            "this disk has lost synced data, and the replica has run on it since. The replica now copies the state of the \
+             other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
         );
         let recent = first_request(store.lineage().last_count().unwrap_or_default());
         store.save_writes(P::unreplicated(durable, me, recent), SavedWrite::identity)?;
@@ -51,16 +53,16 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     match (evidence, &doubting) {
         (Some(evidence), Some(_)) => tracing::error!(
             %evidence,
-            "this disk has forgotten something: the replica serves no client until the others have made up for it. \
-             GET /readyz tells what it waits for"
+            "this disk has lost synced data: the replica serves no client until it has recovered from the other replicas. GET \
+             /readyz shows what it is waiting for. See spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (Some(evidence), None) => tracing::error!(
             %evidence,
-            "this disk has forgotten something, and the replica takes part all the same: what was acknowledged may \
-             be lost with the next failover. See `rejoin` in spec-docs/runbook.md"
+            "this disk has lost synced data, but the replica takes part without recovering: the next failover may lose \
+             acknowledged writes. See `rejoin` in spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (None, Some(_)) => tracing::info!(
-            "the replica neither votes nor acknowledges until the others have committed an entry without it"
+            "the replica is recovering: it neither votes nor acknowledges until the other replicas have committed an entry without it"
         ),
         (None, None) => {}
     }
@@ -69,8 +71,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     store.sync()
 }
 
-/// The durable state with which a replica returns that has lost its disk, if the protocol can doubt one. It is the oldest
-/// copy of that disk, which the models put back like any other.
+/// The durable state with which a replica returns after losing its disk: an empty state in recovery. Returns `None` if the protocol
+/// cannot recover from that. The models cover this case, because an empty disk is the oldest copy that they restore.
 pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
     doubting.filter(|doubting| !protocol.is_needed(me, doubting))

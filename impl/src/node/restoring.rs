@@ -1,4 +1,4 @@
-//! What a new disk holds with which a replica returns that has lost its own: the core of `node restore`.
+//! The core of `node restore`: computes and writes the contents of a new disk for a replica that has lost its own.
 
 use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::protocol::Protocol;
@@ -9,10 +9,12 @@ use super::rejoin::{nonce, starts_before};
 use crate::disk::{Disk, DiskError, DiskIdentity, Journal, Store, Writing, succeed};
 use crate::gateway::latest_start;
 
-/// The durable state of another convergent replica, changed into one for the `lost` replica, with the latest of its starts
-/// that has left a trace there. It continues after the last update of the lost replica. Nothing if it lacks one that it knows of.
+/// Converts the durable state of another convergent replica into a state for the `lost` replica, which continues numbering after the
+/// lost replica's last update. Also returns the highest boot number of the lost replica that appears in that state. Returns `None`
+/// if the state has seen an update of the lost replica that it has not delivered.
 ///
-/// The state is in doubt: other replicas may still hold early updates of the lost one, whose names it would use again.
+/// The new state is in recovery, because peers may still buffer updates of the lost replica that arrived out of order, and whose ids
+/// it would reuse.
 #[must_use]
 pub fn successor(
     policy: &Convergent,

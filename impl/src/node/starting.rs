@@ -1,5 +1,6 @@
-//! The start of a replica, between opening its disk and its first step: it settles with the others which start this is, and
-//! whether the disk has forgotten something. As the driver, it opens no socket.
+//! The start of a replica, between opening its disk and the first step of its state machine. The replica asks its peers what they
+//! have seen from it, in order to choose its boot number and to detect a loss of synced data. Like the driver, this module opens no
+//! socket.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -22,7 +23,7 @@ pub struct Origin {
     pub is_restored: bool,
     /// The replicas that it has heard before this start.
     pub met: ReplicaSet,
-    /// A random number that tells this start from others with the same count.
+    /// A random number that distinguishes this boot from others with the same boot number.
     pub salt: u64,
     /// The newest version of the wire that it speaks.
     pub version: u8,
@@ -45,7 +46,7 @@ pub struct Starting<P: Hosted, D> {
 
 /// What a driver starts with.
 pub struct Started<P: Hosted, D> {
-    /// The disk, perhaps in doubt.
+    /// The store, whose state may be in recovery.
     pub store: Store<D, P::Durable>,
     /// The links to the other replicas.
     pub wire: Wire,
@@ -143,7 +144,8 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         Ok(self.greeting.as_ref().map(|greeting| greeting.due))
     }
 
-    /// Counts the start, and lets the protocol doubt its disk. `random` is for the nonce of that doubt.
+    /// Records this boot on disk, and lets the protocol enter recovery if the disk may have lost data. `random` goes into the nonce
+    /// that identifies that recovery.
     ///
     /// # Errors
     /// If the disk fails.
@@ -152,7 +154,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         let counted = store.boot();
         store.count_from(known + 1)?;
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
-        // Not before the doubt is synced: the others' numbers may be the only evidence.
+        // This must wait until the recovery state is synced, because the peers' numbers may be the only evidence of the loss.
         if origin.is_restored || store.evidence().is_some() {
             // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
             store.count_from(counted + u64::from(greeted.is_some()))?;

@@ -25,7 +25,7 @@ const LOOKED_EVERY: Duration = Duration::from_secs(1);
 pub enum Clients {
     /// The handshake fails without one.
     Identified,
-    /// [`Stream::is_identified`] tells.
+    /// Clients may connect without a certificate. [`Stream::is_identified`] returns whether a client has presented one.
     Any,
 }
 

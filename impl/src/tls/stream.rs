@@ -57,7 +57,7 @@ impl<S: Read + Write> Stream<S> {
         self.tls.as_ref().is_some_and(|tls| tls.peer_certificates().is_some())
     }
 
-    /// Tells the client that nothing follows. Best effort: the socket is closed in any case.
+    /// Signals to the client that no more data follows. Errors are ignored, because the socket is closed in any case.
     pub fn finish(&mut self) {
         if let Some(tls) = &mut self.tls
             && !tls.is_handshaking()

@@ -1,4 +1,5 @@
-//! The validity of a certificate. rustls does not show it, and a library for X.509 would be as large as all of our TLS.
+//! Reads the validity period of a certificate. rustls does not expose it, and an X.509 library would be as large as all of our TLS
+//! code.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 

@@ -1,9 +1,10 @@
-//! Step traces: the inputs of one replica with digests of their effects, so that a run can be replayed and compared.
+//! Step traces. A trace records the inputs of one replica with digests of their effects, so that the run can be replayed and
+//! compared.
 //!
-//! A trace is a sequence of checksummed records: one with the durable state for each start, and one with the input
-//! for each step. Each step has a digest of its effects, and some have one of the whole state, which takes time in
-//! proportion to the store. Writes to the disk and replies to clients have records of their own, since the node decides
-//! when they happen.
+//! A trace is a sequence of checksummed records. Each boot has a record with the durable state, and each step has a record with its
+//! input and a digest of its effects. Only some steps also have a digest of the whole state, because computing it takes time
+//! proportional to the size of the store. Disk writes and replies to clients have their own records, because the node, and not the
+//! state machine, decides when they happen.
 
 mod hasher;
 mod joined;

@@ -1,4 +1,4 @@
-//! What a replica's own disk told it, in a trace: only what was synced by then.
+//! Checks in a trace that the state machine was informed of a completed sync only after the disk had really synced that data.
 
 use std::collections::VecDeque;
 
@@ -7,9 +7,9 @@ use crate::hosted::Hosted;
 pub(super) struct OwnDisk<P: Hosted> {
     /// The latest durable state, if it was not written yet.
     persisted: Option<P::Durable>,
-    /// For each unsynced write, what the replica is told once it is synced.
+    /// For each unsynced write, the message that the state machine receives once that write is synced.
     unsynced: VecDeque<Option<P::Message>>,
-    /// What it may be told now.
+    /// The message about a completed sync that the state machine may receive now.
     synced: Option<P::Message>,
 }
 
@@ -36,7 +36,7 @@ impl<P: Hosted> OwnDisk<P> {
         }
     }
 
-    /// Checks what the replica is told.
+    /// Checks that a message about a completed sync is justified by the syncs in the trace.
     pub(super) fn tells(&mut self, message: &P::Message) -> Result<(), String> {
         if self.synced.take().as_ref() == Some(message) {
             return Ok(());

@@ -1,5 +1,5 @@
-//! Replies to clients in a trace: the state machine gave each of them, and the state behind it was on disk before it
-//! left.
+//! Checks the replies to clients in a trace. The state machine must have produced each reply, and the state that the reply depends
+//! on must have been on disk before the reply was sent.
 
 use std::collections::VecDeque;
 
@@ -36,7 +36,7 @@ struct Writes {
 }
 
 impl Replies {
-    /// Forgets what a crash has lost.
+    /// Discards the state that a crash loses.
     pub(super) fn restart(&mut self) {
         self.given.clear();
         self.needed = self.writes;

@@ -1,7 +1,8 @@
-//! What two replicas know of each other's past, and how one that starts asks for it.
+//! What a replica knows about the earlier boots of a peer, and how a starting replica asks its peers for that knowledge.
 //!
-//! A *greeting* is answered within the start, or never. The *inquiry* goes on until the peer answers, however late, and the two
-//! exchange no messages before: so a replica that has forgotten something never works with one that knows better.
+//! There are two ways to ask. A *greeting* is sent only while the node starts, so a peer that is down never answers it. An *inquiry*
+//! is repeated until the peer answers, however late, and until then the two replicas exchange no protocol messages. So a replica
+//! that has lost synced data never works with a peer that has seen that data.
 
 use std::time::Duration;
 
@@ -19,9 +20,11 @@ const ASKED_AFTER_AT_MOST: Duration = Duration::from_millis(500);
 pub(super) struct Acquaintance {
     /// Whether the peer has ever been heard, apart from the greetings of a new replica.
     pub(super) is_known: bool,
-    /// The last start of the peer that has said how much its disk has synced. It has been told about the one before.
+    /// The latest boot in which the peer has reported how much its disk has synced. The peer has already been sent what this replica
+    /// knew of the boot before that one.
     pub(super) heard: Option<Start>,
-    /// What the next flush sends, a greeting or the answer to one: the number of no message, and a mark.
+    /// The greeting, or answer to a greeting, that the next flush sends. It is encoded as a reserved transfer number, with an
+    /// optional extra value.
     note: Option<(u64, Option<u32>)>,
     pub(super) answer: Option<Answer>,
     inquiry: Option<Inquiry>,
@@ -34,7 +37,7 @@ pub(super) struct Acquaintance {
 pub(super) struct Answer {
     /// The latest start of this replica that it knows, if it knows that there were some; 0 if it does not know which.
     pub(super) outlived: Option<u64>,
-    /// The number of records that this replica has last told it to have synced.
+    /// The number of synced records that this replica had last reported to the peer.
     pub(super) synced: u64,
 }
 
@@ -65,7 +68,8 @@ impl Acquaintance {
         self.answered();
     }
 
-    /// `marks`: the peer's version, then the start that outdates this one, if it knows which.
+    /// Handles a peer's answer that this replica has run before. `marks` has the peer's wire version, followed by the latest boot
+    /// number that the peer has seen from this replica, if it knows that number.
     pub(super) fn on_outlived(&mut self, marks: &[u32]) {
         self.answered().outlived = Some(marks.get(1).map_or(0, |start| u64::from(*start)));
     }

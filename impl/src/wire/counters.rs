@@ -91,13 +91,13 @@ impl Dropped {
 }
 
 impl Dropped {
-    /// The probable mistake of an operator, if the reason indicates one.
+    /// The likely configuration error, if this reason for a drop indicates one.
     pub(super) const fn mistake(self) -> Option<&'static str> {
         match self {
             Self::TooShort | Self::TooLong | Self::Foreign => {
-                Some("something else than a replica sends to this address")
+                Some("a program that is not a replica sends to this address")
             }
-            Self::Version => Some("a replica runs another version"),
+            Self::Version => Some("a replica runs an incompatible release"),
             Self::OtherCluster => Some("a replica of another cluster sends to this address"),
             Self::OtherConfiguration => Some(
                 "a replica has other policies, or another number of replicas, in its cluster file",
@@ -108,7 +108,7 @@ impl Dropped {
             Self::OldBoot => Some("two processes may run as the same replica"),
             Self::Forged => Some("a replica has another key file, or datagrams are forged"),
             Self::Malformed | Self::Implausible => {
-                Some("a replica says what cannot be meant here; it may run another version")
+                Some("a replica sends invalid messages; it may run another release")
             }
             // The driver reports messages above the limit, with their length.
             Self::NoMember

@@ -1,5 +1,5 @@
-//! Detects that the pieces sent to a peer wait in a router's queue, from the growth of their round-trip times (as LEDBAT does,
-//! RFC 6817). Heartbeats wait in the same queue, so it has to stay short.
+//! Detects from growing round-trip times that the pieces sent to a peer are waiting in a router's queue, as LEDBAT does (RFC 6817).
+//! Heartbeats wait in the same queue, so the sender has to keep that queue short.
 
 use std::time::Duration;
 

@@ -8,7 +8,8 @@ use std::time::Duration;
 use super::delay::{Delay, TARGET};
 use crate::moment::Moment;
 
-/// The first window, in bytes. Losses alone never shrink it further: a lossy link is not a congested one.
+/// The initial window, in bytes. Packet loss by itself never shrinks the window below this, because a lossy link is not necessarily
+/// congested.
 const FIRST_BYTES: usize = 32 << 10;
 
 /// The greatest window, in pieces.

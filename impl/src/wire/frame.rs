@@ -80,11 +80,11 @@ pub(super) const GREETING: u64 = u64::MAX;
 /// start follows the version; earlier releases neither send nor mind it.
 pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 
-/// Stands beside the version in the answer to a greeting under an id that is new: other datagrams state versions, too.
-/// Earlier releases neither send nor mind it.
+/// A flag next to the version, in the answer to a greeting from a replica that was never heard before. The version by itself would
+/// not identify such an answer, because other datagrams also carry it. Earlier releases neither send nor read this flag.
 pub(super) const NEVER_HEARD: u32 = u32::MAX;
 
-/// Stands beside the version in each datagram of a replica whose inquiry is not answered. Earlier releases do not mind it.
+/// A flag next to the version, in every datagram of a replica whose inquiry has not been answered yet. Earlier releases ignore it.
 pub(super) const INQUIRING: u32 = u32::MAX - 1;
 
 /// The greatest length of the content of `Known`.

@@ -10,7 +10,7 @@ pub const VERSION: u8 = 5;
 /// The version from which on snapshots travel in pieces.
 pub(crate) const WITH_PIECES: u8 = 2;
 
-/// The version from which on replicas tell each other how much they have synced.
+/// The first wire version in which replicas report to each other how much they have synced.
 pub(super) const WITH_SYNCS: u8 = 2;
 
 /// The version from which on messages that wait for their turn travel together.

@@ -1,7 +1,7 @@
-//! Encryption with AES-256-GCM: one key for each ordered pair of replicas and each start of the sender.
+//! Encryption with AES-256-GCM. There is one key for each ordered pair of replicas and each boot of the sender.
 //!
-//! A key is derived by HKDF-SHA256 from the pair's secret, with sender, receiver and start as context. The nonce is
-//! the sequence number. A pair of key and nonce is used only once, since each start has its own key.
+//! A key is derived from the pair's secret by HKDF-SHA256, with the sender, the receiver and the boot as context. The nonce is the
+//! datagram's sequence number. Because each boot has its own key, no combination of key and nonce is ever used twice.
 
 use holdfast_models::vocabulary::ReplicaId;
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};

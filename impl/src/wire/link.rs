@@ -309,8 +309,8 @@ impl Link {
             tracing::warn!(
                 replica,
                 datagram,
-                "a replica is heard, and no datagram of this length reaches it: if the network does not carry them, lower \
-                 `datagram` under [limits]"
+                "a replica is reachable, but no datagram of this length arrives there. If the MTU of the network is too \
+                 small, lower `datagram` under [limits]"
             );
         }
         for piece in self.leaving.due(now) {

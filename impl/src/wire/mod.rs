@@ -7,18 +7,18 @@
 //!                                                  been received of one
 //! ```
 //!
-//! Replicas are identified by keys, not by addresses. Each ordered pair of replicas has a key, derived from their
-//! secret and from the start of the sender, so that a nonce (the sequence number) is never reused. Invalid datagrams
-//! are counted and dropped, and only authentic ones change state.
+//! Replicas are identified by their keys, not by their addresses. Each ordered pair of replicas has a key, which is derived from the
+//! pair's secret and the sender's boot. So a nonce (the sequence number) is never reused with the same key. Invalid datagrams are
+//! counted and dropped, and only authentic datagrams change any state.
 //!
-//! Replicas of different releases can communicate: each begins with the oldest version, states the newest that it
-//! supports, and continues with the newest that both support.
+//! Replicas of different releases can communicate. Each begins with the oldest wire version and announces the newest one that it
+//! supports. Both then continue with the newest version that they have in common.
 //!
-//! A message is bound to the start of its receiver that the sender knows, as on a TCP connection. So an answer reaches only
-//! the start that has asked.
+//! Each message is addressed to one boot of its receiver: the latest boot that the sender knows. As with a TCP connection, a replica
+//! that has restarted therefore never receives the answer to a question from before the restart.
 //!
-//! Short messages to one peer share datagrams. A long one is split into pieces with acknowledgements and flow
-//! control: see `transfer`. Protocols tolerate message loss, so messages without room in the queue are dropped.
+//! Short messages to the same peer share a datagram. A long message is split into pieces, with acknowledgements and flow control:
+//! see `transfer`. The protocols tolerate message loss, so a message is dropped if the queue is full.
 
 mod acquaintance;
 mod arriving;
@@ -87,7 +87,7 @@ pub struct Wire {
     identity: Identity,
     /// The newest supported version.
     newest: u8,
-    /// The number of records that this replica's disk has synced; 0 while it is not told.
+    /// The number of records that this replica's disk has synced, or 0 until that number is set.
     synced: u64,
     datagram_limit: usize,
     links: Vec<Option<Link>>,
@@ -271,7 +271,7 @@ impl Wire {
         self.datagram_limit - HEADER_LENGTH - TAG_LENGTH - FRAME_OVERHEAD
     }
 
-    /// Counts a drop. If it indicates a mistake of an operator, the first, tenth, hundredth and so on are logged.
+    /// Counts a dropped datagram. If the reason indicates a configuration error, logs the first, tenth, hundredth drop and so on.
     pub fn reject(&mut self, reason: Dropped) {
         self.counters.count(reason);
         let count = self.counters.dropped(reason);

@@ -1,8 +1,8 @@
-//! Fragmentation of messages that exceed a datagram, with acknowledgements for each piece and a sliding window.
+//! Splits messages that exceed a datagram into pieces, and sends them with a sliding window and an acknowledgement for each piece.
 //!
-//! A lost piece is retransmitted alone, and the window prevents that most of a thousand pieces are lost at once.
-//! Memory and time are bounded on both sides: few messages are in flight. Those that wait for their turn leave as one *bundle*,
-//! or a far peer would get only so few in a round trip (Nagle's algorithm, RFC 896).
+//! Only lost pieces are retransmitted. The window keeps the sender from sending, say, a thousand pieces in one burst, of which most
+//! would be lost. To bound memory and time on both sides, only a few messages are in flight at once. That would limit a distant peer
+//! to a few messages per round trip, so the waiting messages are sent together as one *bundle*, as in Nagle's algorithm (RFC 896).
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
@@ -141,7 +141,7 @@ impl Leaving {
         }
     }
 
-    /// The same with numbers after `last`, for a peer that cannot tell the starts of this process apart otherwise.
+    /// Makes transfer numbers begin after `last`. This is for a peer that has no other way to distinguish the boots of this process.
     pub(crate) fn numbered_after(self, last: u64) -> Self {
         Self { last, ..self }
     }
@@ -394,7 +394,7 @@ impl Leaving {
 
     /// Drops all messages: the peer has restarted and lost its pieces, or is down.
     pub(crate) fn give_up(&mut self) {
-        // The jump tells the peer not to wait for the dropped messages.
+        // From the gap in the numbers, the peer knows that it need not wait for the dropped messages.
         self.last += SPREAD;
         self.messages.clear();
         self.waiting.clear();

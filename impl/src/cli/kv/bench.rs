@@ -24,10 +24,10 @@ pub(crate) struct Bench {
     /// The length of values in bytes.
     #[arg(long, value_name = "BYTES", default_value_t = 100)]
     value_size: usize,
-    /// The number of keys.
+    /// The number of distinct keys to use.
     #[arg(long, value_name = "NUMBER", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
     keys: u64,
-    /// The percentage of reads.
+    /// The percentage of requests that are reads. The others are writes.
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=100))]
     reads: u8,
 }

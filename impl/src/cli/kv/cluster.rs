@@ -1,4 +1,4 @@
-//! The cluster that a command talks to: from its file, or from addresses.
+//! Finds the cluster that a `kv` command talks to, either from a cluster file or from addresses on the command line.
 
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
@@ -10,10 +10,10 @@ use clap::Args;
 /// Options that name the cluster.
 #[derive(Args, Debug)]
 pub(crate) struct Whom {
-    /// The cluster file. It has the name of the cluster and the addresses for clients.
+    /// The cluster file, from which the cluster's name and the replicas' client addresses are read.
     #[arg(long, value_name = "FILE", env = "HOLDFAST_CLUSTER", global = true)]
     cluster: Option<PathBuf>,
-    /// The replicas' addresses for clients, from replica 0 on, instead of a cluster file.
+    /// The replicas' client addresses in the order of their ids. Use this with --name if you have no cluster file.
     #[arg(
         long,
         value_name = "HOST:PORT,...",
@@ -43,7 +43,8 @@ impl Whom {
         let mut found = self.find()?;
         if let Some(replica) = self.replica {
             let address = found.addresses.get(replica);
-            let missing = || format!("--replica: there is no replica {replica} that clients reach");
+            let missing =
+                || format!("--replica: there is no replica {replica} with a client address");
             found.addresses = vec![*address.ok_or_else(missing)?];
         }
         Ok(found)
@@ -62,13 +63,18 @@ impl Whom {
                 let addresses: Vec<_> = members.map_while(|address| address).collect();
                 if addresses.is_empty() {
                     let file = file.display();
-                    return Err(format!("{file}: replica 0 has no address for clients"));
+                    return Err(format!(
+                        "{file}: replica 0 has no `client` address, which kv needs"
+                    ));
                 }
                 let unfound = |name: &&Named| name.port == Port::Client && !name.is_found();
                 let unfound: Vec<_> =
                     cluster.names.iter().filter(unfound).map(Named::host).collect();
                 if unfound.len() == addresses.len() {
-                    return Err(format!("no host name can be found: {}", unfound.join(", ")));
+                    return Err(format!(
+                        "none of the host names can be resolved: {}",
+                        unfound.join(", ")
+                    ));
                 }
                 let secret = cluster.clients.key.as_deref().map(Keys::load_one).transpose();
                 let secret = secret.map_err(|error| error.to_string())?;
@@ -76,7 +82,7 @@ impl Whom {
                 Ok(Replicas { addresses, key: key.encrypting(cluster.tls.is_some()) })
             }
             (None, None) => {
-                Err("which cluster? Say --cluster FILE, or --nodes HOST:PORT,... --name NAME"
+                Err("which cluster? Give --cluster FILE, or --nodes HOST:PORT,... with --name NAME"
                     .to_owned())
             }
         }

@@ -17,14 +17,14 @@ use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Terms,
 
 /// Reads and writes the keys of a cluster.
 ///
-/// Exit codes: 0 done, 1 not done and nothing was changed, 2 the command line or a file is invalid, 3 unknown whether
-/// an update took effect.
+/// Exit codes: 0 means success. 1 means that the command failed and changed nothing. 2 means that the command line or a file is
+/// invalid. 3 means that the outcome is unknown: the update may or may not take effect.
 #[derive(Parser, Debug)]
 #[command(name = "kv", version, max_term_width = 100)]
 pub struct CommandLine {
     #[command(flatten)]
     cluster: cluster::Whom,
-    /// The deadline for a request, in milliseconds.
+    /// How long to keep trying a request, in milliseconds.
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 5000, global = true)]
     deadline: u64,
     /// The write quorum for this request, instead of the configured one.
@@ -43,7 +43,7 @@ enum Command {
     Get {
         /// The key.
         key: String,
-        /// Prints all siblings (concurrent values), and in the last line a token for --context.
+        /// Prints all siblings (concurrent values), one per line, followed by a token that `put` and `delete` accept as --context.
         #[arg(long)]
         siblings: bool,
     },
@@ -54,7 +54,7 @@ enum Command {
         /// The new value.
         #[arg(allow_negative_numbers = true)]
         value: String,
-        /// Replaces the siblings that this token knows. Other siblings stay.
+        /// Replaces the siblings that `get --siblings` printed with this token. Siblings written since then are kept.
         #[arg(long, value_name = "TOKEN")]
         context: Option<String>,
     },
@@ -62,11 +62,11 @@ enum Command {
     Delete {
         /// The key.
         key: String,
-        /// Deletes the siblings that this token knows.
+        /// Deletes the siblings that `get --siblings` printed with this token.
         #[arg(long, value_name = "TOKEN")]
         context: Option<String>,
     },
-    /// Adds to the number at a key, and prints the sum.
+    /// Adds to the number stored at a key, and prints the sum.
     Incr {
         /// The key.
         key: String,
@@ -74,7 +74,7 @@ enum Command {
         #[arg(default_value_t = 1, allow_negative_numbers = true)]
         amount: i64,
     },
-    /// Compare-and-set: writes a value if the key has the expected one. Exits with 1 if it has another.
+    /// Compare-and-set: writes a new value if the key has the expected value. Otherwise exits with 1.
     Cas {
         /// The key.
         key: String,
@@ -104,22 +104,22 @@ enum Command {
         #[arg(allow_negative_numbers = true)]
         member: String,
     },
-    /// Prints the members of a set, one a line. Exits with 1 if it is empty.
+    /// Prints the members of a set, one per line. Exits with 1 if the set is empty.
     Members {
         /// The key of the set.
         key: String,
     },
-    /// Opens a shared text in an editor. Others may edit it at the same time, at any node.
+    /// Opens a shared text in an editor. Other clients can edit the text at the same time, through any node.
     Edit(edit::Edit),
-    /// Replaces a member that has lost its disk by a new replica, for single-leader replication.
+    /// Replaces a member that has lost its disk with a new replica (single-leader only).
     Replace(replace::Replace),
-    /// Makes a new replica a member, for single-leader replication. Majorities grow with the members.
+    /// Adds a new replica to the voting members (single-leader only). From then on, it counts towards majorities.
     Join(replace::Join),
-    /// Removes a member for good, for single-leader replication. The others decide without it.
+    /// Removes a replica from the voting members permanently (single-leader only).
     Leave(replace::Leave),
-    /// Reads a key at every replica, again and again, and prints which replicas are stale.
+    /// Repeatedly reads a key at every replica, and shows which replicas are stale.
     WatchStale(watch::Watch),
-    /// Runs a load of many concurrent clients, and prints latencies.
+    /// Generates load with many concurrent clients, and prints throughput and latencies.
     Bench(bench::Bench),
 }
 
@@ -142,7 +142,7 @@ impl From<Failure> for Problem {
 
 impl From<std::io::Error> for Problem {
     fn from(error: std::io::Error) -> Self {
-        Self::No(format!("cannot be printed: {error}"))
+        Self::No(format!("the output cannot be written: {error}"))
     }
 }
 
@@ -233,7 +233,7 @@ fn edited(key: &str, edit: Edit) -> Operation {
 fn known(key: &str, token: Option<&str>) -> Result<Context, Problem> {
     let known = |token| known_by(&Key::from(key), token);
     token.map_or(Ok(Context::default()), known).map_err(|wrong| {
-        Problem::Usage(format!("--context: {wrong}; kv get --siblings {key} prints one"))
+        Problem::Usage(format!("--context: {wrong}. To get a token, run kv get --siblings {key}"))
     })
 }
 
@@ -290,8 +290,8 @@ fn perform(
                 out.write_all(value.as_bytes())?;
                 out.write_all(b"\n")?;
             }
-            let problem = "there are siblings (concurrent values): get --siblings prints \
-                           a token to replace them";
+            let problem = "the key has siblings (concurrent values). To replace them, run get --siblings, and pass its token \
+                 to put --context";
             return Err(Problem::No(problem.to_owned()));
         }
         Outcome::Counted(number) => writeln!(out, "{number}")?,

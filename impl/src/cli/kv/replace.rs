@@ -13,15 +13,14 @@ use crate::native::{Client, Procedure};
 pub(crate) struct Replace {
     /// The id of the lost replica. It must never run again.
     lost: u8,
-    /// The id of its replacement: a new replica with a new disk.
+    /// The id of its replacement. That replica must be listed in the cluster file, and running with a new data folder.
     new: u8,
 }
 
 impl Replace {
     pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
         if self.lost == self.new {
-            let problem = "a replica that has lost its disk does not come back under its id: the new one has \
-                           another";
+            let problem = "the two ids must differ: a replica that has lost its disk must not come back under its id";
             return Err(Problem::Usage(problem.to_owned()));
         }
         let (lost, new) = (ReplicaId(self.lost), ReplicaId(self.new));
@@ -32,7 +31,7 @@ impl Replace {
 /// Options of `kv join`.
 #[derive(Args, Debug)]
 pub(crate) struct Join {
-    /// The id of the new replica. It has to run.
+    /// The id of the new replica. It must be listed in the cluster file, and running.
     new: u8,
 }
 
@@ -45,9 +44,9 @@ impl Join {
 /// Options of `kv leave`.
 #[derive(Args, Debug)]
 pub(crate) struct Leave {
-    /// The id of the member. Its node may run or not.
+    /// The id of the member to remove. Its node does not have to be running.
     member: u8,
-    /// Also if no majority of the other members answers. Then no write completes until one does.
+    /// Removes the member even if no majority of the remaining members answers. Writes then stall until such a majority is back.
     #[arg(long)]
     force: bool,
 }
@@ -64,9 +63,9 @@ fn execute(procedure: Procedure, client: &mut Client, patience: Duration) -> Res
     let advice = if is_leaving { ": its node can be stopped" } else { "" };
     let mut tell = |step: &Operation| {
         if let Operation::AddReplica(new) = step {
-            println!("replica {} decides from now on", new.0);
+            println!("replica {} is now a voting member", new.0);
         } else if let Operation::RemoveReplica(member) = step {
-            println!("replica {} decides no more{advice}", member.0);
+            println!("replica {} is no longer a member{advice}", member.0);
         }
     };
     procedure.execute(client, Instant::now() + patience, &mut tell).map_err(Problem::No)

@@ -1,9 +1,11 @@
-//! `node backup`: a copy of a data folder whose replica may run meanwhile.
+//! `node backup`: copies a data folder while its replica may be running.
 //!
-//! A folder is valid at any moment, since its replica may crash at any moment. The copy has the content of one moment:
-//! its log is copied last, from the snapshot on. All segments but the last are final, and the last one is written
-//! in order, so that its copy ends where a crash could have ended it. A copy that does not, or lacks a file that was replaced
-//! meanwhile, cannot be read: it begins again.
+//! A data folder is valid at every moment, because its replica may crash at any moment. So it is enough for the copy to look like
+//! the folder after a crash. The snapshot is copied first, and then the log segments in order. All segments but the last no longer
+//! change. The last segment is written sequentially, so its copy normally ends at a point where a crash could have ended it.
+//!
+//! A copy can still be invalid, for example if the node replaced a file meanwhile. Each copy is therefore read back, and the backup
+//! starts again if that fails.
 
 use std::fs::{self, File};
 use std::io;
@@ -21,11 +23,14 @@ use crate::private::{self, rename_folder};
 /// The number of attempts. A snapshot, which removes files, usually takes longer than copying them.
 const ATTEMPTS: usize = 10;
 
-/// Copies the folder `from` to `to`, reads and marks the copy, and prints what it has.
+/// Copies the folder `from` to `to`, checks the copy by reading it, labels it as a copy, and prints what it contains.
 pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     let unfinished = to.with_added_extension("unfinished");
     if let Some(there) = [to, &unfinished].into_iter().find(|path| path.exists()) {
-        return Err(Failure(format!("{}: it exists already", there.display())));
+        return Err(Failure(format!(
+            "{}: this folder already exists: choose another name for the copy, or remove the folder",
+            there.display()
+        )));
     }
     let attempt = || match copy(from, &unfinished) {
         Ok(()) => {

@@ -114,7 +114,7 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
     for signal in [SIGTERM, SIGINT, SIGHUP] {
         signal_hook::flag::register(signal, Arc::clone(&stop)).map_err(failed)?;
     }
-    // Dropped last, when the replicas have been told to stop.
+    // Declared before `children`, so that it is dropped after the replicas have been asked to stop.
     let logs = Logs::default();
     let mut children = Children(Vec::new());
     for id in 0..members.len() {
@@ -122,7 +122,7 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
         children.0.push(Replica { child, again: None });
     }
     for (id, member) in members.iter().enumerate() {
-        // A gateway listens last, and its port tells that without TLS.
+        // With TLS, `/healthz` cannot be requested in plain text. A node opens its Redis port last, so wait for that port instead.
         let asked = if replicas.are_encrypted { member.resp } else { member.admin };
         await_health(id, asked, replicas.are_encrypted, &stop)?;
     }

@@ -1,4 +1,4 @@
-//! Commands about files: cluster files, keys, data folders, traces.
+//! The subcommands of `node` that work on files: `check-config`, `keygen`, `inspect` and `replay`.
 
 use std::ffi::OsStr;
 use std::fmt::{Display, Write as _};

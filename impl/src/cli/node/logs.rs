@@ -1,4 +1,5 @@
-//! The logs of a demo's replicas: each line names its replica, and none comes before the instructions.
+//! Forwards the log messages of a demo's replicas, each prefixed with its replica. Messages are held back until the demo has printed
+//! its instructions.
 
 use std::io::{BufRead, BufReader, Read};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -39,7 +40,8 @@ impl Logs {
     }
 }
 
-/// If a replica did not start, its log says why. The replicas have been told to stop, so their logs end.
+/// Prints the remaining lines, which explain the failure if a replica did not start. The replicas are already stopping, so the
+/// threads that read their logs will end.
 impl Drop for Logs {
     fn drop(&mut self) {
         for thread in locked(&self.followed).drain(..) {

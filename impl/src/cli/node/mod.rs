@@ -1,4 +1,4 @@
-//! The command line of `node`: its subcommands. `commands` has the requests of clients.
+//! The command line of `node`: its options and subcommands.
 
 mod backup;
 mod demo;
@@ -16,7 +16,7 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::config::{Cluster, Family};
 
-/// Runs one replica of a cluster, or prepares and checks its files.
+/// Runs one replica of a cluster. The subcommands create, check and back up its files.
 #[derive(Debug, Parser)]
 #[command(name = "node", version, args_conflicts_with_subcommands = true)]
 pub struct CommandLine {
@@ -32,111 +32,113 @@ struct Serve {
     /// The cluster file.
     #[arg(long, value_name = "FILE")]
     cluster: PathBuf,
-    /// The replica's id.
+    /// The id of this replica in the cluster file.
     #[arg(long, value_name = "N")]
     replica: u8,
     /// The replica's data folder.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// Makes the data folder of a replica that never ran. One that has lost its folder must not come back.
+    /// Creates the data folder. Use this only for the first start of a replica, never after it has lost its folder.
     #[arg(long)]
     new: bool,
-    /// The folder for traces of steps, one file for each start.
+    /// Records every step of the state machine in this folder, for `node replay`. Each boot writes a new file.
     #[arg(long, value_name = "DIR")]
     traces: Option<PathBuf>,
-    /// Writes a digest of the whole state into the trace every N steps.
+    /// With --traces, also records a digest of the whole state every N steps.
     #[arg(long, value_name = "N", default_value_t = 256)]
     state_every: u64,
-    /// The format of the log.
+    /// The format of the log messages on standard error.
     #[arg(long, value_name = "FORM", default_value = "text", value_parser = ["text", "json"])]
     log: String,
-    /// Stops when standard input is closed, for a parent process.
+    /// Stops when standard input is closed, so that the node ends together with its parent process.
     #[arg(long)]
     stop_with_input: bool,
-    /// Holds each timer until its name is read from standard input, or `all`: for `check reenact`.
+    /// Delays each timer until a line of standard input has its name, or `all`. Used by `check reenact`.
     #[arg(long, requires = "stop_with_input")]
     hold_timers: bool,
 }
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Checks a cluster file, and prints its settings.
+    /// Checks a cluster file, and prints its settings with all defaults filled in.
     CheckConfig {
         /// The cluster file.
         file: PathBuf,
     },
-    /// Makes a new secret, in a file that only its owner can read.
+    /// Generates a secret key, in a new file that only its owner can read.
     Keygen {
-        /// The key file; with --pairs, the folder for a key file for each replica.
+        /// The key file to create. With --pairs, an existing folder that receives one key file for each replica.
         path: PathBuf,
-        /// Makes a secret for each pair of N replicas instead of one for the cluster.
+        /// Generates a secret for each pair among this many replicas, instead of one secret for the whole cluster.
         #[arg(long, value_name = "REPLICAS", value_parser = clap::value_parser!(u8).range(2..=15))]
         pairs: Option<u8>,
     },
-    /// Prints what a data folder holds, while its replica does not run.
+    /// Describes the files in a data folder, and reports any damage. The node must be stopped.
     Inspect {
         /// The data folder.
         dir: PathBuf,
     },
-    /// Copies a data folder, also while its replica runs.
+    /// Copies a data folder, and checks the copy. The node may keep running.
     Backup {
         /// The data folder.
         data: PathBuf,
-        /// The new folder for the copy.
+        /// The folder for the copy. It must not exist yet.
         to: PathBuf,
     },
-    /// Makes a new data folder for a replica that has lost its own, if its protocol lets it come back under its id.
-    /// Start it then without --new.
+    /// Creates a data folder for a replica that has lost its disk, or for a new cluster that starts from a backup. Afterwards, start
+    /// the node without --new.
     Restore {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]
         cluster: PathBuf,
-        /// The replica that gets the folder.
+        /// The id of the replica that will use the new folder.
         #[arg(long, value_name = "N")]
         replica: u8,
-        /// The folder of another replica, which must not run: of this cluster for multi-leader/convergent, of the
-        /// cluster whose data a new one gets for single-leader and multi-leader/certification.
+        /// Takes the data from this folder, which no running node may be using. For single-leader and multi-leader/certification, it
+        /// is a backup of a cluster with another name. For multi-leader/convergent, it is the folder of another replica of the same
+        /// cluster.
         #[arg(long, value_name = "DIR")]
         from: Option<PathBuf>,
-        /// The new data folder.
+        /// The data folder to create. It must not exist yet.
         dir: PathBuf,
     },
-    /// Replays every step of a trace through the state machine, and compares. Of several replicas' traces, also checks
-    /// that every message was sent before it arrived.
+    /// Replays a trace through the state machine, and checks that each step has the recorded effects. Given the traces of several
+    /// replicas, also checks that every message was sent before it arrived.
     Replay {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]
         cluster: PathBuf,
-        /// Prints the result and the faults of the run as JSON.
+        /// Prints the result as JSON, with the numbers of restarts and suspicions in the run.
         #[arg(long)]
         json: bool,
-        /// The traces.
+        /// The trace files, which nodes write with --traces.
         #[arg(required = true, value_name = "TRACE")]
         traces: Vec<PathBuf>,
     },
     /// Reproduces a counterexample on local nodes, from a file that `check reenact` writes.
     Reenact {
-        /// The file.
+        /// The file with the counterexample.
         file: PathBuf,
         /// Writes the history of the clients to this file, for `check judge`.
         #[arg(long, value_name = "FILE")]
         history: Option<PathBuf>,
-        /// Waits for you to type the clients' commands.
+        /// Waits for you to type the clients' commands in another terminal.
         #[arg(long)]
         by_hand: bool,
     },
-    /// Starts a local cluster, and stops it when interrupted.
+    /// Starts a cluster on this machine. Ctrl-C stops it.
     Demo {
         /// The number of replicas.
         #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
         replicas: u8,
-        /// The protocol.
+        /// The replication protocol.
         #[arg(long, value_name = "NAME", default_value = "single-leader", value_parser = clap::builder::PossibleValuesParser::new(Family::NAMES))]
         protocol: String,
-        /// The Redis port of replica 0; the others have the following ones. 0: any free ports.
+        /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0, any free ports are used.
         #[arg(long, value_name = "N", default_value_t = 6380, value_parser = clap::value_parser!(u16).range(..=65_000))]
         port: u16,
-        /// The folder for all files. It is kept, with its ports. Default: holdfast-demo, which is removed in the end.
+        /// Keeps all files in this folder, so that a later demo continues with the same data and ports. Without this option, the
+        /// demo uses the folder holdfast-demo and removes it at the end.
         #[arg(long, value_name = "DIR")]
         dir: Option<PathBuf>,
     },
@@ -196,7 +198,7 @@ impl CommandLine {
             }
             (None, Some(serve)) => serve::serve(&serve),
             (None, None) => Err(Failure(
-                "--cluster FILE --replica N --data DIR, or a command; see --help".into(),
+                "to run a replica, give --cluster FILE --replica N --data DIR; for the other commands, see --help".into(),
             )),
         }
     }

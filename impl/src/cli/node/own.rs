@@ -1,4 +1,4 @@
-//! The commands `node` and `demo` of a protocol from outside.
+//! The commands `node` and `demo` for a user's own protocol, which is defined outside this project.
 
 use std::ffi::OsString;
 use std::fmt::Write as _;
@@ -65,24 +65,24 @@ struct Line {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Starts a cluster of processes on this machine, and stops it when interrupted.
+    /// Starts a cluster on this machine. Ctrl-C stops it.
     Demo(Demo),
-    /// Runs one replica, or looks after what it needs.
+    /// Runs one replica. The subcommands create and check its files.
     Node(One),
 }
 
 #[derive(Args, Debug)]
 struct Demo {
-    /// The port of replica 0 for redis-cli; the others get the following ones. 0: any free ports.
+    /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0, any free ports are used.
     #[arg(long, value_name = "N", default_value_t = 6380, value_parser = clap::value_parser!(u16).range(..=65_000))]
     port: u16,
-    /// The folder for all files. It is kept; without it, the folder is holdfast-demo, which is removed in the end.
+    /// Keeps all files in this folder. Without this option, the demo uses the folder holdfast-demo and removes it at the end.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Runs the clients of this scenario, judges what they hear, and stops.
+    /// Runs the clients of this scenario against the cluster, checks the responses that they get, and stops.
     #[arg(long, value_name = "SCENARIO")]
     clients: Option<String>,
-    /// The file for their calls, which `judge` reads.
+    /// Writes the history of those clients to this file, which `judge` can read.
     #[arg(long, value_name = "FILE", requires = "clients")]
     history: Option<PathBuf>,
 }
@@ -98,39 +98,39 @@ struct One {
 
 #[derive(Debug, Subcommand)]
 enum Tool {
-    /// Checks a cluster file, and prints its meaning.
+    /// Checks a cluster file, and prints its settings with all defaults filled in.
     CheckConfig {
         /// The cluster file.
         file: PathBuf,
     },
-    /// Writes a new secret to a file that only its owner may read.
+    /// Generates a secret key, in a new file that only its owner can read.
     Keygen {
-        /// The key file.
+        /// The key file to create.
         path: PathBuf,
     },
-    /// Describes the files of a replica that is stopped.
+    /// Describes the files in a data folder, and reports any damage. The node must be stopped.
     Inspect {
-        /// The folder.
+        /// The data folder.
         dir: PathBuf,
     },
-    /// Replays every step of a trace through the state machine, and compares. Of several replicas' traces, also checks
-    /// that every message was sent before it arrived.
+    /// Replays a trace through the state machine, and checks that each step has the recorded effects. Given the traces of several
+    /// replicas, also checks that every message was sent before it arrived.
     Replay {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]
         cluster: PathBuf,
-        /// The traces.
+        /// The trace files, which nodes write with --traces.
         #[arg(required = true, value_name = "TRACE")]
         traces: Vec<PathBuf>,
     },
     /// Reproduces a counterexample on local nodes, from a file that `reenact --write` makes.
     Reenact {
-        /// The file.
+        /// The file with the counterexample.
         file: PathBuf,
         /// Writes the history of the clients to this file.
         #[arg(long, value_name = "FILE")]
         history: Option<PathBuf>,
-        /// Waits for you to type the clients' commands.
+        /// Waits for you to type the clients' commands in another terminal.
         #[arg(long)]
         by_hand: bool,
     },
@@ -166,7 +166,7 @@ pub fn run<P: OwnNode>(program: &'static str, words: &[OsString]) -> Result<(), 
             Node::open_own_with(&cluster, options, further).map_err(Failure::of)
         }),
         Command::Node(One { tool: None, serve: None }) => Err(Failure(
-            "--cluster FILE --replica N --data DIR, or a command; see --help".to_owned(),
+            "to run a replica, give --cluster FILE --replica N --data DIR; for the other commands, see --help".to_owned(),
         )),
     }
 }
@@ -177,7 +177,10 @@ impl Tool {
             Self::CheckConfig { file } => {
                 let cluster = load::<P>(&file).map_err(Failure::of)?;
                 if let Some(name) = cluster.names.iter().find(|name| !name.is_found()) {
-                    return Err(Failure(format!("{} cannot be found", name.host())));
+                    return Err(Failure(format!(
+                        "the host name {} cannot be found: correct it in the cluster file",
+                        name.host()
+                    )));
                 }
                 let policies = cluster.family.policies().into_iter();
                 let line = |(name, value)| format!("{name} = {}\n", toml::Value::String(value));

@@ -1,5 +1,7 @@
-//! `node restore`: a new disk for a replica that has lost its own, if its protocol lets it come back under its id, or
-//! for the replicas of a new cluster that begins with the data of another one.
+//! `node restore`: creates a data folder for a replica that cannot start with `--new`.
+//!
+//! It has two uses. A replica that has lost its disk can return under its old id, if its protocol allows that. And the replicas of a
+//! new cluster can start with the data from a backup of another cluster.
 
 use std::path::Path;
 
@@ -38,7 +40,8 @@ pub(super) fn restore(
             make((lost, protocol), None::<&leaderless::Durable>, 0, to)
         }
         (Family::Leaderless(_), Some(_)) => {
-            Err(Failure("anti-entropy copies the data from other replicas: --from is not needed".to_owned()))
+            let problem = "leave out --from: a leaderless replica gets its data by anti-entropy";
+            Err(Failure(problem.to_owned()))
         }
         (Family::Convergent(policy), Some(from)) => {
             let (durable, started) = successor(policy, lost, from)?;
@@ -48,8 +51,8 @@ pub(super) fn restore(
             return_in_doubt(policy, (lost, protocol), to)
         }
         (Family::Convergent(_), None) => Err(Failure(
-            "under these policies it cannot merge the states of the others, and would number updates a second time: \
-             give the folder of another replica with --from"
+            "with these policies, an empty replica cannot merge the states of the other replicas, and would reuse the ids of \
+             its earlier updates: give the data folder of another replica with --from"
                 .to_owned(),
         )),
         (
@@ -57,7 +60,9 @@ pub(super) fn restore(
             Some(from),
         ) => {
             if policy.controller().is_some() {
-                return Err(Failure("no log has what the controller registers".to_owned()));
+                let problem = "a cluster with election = \"appointed\" cannot be restored from a backup, because the state of \
+                               its controller is not in the log";
+                return Err(Failure(problem.to_owned()));
             }
             let beginning = beginning((lost, protocol), cluster.members.len(), from)?;
             let mut store = beginning.snapshot.clone();
@@ -71,27 +76,28 @@ pub(super) fn restore(
         (Family::HomeRegion(policy), None) => return_in_doubt(policy, (lost, protocol), to),
         (Family::Locking(policy), None) => return_in_doubt(policy, (lost, protocol), to),
         (Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
-            "the other replicas send their data when it starts: --from is not needed".to_owned(),
+            "leave out --from: the other replicas send their data to this replica when it starts".to_owned(),
         )),
     }
 }
 
-/// Makes an empty disk whose replica is in doubt until the others have made up for all that it held.
+/// Creates an empty data folder whose replica starts in recovery, and so takes part only after it has caught up from its peers.
 fn return_in_doubt<P: Hosted>(
     policy: &P,
     (lost, protocol): (DiskIdentity, &str),
     to: &Path,
 ) -> Result<(), Failure> {
     let Some(durable) = blank_in_doubt(policy, ReplicaId(lost.replica)) else {
-        let problem = "it cannot come back without its disk: that takes other replicas, and with certification three that \
-                       decide by majorities, without `rejoin = \"trusted\"`";
+        let problem = "this replica cannot return with an empty disk, because it has to recover from other replicas. \
+             Certification needs at least three replicas for that, majority quorums, and a `rejoin` other than \"trusted\". \
+             See spec-docs/runbook.md#a-disk-is-lost";
         return Err(Failure(problem.to_owned()));
     };
     make((lost, protocol), Some(&durable), 0, to)
 }
 
-const FORGOTTEN: &str = "it has forgotten its vote and could vote twice: replace it by a new replica with a new id; \
-                         see `kv replace`";
+const FORGOTTEN: &str = "a replica that has lost its disk has lost its vote, and could vote twice in one epoch. Replace it by \
+     a new replica with a new id, using `kv replace`: see spec-docs/runbook.md#a-disk-is-lost";
 
 /// The log of a replica of another cluster, with which each of `replicas` replicas of a new cluster begins. The clusters
 /// must not exchange messages: in the old one, the replica may have voted since.
@@ -104,11 +110,14 @@ fn beginning(
     let wrong = |problem: &str| Failure(format!("{}: {problem}", from.display()));
     let directory = Directory::open(from).map_err(failed)?;
     let Some(other) = inspect(&directory).map_err(failed)?.identity else {
-        return Err(wrong("no replica was ever started on it"));
+        return Err(wrong(
+            "no replica was ever started in this folder: check the path after --from",
+        ));
     };
     if other.cluster == new.cluster {
         return Err(wrong(&format!(
-            "a replica of this cluster. For a new cluster, change its `name`; for this one: {FORGOTTEN}"
+            "this folder belongs to the cluster that the cluster file describes. To start a new cluster from the folder, \
+             change its `name` in the cluster file. To repair the existing cluster, do not use `node restore`: {FORGOTTEN}"
         )));
     }
     label(&directory, protocol, false).map_err(failed)?;
@@ -117,19 +126,21 @@ fn beginning(
     match store.durable() {
         Some(Remembered::Replica(durable)) => {
             match durable.members().iter().find(|member| usize::from(member.0) >= replicas) {
-                Some(member) => {
-                    Err(wrong(&format!("{member} is a member, and not in the cluster file")))
-                }
-                None if is_blank(durable) => {
-                    Err(wrong("it holds no data, as a witness does not: take another replica"))
-                }
+                Some(member) => Err(wrong(&format!(
+                    "{member} is a member in this backup, but is missing from the cluster file: add it there"
+                ))),
+                None if is_blank(durable) => Err(wrong(
+                    "it holds no data, as is normal for a witness: use the folder of another replica",
+                )),
                 None => Ok(durable.clone()),
             }
         }
-        Some(Remembered::InDoubt { .. }) => {
-            Err(wrong("this replica was in doubt and may lack writes: take another"))
+        Some(Remembered::InDoubt { .. }) => Err(wrong(
+            "this replica was still recovering and may lack writes: use the folder of another replica",
+        )),
+        Some(Remembered::Controller(_)) | None => {
+            Err(wrong("this folder has no log: use the folder of another replica"))
         }
-        Some(Remembered::Controller(_)) | None => Err(wrong("it has no log: take another replica")),
     }
 }
 
@@ -146,14 +157,20 @@ fn check_others_suffice(policy: &Leaderless) -> Result<(), Failure> {
     let Leaderless { replicas, copies, write_quorum: w, read_quorum: r, .. } = *policy;
     let wanted = [
         (copies == replicas, "every replica has to hold every key"),
-        (w + r > copies && w.min(r) > 1, "w + r > n is needed, with both at least 2"),
-        (policy.anti_entropy == AntiEntropy::Ranges, "anti-entropy = \"ranges\" is needed"),
-        (policy.agreement == Agreement::Nothing, "it has forgotten what it promised and accepted"),
-        (policy.versions != Versions::Siblings, "it would number versions a second time"),
+        (
+            w + r > copies && w.min(r) > 1,
+            "the quorums have to satisfy w + r > n, with both at least 2",
+        ),
+        (policy.anti_entropy == AntiEntropy::Ranges, "the cluster needs anti-entropy = \"ranges\""),
+        (
+            policy.agreement == Agreement::Nothing,
+            "it has lost its Paxos state (promised ballots and accepted values)",
+        ),
+        (policy.versions != Versions::Siblings, "with siblings, it would reuse version numbers"),
     ];
     match wanted.into_iter().find(|(is_met, _)| !is_met) {
         Some((_, problem)) => {
-            Err(Failure(format!("it cannot come back without its disk: {problem}")))
+            Err(Failure(format!("this replica cannot return with an empty disk: {problem}")))
         }
         None => Ok(()),
     }
@@ -171,14 +188,18 @@ fn successor(
     let other =
         identity.filter(|other| other.cluster == lost.cluster && other.replica != lost.replica);
     let other = other.ok_or_else(|| {
-        Failure(format!("{}: no disk of another replica of this cluster", from.display()))
+        Failure(format!(
+            "{}: --from needs the data folder of another replica of this cluster",
+            from.display()
+        ))
     })?;
     let store: Store<_, convergent::Durable> =
         Store::open(directory, other, u64::MAX, Writing::AtOnce).map_err(failed)?;
     let durable = store.durable().cloned().unwrap_or_default();
     restoring::successor(policy, ReplicaId(lost.replica), durable).ok_or_else(|| {
         let problem =
-            "it lacks updates of the lost replica that others have: wait, or take another";
+            "this folder lacks updates of the lost replica that other replicas have: let its node run until it has caught up, \
+             or use the folder of another replica";
         Failure(format!("{}: {problem}", from.display()))
     })
 }
@@ -192,13 +213,16 @@ fn make<J: Journal>(
 ) -> Result<(), Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", to.display()));
     if to.exists() {
-        return Err(Failure(format!("{}: it exists already", to.display())));
+        return Err(Failure(format!(
+            "{}: this folder already exists: move it away, or choose another path",
+            to.display()
+        )));
     }
     let unfinished = to.with_added_extension("unfinished");
     let directory = Directory::open(&unfinished).map_err(failed)?;
     if !is_unused(&directory).map_err(failed)? {
         return Err(Failure(format!(
-            "{}: remove the files that are left there",
+            "{}: an interrupted restore has left files here: remove this folder, and repeat the command",
             unfinished.display()
         )));
     }

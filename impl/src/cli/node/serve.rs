@@ -52,7 +52,7 @@ pub(super) fn run(
     match node.run(&stop) {
         Err(NodeError::Disk(error)) if error.has_forgotten() && !stop.load(Ordering::Acquire) => {
             tracing::error!(
-                "another replica has heard of more than this disk has: the node starts again"
+                "another replica has seen data of this replica that is no longer on its disk: the node restarts in order to recover"
             );
             Err(Failure(format!("{error} ({})", start_again())))
         }

@@ -1,4 +1,4 @@
-//! Changes of a map.
+//! Computes and applies the difference between two versions of a map.
 
 use holdfast_models::vocabulary::Map;
 

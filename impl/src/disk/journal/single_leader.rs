@@ -18,7 +18,7 @@ pub enum RememberedChange {
     Controller(Registry),
     /// The participant has another role now.
     Other(Remembered),
-    /// A replica in doubt, with the nonce of its restart.
+    /// A change of a recovering replica, with the nonce that identifies its restart.
     InDoubt(DurableChange, u64),
     /// A replica whose log was compacted. Its snapshot is the result of the dropped entries, which the disk has already.
     Compacted(DurableChange),

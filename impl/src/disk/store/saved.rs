@@ -1,4 +1,5 @@
-//! Acknowledged writes that are kept in a file of their own while their replica recovers from an empty state.
+//! A separate file that keeps a replica's acknowledged writes while the replica recovers from an empty state, so that it can repeat
+//! them afterwards.
 
 use std::collections::BTreeSet;
 

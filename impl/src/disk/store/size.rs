@@ -1,4 +1,4 @@
-//! The size of a store, and snapshots that keep it small.
+//! Tracks the size of a store on disk, and writes snapshots to keep that size small.
 
 use std::thread::JoinHandle;
 

@@ -1,4 +1,4 @@
-//! The starts on a disk, and the evidence that it has forgotten something.
+//! Counts the boots of a replica on its disk, and collects evidence that the disk has lost synced data.
 
 use super::super::recovery::count_start;
 use super::super::{Disk, DiskError, Evidence, Journal};
@@ -24,7 +24,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Ok(())
     }
 
-    /// The number of synced records that other replicas are told. It never falls unless the disk forgets.
+    /// The number of synced records as it is reported to peers. It decreases only if the disk loses synced data.
     pub(crate) const fn told_synced(&self) -> u64 {
         self.starts.skipped + self.safe
     }
@@ -39,14 +39,15 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Start { count: self.starts.count, salt, synced: self.told_synced() }
     }
 
-    /// Adds this start to the lineage, before any other replica is told what is synced.
+    /// Adds this boot to the lineage. This has to happen before the number of synced records is reported to any peer.
     pub(crate) fn enter(&mut self, salt: u64) -> Result<(), DiskError> {
         self.starts.lineage = self.starts.lineage.with(self.start(salt));
         count_start(&self.disk, self.identity, &self.starts)
     }
 
-    /// The same for a disk that was just restored or doubted. It tells numbers above `earlier` from now on: otherwise a replica
-    /// that has heard only of the disk before it would take it for an older copy.
+    /// Begins a new lineage with this boot, for a disk that was just restored or has entered recovery. From now on, the reported
+    /// numbers of synced records are above `earlier`. Otherwise a peer that knows only the previous disk would take this one for an
+    /// older copy.
     pub(crate) fn enter_anew(&mut self, salt: u64, earlier: u64) -> Result<(), DiskError> {
         self.starts.skipped = self.starts.skipped.max(earlier);
         self.starts.lineage = Lineage::anew(self.start(salt));
@@ -77,13 +78,14 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.is_outlived |= self.starts.lineage.has_run_since(heard);
     }
 
-    /// Writes that the replica runs although the disk has forgotten something, and that others know its start `count`.
+    /// Records on disk that the replica has been running although the disk lost synced data, and that peers have seen its boot
+    /// number `count`.
     pub(crate) fn was_outlived(&mut self, count: u64) -> Result<(), DiskError> {
         (self.starts.count, self.starts.is_outlived) = (self.starts.count.max(count), true);
         count_start(&self.disk, self.identity, &self.starts)
     }
 
-    /// Whether the replica has run since the disk forgot.
+    /// Whether the replica has run on this disk after the disk lost synced data.
     pub(crate) const fn is_outlived(&self) -> bool {
         self.starts.is_outlived
     }

@@ -1,4 +1,4 @@
-//! The room that a store takes.
+//! Tests of the space that a store takes on disk.
 
 use holdfast_models::leaderless::{Cell, Durable, Register};
 use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, RequestId, Value, Version};
@@ -20,7 +20,8 @@ fn with(mut durable: Durable, key: u64, value: Option<usize>) -> Durable {
     durable
 }
 
-/// Its size tells whether there is room for more: also right after deletions, and not because one key is written often.
+/// The store's size decides whether more writes are accepted. So it has to shrink right after deletions, and must not grow when one
+/// key is overwritten many times.
 #[test]
 fn the_size_follows_what_is_stored() {
     let disk = FaultyDisk::default();

@@ -4,7 +4,7 @@ use holdfast_models::vocabulary::{Epoch, LogMark, LogPosition};
 
 use super::*;
 
-/// A replica whose syncs end only when it is told.
+/// A replica whose syncs complete only when the test lets them.
 fn unsynced(replicas: u8) -> Driver<SingleLeader, FaultyDisk> {
     let disk = (FaultyDisk::default(), Writing::WhenTold);
     on(disk, SingleLeader::majority(replicas), replicas, 1 << 20)

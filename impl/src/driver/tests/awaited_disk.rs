@@ -1,4 +1,4 @@
-//! What leaves a leader before its disk has synced an entry, and what waits.
+//! Tests of which messages a leader sends before its disk has synced an entry, and which have to wait.
 
 use std::sync::mpsc::Receiver;
 
@@ -7,7 +7,7 @@ use crate::disk::Injected;
 
 type Leader = Driver<SingleLeader, FaultyDisk>;
 
-/// A leader that has started, and commits with a disk whose syncs end when they are told to.
+/// A running leader, with a disk whose syncs complete only when the test lets them.
 fn leader(policy: SingleLeader) -> (Leader, FaultyDisk) {
     let disk = FaultyDisk::default();
     let mut driver = on((disk.clone(), Writing::WhenTold), policy, 3, 1 << 20);

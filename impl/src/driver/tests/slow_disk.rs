@@ -1,4 +1,4 @@
-//! A leader whose disk takes long.
+//! Tests of a leader with a slow disk.
 
 use std::net::UdpSocket;
 use std::sync::Mutex;

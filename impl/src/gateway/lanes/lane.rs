@@ -1,4 +1,5 @@
-//! One lane: it takes a batch of jobs through reading, running and writing. It sends nothing itself.
+//! One lane, which is a queue of transactions with the same first key. It takes a batch of them through three phases: read a
+//! snapshot, run the scripts, and write the results. The lane does no I/O itself.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};

@@ -1,11 +1,12 @@
-//! Transactions with scripts, in one queue (lane) for each first key.
+//! Runs transactions that contain scripts. Transactions with the same first key share a queue, which is called a *lane*.
 //!
-//! A transaction reads a snapshot, runs, and writes on the condition that nothing it read has changed. If many clients did that on
-//! one key, as with a rate limiter, all but one would fail in each round. So the transactions that wait in a lane run one after
-//! another on the same snapshot, and their writes are committed together.
+//! A transaction reads a snapshot, runs, and then writes on the condition that nothing it read has changed. If many clients did that
+//! on one key, as with a rate limiter, all but one would fail in each round. So the transactions in a lane run one after another on
+//! the same snapshot, and their writes are committed together.
 //!
-//! Lanes of different nodes can still conflict, and the one nearest to the leader would always win. So a lane that has lost twice
-//! claims the *turn* of its key, a register with a short TTL. The other nodes' lanes do not write until its next commit.
+//! Lanes on different nodes can still conflict, and the node nearest to the leader would always win. So a lane that has lost twice
+//! claims the *turn* for its key, by writing a register with a short TTL. The lanes of the other nodes then do not write until that
+//! lane has committed.
 
 mod lane;
 mod slow;

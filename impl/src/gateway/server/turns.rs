@@ -1,4 +1,4 @@
-//! Turns of connections: bounded work for each before the next, and their end.
+//! Serves the connections in turn, with a bounded amount of work for each, and closes those that have ended.
 
 use std::io::{Read, Write};
 use std::sync::atomic::Ordering;
@@ -128,7 +128,9 @@ impl<S: Read + Write> Server<S> {
                 self.work.config.users = Some(users);
                 removed.into_iter().for_each(|id| self.close(id));
             }
-            Err(error) => tracing::error!(%error, "the users stay as they were"),
+            Err(error) => {
+                tracing::error!(%error, "the file of users cannot be loaded, so the previous users stay in effect")
+            }
         }
     }
 

@@ -1,7 +1,8 @@
-//! Updates that a convergent replica has acknowledged while it ran on an old copy of its disk.
+//! Updates that a convergent replica acknowledged while it was running on an old copy of its disk.
 //!
-//! Such a replica has given its updates names (dots) that it may have used before. It cannot merge them, so it recovers from an
-//! empty state. Its node saves the updates first, and afterwards repeats those that the recovered state lacks.
+//! Such a replica has given these updates ids (dots) that it may have used before, so its state cannot be merged with that of its
+//! peers. It recovers from an empty state instead. To avoid losing the updates, the node saves them first, and afterwards repeats
+//! those that the recovered state lacks.
 
 mod update;
 
@@ -106,7 +107,7 @@ impl SavedWrite {
         recovered.cells.get(&self.key).is_none_or(|it| !it.register.versions().iter().any(covers))
     }
 
-    /// What tells it from other saved updates.
+    /// The id that distinguishes this update from other saved updates.
     pub(crate) const fn identity(&self) -> (Author, Dot) {
         (self.version.author, self.version.dot)
     }

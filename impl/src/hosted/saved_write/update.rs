@@ -27,7 +27,8 @@ pub(super) enum Update {
     Erase(Name),
 }
 
-/// Both names of a text's element. One of them alone may have been given to another element on the lost disk.
+/// The timestamp and the dot of an element of a text. Both are needed to identify it, because the lost disk may have used either one
+/// for another element.
 type Name = (Stamp, Dot);
 
 const fn name(element: &Element) -> Name {

@@ -149,7 +149,7 @@ impl Attempts {
     const fn is_final(&self, refusal: Refusal) -> bool {
         match self.coordination {
             Coordination::Leader => refusal.is_final(),
-            // A full or doubting node refuses a copy without looking for earlier ones.
+            // A node that is full or recovering refuses a retry without checking whether an earlier copy took effect.
             Coordination::Anyone | Coordination::Keeper => {
                 !matches!(refusal, Refusal::Full | Refusal::Behind)
             }

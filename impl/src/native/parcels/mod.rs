@@ -1,12 +1,12 @@
-//! Fragmentation of long client messages. Pieces are acknowledged one by one, so nothing depends on IP fragments,
-//! which many networks drop.
+//! Splits long client messages into pieces, each of which is acknowledged separately. This avoids IP fragmentation, since many
+//! networks drop IP fragments.
 //!
-//! A peer that may not understand pieces first gets a long message as one datagram, if it fits. A peer that sends or
-//! acknowledges a piece understands them.
+//! A peer that runs an earlier release may not understand pieces. So a long message is first sent as one datagram if it fits, until
+//! the peer has shown that it understands pieces by sending or acknowledging one.
 //!
-//! Pieces of different messages must never be joined, also if their sender has restarted at the same address. So a
-//! sender's numbers begin at its clock, in nanoseconds, and each message ends with its CRC-32C. Earlier releases number
-//! from 1, send no checksum, and ignore one.
+//! Pieces of different messages must never be joined, even if their sender has restarted at the same address. So a sender numbers
+//! its messages starting from its clock in nanoseconds, and each message ends with its CRC-32C. Earlier releases number from 1, send
+//! no checksum, and ignore a checksum that they receive.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -86,8 +86,8 @@ impl Parcels {
         Some(peer)
     }
 
-    /// Forgets the client that has been silent for the longest time, if there are too many. Returns whether there is room
-    /// for another one.
+    /// If there are too many clients, drops the state of the one that has been silent the longest. Returns whether there is room for
+    /// another client.
     fn make_room(&mut self, now: Instant) -> bool {
         let clients = self.peers.iter().filter(|((_, replica), _)| replica.is_none());
         let (count, oldest) =
@@ -157,7 +157,7 @@ impl Parcels {
                 let is_news = !std::mem::replace(&mut peer.understands, true);
                 peer.leaving.received(transfer, &pieces, moment);
                 if is_news && pieces.is_empty() {
-                    // An empty acknowledgement tells the peer that this side understands pieces, too.
+                    // An empty acknowledgement shows the peer that this side also understands pieces.
                     peer.arriving.confirm_nothing();
                     self.active.insert(whom);
                 }

@@ -77,7 +77,7 @@ impl Session {
     }
 }
 
-/// Whether a name is printable and has no spaces, so that it can stand in a list.
+/// Whether a name is printable and has no spaces, so that it can appear in a space-separated list.
 pub(super) fn is_name(name: &[u8]) -> bool {
     name.iter().all(|byte| (b'!'..=b'~').contains(byte))
 }

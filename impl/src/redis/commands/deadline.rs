@@ -1,4 +1,4 @@
-//! Deadlines of keys: where there are any, and how clients give them.
+//! Expiry times of keys (*deadlines* in the code): which clusters support them, and the forms in which clients specify them.
 
 use holdfast_models::vocabulary::{Clocks, Deadline, Timestamp, Until, Value, decimal};
 

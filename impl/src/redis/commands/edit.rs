@@ -1,4 +1,4 @@
-//! Read-modify-write commands: the new value and the response, given the current value.
+//! Read-modify-write commands. Each computes the new value and the response from the current value.
 
 use holdfast_models::vocabulary::{self, Value};
 

@@ -1,4 +1,4 @@
-//! The patterns of `SCAN` and `CONFIG GET`: `*`, `?`, sets such as `[^a-f]`, and `\` before a character that stands for itself.
+//! The glob patterns of `SCAN` and `CONFIG GET`: `*`, `?`, sets such as `[^a-f]`, and `\` to escape the next character.
 
 /// Whether `name` matches `pattern`, as in Redis.
 pub(super) fn matches(pattern: &[u8], name: &[u8]) -> bool {

@@ -1,8 +1,10 @@
-//! The Redis commands, translated into operations of the store.
+//! Translates Redis commands into operations of the store.
 //!
-//! A command is planned from its arguments alone. Commands about the connection are answered from a [`Session`];
-//! those about keys are a [`Task`], which requests rounds of operations and sends nothing itself. Commands between
-//! `MULTI` and `EXEC` are one task. Meanings and differences from Redis: `spec-docs/clients.md`.
+//! The plan for a command depends only on its arguments. Commands about the connection are answered from a [`Session`]. A command on
+//! keys becomes a [`Task`], which asks for rounds of operations but does no I/O itself. All commands between `MULTI` and `EXEC` form
+//! one task.
+//!
+//! `spec-docs/clients.md` describes the commands, and how they differ from Redis.
 
 mod access;
 mod client;

@@ -1,4 +1,4 @@
-//! Plans of commands, from their arguments.
+//! Parses the arguments of a command into a plan for executing it.
 
 use std::collections::BTreeSet;
 

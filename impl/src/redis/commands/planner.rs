@@ -1,4 +1,4 @@
-//! Commands of one connection in order. Those between `MULTI` and `EXEC` are queued.
+//! Plans the commands of one connection in order, and queues the commands between `MULTI` and `EXEC`.
 
 use holdfast_models::vocabulary::{Key, decimal};
 

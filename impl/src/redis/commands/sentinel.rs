@@ -8,7 +8,7 @@ use crate::redis::resp::Response;
 /// The name of the group in nearly all examples of Redis. It is accepted beside the cluster's name.
 const USUAL_NAME: &str = "mymaster";
 
-/// What a node tells clients about its cluster.
+/// The description of the cluster that a node gives to clients.
 pub(crate) struct Topology<'a> {
     /// The cluster's name.
     pub(crate) name: &'a str,

@@ -1,4 +1,4 @@
-//! What commands know of their connection and node.
+//! The information that commands have about their connection and their node.
 
 use std::net::SocketAddr;
 

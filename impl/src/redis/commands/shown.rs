@@ -1,11 +1,11 @@
-//! Causal contexts that a connection has read, where siblings are kept: a write replaces the siblings in its context,
-//! and no others.
+//! Remembers the causal context of each key that a connection has read, in stores that keep siblings. A later write uses that
+//! context, so it replaces exactly the siblings that the connection has seen.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_models::vocabulary::{Context, Key};
 
-/// The greatest number of keys. A write to a forgotten key leaves a sibling.
+/// The maximum number of keys whose context is kept. A write to a key whose context was dropped creates a sibling.
 const MOST_KEYS: usize = 256;
 
 /// The greatest number of gaps in a context.

@@ -14,8 +14,9 @@ pub enum Kind {
     Update,
 }
 
-/// The identity of a command. This type is released and cannot grow, so later commands share the meaning of their closest relative:
-/// `EVAL` that of `EXEC`, `SCRIPT` that of `COMMAND`, and `SENTINEL` that of `ROLE`. Their names tell them apart.
+/// Identifies a command. This enum is part of the released API and cannot get new variants, so newer commands reuse the variant of
+/// the most similar command: `EVAL` uses that of `EXEC`, `SCRIPT` that of `COMMAND`, and `SENTINEL` that of `ROLE`. Such commands
+/// are distinguished by their names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names of the commands, which the table explains")]
 pub enum Meaning {

@@ -1,7 +1,7 @@
-//! `MGET`, `EXISTS`, `MSET` and `DEL` of several keys as one transaction, where there is a common log.
+//! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols with a common log.
 //!
-//! None of them needs an unchanged key, so concurrent updates cannot starve them. A command that exceeds the limits of a
-//! transaction is executed key by key.
+//! None of these transactions is conditional on a key staying unchanged, so concurrent updates cannot starve them. A command that
+//! exceeds the limits of a transaction is executed key by key.
 
 use std::collections::BTreeMap;
 

@@ -21,7 +21,7 @@ pub(super) struct View {
     written_bytes: usize,
     /// The deadlines that a command has given as a time from now.
     durations: BTreeSet<Key>,
-    /// The time stands still during a transaction.
+    /// The clock readings, which stay the same throughout a transaction.
     clocks: Clocks,
 }
 

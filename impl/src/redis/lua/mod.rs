@@ -1,7 +1,8 @@
-//! The sandbox for Lua scripts. It knows no keys: `redis.call` goes to a function of the caller.
+//! The sandbox for Lua scripts. It has no access to the store: `redis.call` invokes a function that the caller provides.
 //!
-//! Each run has a new Lua state, so no script can see what another one has left. `prelude.lua` removes every function that reaches
-//! beyond that state, and guards those that could run for long without the interpreter noticing.
+//! Each run gets a new Lua state, so no script can see what another script has left behind. `prelude.lua` removes every function
+//! that reaches outside that state. It also wraps the functions that could run for a long time without the interpreter checking the
+//! time limit.
 
 mod convert;
 mod json;

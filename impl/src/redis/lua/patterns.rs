@@ -1,8 +1,9 @@
-//! A trial run of a search with a Lua pattern, under the script's time limit.
+//! An interruptible trial run of a Lua pattern match, which enforces the script's time limit.
 //!
-//! Lua's own matcher is a function in C that nothing can interrupt. It backtracks, so `("a"):rep(40):find(("a-"):rep(20) .. "b")`
-//! takes years, and it recurses without a bound, so a long pattern overflows the stack. The prelude calls it only after this trial,
-//! which takes the same steps, has ended. The pattern language is that of the Lua 5.1 manual, §5.4.1.
+//! Lua's own matcher is a C function that cannot be interrupted. It backtracks, so `("a"):rep(40):find(("a-"):rep(20) .. "b")` would
+//! take years. It also recurses without a bound, so a long pattern would overflow the stack. The prelude therefore calls Lua's
+//! matcher only after this trial, which takes the same steps, has finished. The pattern language is that of the Lua 5.1 manual,
+//! §5.4.1.
 
 use mlua::{LuaString, Table, Value};
 

@@ -93,12 +93,12 @@ const BULK: u8 = b'$';
 /// What ends a line, and the bytes of a bulk string.
 pub(super) const END: &[u8] = b"\r\n";
 
-/// Appends what stands before the items of an array.
+/// Appends the header of an array, which precedes its items.
 pub(super) fn begin_array(items: usize, out: &mut Vec<u8>) {
     line(b'*', &items.to_string(), out);
 }
 
-/// Appends what stands before the bytes of a bulk string.
+/// Appends the header of a bulk string, which precedes its bytes.
 pub(super) fn begin_bulk(length: usize, out: &mut Vec<u8>) {
     line(BULK, &length.to_string(), out);
 }

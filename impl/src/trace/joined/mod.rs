@@ -1,8 +1,8 @@
-//! The joined traces of several replicas: checks that they are one run of the cluster model.
+//! Joins the traces of several replicas, and checks that together they form one run of the cluster model.
 //!
-//! A replay shows which messages each replica sent and received. The join finds an order of all steps in which every
-//! message is sent before it arrives. Nodes may merge messages, and may leave out log entries that are in flight: such a
-//! message has to follow from the sent ones.
+//! Replaying a trace shows which messages its replica sent and received. The join then looks for an order of all steps in which
+//! every message is sent before it arrives. Nodes may merge messages, and may leave out log entries that are already in flight. So a
+//! received message need not equal a sent message, but it has to follow from the sent ones.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -176,7 +176,7 @@ pub fn join<P: Hosted>(
     }
 }
 
-/// Marks a sent message as received in a trace. Returns whether there is one.
+/// A function that finds a matching sent message, and records that the given trace has received it. It returns whether it found one.
 type Take<P> = fn(&mut Link<P>, &P, &<P as Protocol>::Message, usize) -> bool;
 
 fn faults<P: Hosted>(tracks: &[Track<P>], starts: u64) -> Faults {
@@ -226,7 +226,7 @@ fn track<P: Hosted>(
 }
 
 impl<P: Hosted> Link<P> {
-    /// Marks a sent message as received in that trace. Returns whether there is one.
+    /// Finds a sent message that matches `message`, and records that `trace` has received it. Returns whether it found one.
     fn take(&mut self, protocol: &P, message: &P::Message, trace: usize) -> bool {
         let oldest = self.last.saturating_sub(OVERTAKEN);
         let first = oldest.max(self.tried);
@@ -285,8 +285,8 @@ impl<P: Hosted> Link<P> {
     }
 }
 
-/// Whether the log entries of `message` may come from merged messages of which `sent` is the first. A heartbeat stands where
-/// these begin.
+/// Whether `message` could result from merging several sent messages, of which `sent` is the first. If `message` is a heartbeat
+/// without entries, it must have the same log position as `sent`.
 fn may_begin<P: Hosted>(sent: &P::Message, message: &P::Message) -> bool {
     let (Some(all), Some(some)) = (P::carried(sent), P::carried(message)) else { return true };
     all.epoch == some.epoch && (all.first == some.first || all.first < some.first && some.count > 0)

@@ -1,4 +1,4 @@
-//! Runs of three replicas in which a node delivers messages rightly, or does not.
+//! Tests of the join with runs of three replicas, in which a node delivers messages either correctly or incorrectly.
 
 use holdfast_models::protocol::{Effects, Protocol};
 use holdfast_models::single_leader::{Message, Participant, SingleLeader};

@@ -1,4 +1,5 @@
-//! Messages are for one start of their receiver, and a start asks what was heard of those before it.
+//! Tests that a message reaches only the boot of the receiver that it was meant for, and that a starting replica learns what its
+//! peers have seen of its earlier boots.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Messages that are not sent, because others are under way.
+//! Tests of messages that are not sent because other messages are still in flight.
 
 use super::*;
 

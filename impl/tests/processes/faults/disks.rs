@@ -10,7 +10,7 @@ use crate::support::used;
 
 /// The reasons that nodes have to name.
 pub(super) const DAMAGED: &str = "cannot be read from byte";
-pub(super) const FORGOTTEN: &str = "this disk has forgotten something";
+pub(super) const FORGOTTEN: &str = "this disk has lost synced data";
 
 /// A byte of a file.
 struct Byte {

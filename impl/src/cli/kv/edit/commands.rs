@@ -1,4 +1,4 @@
-//! Commands for `kv edit`, one a line: for scripts and tests.
+//! The line-by-line command mode of `kv edit`, for scripts and tests.
 
 use std::io::{BufRead, Write};
 use std::time::Duration;
@@ -7,15 +7,15 @@ use super::desk::Desk;
 use crate::cli::kv::Problem;
 
 pub(super) const HELP: &str = "\
-On a terminal the text is on the whole screen, and others see what is typed at once. Ctrl-Q leaves.
+On a terminal, this opens a full-screen editor, and other clients see your edits as you type. Ctrl-Q quits.
 
-From a file or a pipe come commands, one a line; places are counted in characters, from 0:
-  insert PLACE TEXT    types TEXT there; \\n is a new line, \\\\ is \\
-  append TEXT          types TEXT at the end
-  erase PLACE [COUNT]  erases one character there, or as many
-  show                 prints the text as it is on the screen
-  sync                 waits until everything typed is taken, and shows what others typed
-  quit                 the same as the end of the input";
+From a file or a pipe, it reads one command per line. PLACE is an offset in characters, counted from 0:
+  insert PLACE TEXT    inserts TEXT at PLACE; write \\n for a new line, and \\\\ for a backslash
+  append TEXT          inserts TEXT at the end
+  erase PLACE [COUNT]  erases COUNT characters at PLACE, by default one
+  show                 prints the text as the editor would show it
+  sync                 waits until all your edits are acknowledged, and fetches the edits of others
+  quit                 stops reading commands, like the end of the input";
 
 enum Line {
     Insert(usize, String),
@@ -33,7 +33,7 @@ pub(super) fn carry_out(
     patience: Duration,
 ) -> Result<(), Problem> {
     if !desk.is_opened(patience)? {
-        eprintln!("kv: no node answers: edits are kept here until one does");
+        eprintln!("kv: no node answers. Your edits are kept in memory until one does");
     }
     for (number, line) in (1..).zip(input.lines()) {
         let wrong = |wrong| Problem::Usage(format!("line {number}: {wrong}"));
@@ -48,7 +48,9 @@ pub(super) fn carry_out(
             Some(Line::Show) => writeln!(std::io::stdout(), "{}", desk.lock().document.text())?,
             Some(Line::Sync) => {
                 if let Some(pending) = desk.synchronise(patience)? {
-                    eprintln!("kv: {pending} edits are kept here: no node has taken them yet");
+                    eprintln!(
+                        "kv: no node has acknowledged {pending} edits yet. They are kept in memory"
+                    );
                 }
             }
             Some(Line::Quit) => return Ok(()),
@@ -60,7 +62,7 @@ pub(super) fn carry_out(
 
 fn parse(line: &str) -> Result<Option<Line>, String> {
     let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
-    let number = |text: &str| text.parse().map_err(|_| format!("\"{text}\" is no number"));
+    let number = |text: &str| text.parse().map_err(|_| format!("\"{text}\" is not a number"));
     Ok(Some(match word {
         "" => return Ok(None),
         "insert" => {

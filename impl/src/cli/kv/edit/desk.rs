@@ -152,8 +152,8 @@ impl Desk {
             Some(pending) if pending > 0 => {
                 tell_pending(&self.lock().document);
                 let problem = format!(
-                    "no node has taken the last {pending} edits, which are above; the first of them may \
-                     still be taken"
+                    "no node has acknowledged the last {pending} edits, which are printed above. The first of them may still \
+                     take effect"
                 );
                 Err(Problem::No(problem))
             }

@@ -1,7 +1,8 @@
-//! `kv edit`: an editor for a shared text, on the whole screen or by commands.
+//! `kv edit`: an editor for a shared text. It runs either full-screen or from a list of commands.
 //!
-//! Edits are shown at once and kept in memory. A thread sends them one after another to one node, which recognises
-//! retries, also after a restart. So typing never waits for the network, and no edit takes effect twice.
+//! The editor shows each edit immediately, and queues it in memory. A background thread sends the queued edits to one node, one at a
+//! time. That node recognises retries, even after it restarts. So typing never waits for the network, and no edit takes effect
+//! twice.
 
 mod commands;
 mod desk;
@@ -27,7 +28,7 @@ use desk::Desk;
 pub(crate) struct Edit {
     /// The key of the text.
     key: String,
-    /// Takes commands from this file instead of keystrokes.
+    /// Reads editing commands from this file, instead of opening the full-screen editor.
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
 }

@@ -1,4 +1,4 @@
-//! Clients of the Redis protocol.
+//! The Redis clients that send the requests of a counterexample to the nodes.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};

@@ -1,4 +1,4 @@
-//! The director: takes nodes through the steps of a trace, in its order.
+//! The director, which drives the nodes through the steps of a counterexample in order.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -112,7 +112,7 @@ impl Director {
                 if *power {
                     return self.nodes.kill(*replica).map_err(Failure::of);
                 }
-                println!("       (what it had not synced is cut off its files)");
+                println!("       (its unsynced data is removed from its files)");
                 self.nodes.lose_power(*replica).map_err(Failure::of)
             }
             Act::Start { replica } => self.start_node(*replica),
@@ -201,7 +201,9 @@ impl Director {
         })?;
         match passed {
             None => self.differs(&format!("replica {from} has not sent that")),
-            Some(Passed::Before) => println!("       (it came with the one before)"),
+            Some(Passed::Before) => {
+                println!("       (this message arrived together with the previous one)")
+            }
             Some(Passed::Now | Passed::Nothing) => {
                 if !self.after(PATIENCE / 4, to, Count::Messages, before)? {
                     self.differs(&format!("replica {to} does not take it"));

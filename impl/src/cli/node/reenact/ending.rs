@@ -1,4 +1,4 @@
-//! After the trace: reads from every replica, before and after the end of all faults.
+//! The end of a reenactment: reads every replica, heals the network, and reads every replica again.
 
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
@@ -10,7 +10,7 @@ use super::history::NO_ANSWER;
 /// The time between the end of all faults and the last reads: longer than an election takes.
 const HEALED_FOR: Duration = Duration::from_secs(3);
 
-/// The time that a replica has for a read before the network heals: some replicas answer alone.
+/// The time limit for a read before the network heals. It is short, because only replicas that need no peer can answer then.
 const AT_ONCE: Duration = Duration::from_millis(500);
 
 /// Errors of a cluster that is still electing a leader or catching up.
@@ -21,7 +21,7 @@ impl Director {
     pub(super) fn end(&mut self, commands: &[Vec<String>]) -> Result<(), Failure> {
         self.now += 1;
         for (client, answer) in std::mem::take(&mut self.heard) {
-            println!("     Client {client} has heard as well: {answer}");
+            println!("     Client {client} also got this answer: {answer}");
         }
         self.history.ended();
         // Requests of a protocol from outside need not read keys.

@@ -52,22 +52,22 @@ impl History {
         self.lines.push(line);
     }
 
-    /// Marks the end of the trace. Reads from every replica follow.
+    /// Records that the trace has ended. Reads from every replica follow.
     pub(super) fn ended(&mut self) {
         self.noted("look", &Value::Null);
     }
 
-    /// Marks the end of all faults.
+    /// Records that all faults have ended.
     pub(super) fn healed(&mut self) {
         self.noted("heal", &Value::Null);
     }
 
-    /// Marks an answer that differs from the one in the trace.
+    /// Records that an answer differs from the one in the trace.
     pub(super) fn differs(&mut self, answer: &str) {
         self.noted("differ", &json!(answer));
     }
 
-    /// Marks a step that differs from the trace.
+    /// Records that a step differs from the trace.
     pub(super) fn strays(&mut self, how: &str) {
         self.noted("stray", &json!(how));
     }

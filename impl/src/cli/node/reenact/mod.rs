@@ -1,8 +1,8 @@
-//! `node reenact`: reproduces a counterexample of `check reenact` on real nodes.
+//! `node reenact`: reproduces a counterexample from `check reenact` on real nodes.
 //!
 //! The nodes are ordinary processes with disks, sockets and clients. A relay between them delivers the messages of the
-//! trace in its order and loses the others, and each timer is delayed until its step. A slow machine with a bad network
-//! could cause the same run.
+//! counterexample in their order, and drops all others. Each timer is delayed until the step in which it fires. Nothing else is
+//! manipulated, so a slow machine with a bad network could produce the same run.
 
 mod clients;
 mod counterexample;
@@ -53,7 +53,7 @@ pub(super) fn reenact(
     write("")?;
     println!("{} nodes run {}.", told.replicas, told.protocol);
     println!(
-        "A relay between them delivers what the trace delivers, and their timers wait for their step."
+        "A relay between the nodes delivers only the messages of the trace, and each timer is delayed until its step."
     );
     director.start(&told.down)?;
     println!();

@@ -1,4 +1,4 @@
-//! Commands about deadlines: `EXPIRE`, `TTL`, `SETEX` and their variants, and the options of `SET` and `GETEX`.
+//! Commands for the expiry of keys: `EXPIRE`, `TTL`, `SETEX` and their variants, and the expiry options of `SET` and `GETEX`.
 
 use holdfast_models::vocabulary::{Key, Only, Operation, Timed, Until, Value};
 
@@ -22,7 +22,7 @@ pub(super) fn persist(key: Key) -> Task {
     deadline(key, Until::Never, Only::IfLimited)
 }
 
-/// A change of the deadline alone.
+/// A task that changes only the key's expiry time, and not its value.
 fn deadline(key: Key, until: Until, only: Only) -> Task {
     let gather = Gather::Swapped(Response::Integer(1), Response::Integer(0));
     timed(Timed { key, value: None, until, only, tells: false }, gather)

@@ -1,4 +1,4 @@
-//! Commands about deadlines against a leader.
+//! Tests of the expiry commands against a leader.
 
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::{Participant, SingleLeader};

@@ -1,4 +1,5 @@
-//! The compiled scripts of one node. As in Redis, they are not kept through a restart: a client that gets `NOSCRIPT` sends the source.
+//! The cache of compiled scripts on one node. As in Redis, a restart empties it, and a client that gets `NOSCRIPT` sends the source
+//! again.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,7 +1,7 @@
-//! The execution of scripts on a snapshot.
+//! Runs scripts on a snapshot of the store.
 //!
-//! A script may name any key, so the keys to read are not known in advance. The snapshot has the declared ones. If the script needs
-//! another, its run is void, and it runs again on a snapshot with that key.
+//! A script may access any key, so the keys to read are not known in advance. The first snapshot has the keys that the script
+//! declares. If the script accesses another key, its run is discarded, and it runs again on a snapshot that includes that key.
 
 use std::collections::BTreeSet;
 

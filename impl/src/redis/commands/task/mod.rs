@@ -1,8 +1,8 @@
-//! Commands about keys, as rounds of operations.
+//! Executes commands on keys as rounds of store operations.
 //!
-//! Simple commands are one operation of the store. Others read and then compare-and-set, and retry after a concurrent
-//! change: so each key changes atomically. Commands on several keys are one transaction where the store has them, and
-//! otherwise one such operation for each key.
+//! A simple command is one operation of the store. Other commands read the key and then compare-and-set it, and retry after a
+//! concurrent change, so each key changes atomically. A command on several keys is one transaction if the store supports
+//! transactions, and otherwise is executed separately for each key.
 
 mod transaction;
 mod transactional;

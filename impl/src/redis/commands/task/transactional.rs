@@ -1,4 +1,4 @@
-//! Tasks in relation to transactions: `WATCH`, `EXEC`, and queued commands.
+//! The parts of a task that concern transactions: `WATCH`, `EXEC`, and queued commands.
 
 use holdfast_models::vocabulary::{Key, LogPosition, Only, Operation, Timed, Until};
 

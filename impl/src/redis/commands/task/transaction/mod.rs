@@ -1,8 +1,8 @@
-//! `EXEC`: several commands as one atomic transaction.
+//! `EXEC`: runs several commands as one atomic transaction.
 //!
-//! All keys that the commands need are read at one log position. The commands are executed on these values, and their
-//! writes are committed if no key that was read or watched has changed since. After a conflict all begins anew,
-//! unless a watched key has changed. Commands that only write need no reads.
+//! The task reads all keys that the commands need at one log position, and runs the commands on those values. Their writes are
+//! committed if no key that was read or watched has changed since. If a watched key has changed, the transaction is aborted. After
+//! any other conflict, it starts again. Commands that only write need no reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 
