@@ -1,16 +1,17 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Which requests a node accepts from clients. Scenarios also send other requests, to show what would go wrong without this check.
 
 use holdfast_contract::vocabulary::{Operation, Request, Timed};
 
 use crate::SingleLeader;
 
 impl SingleLeader {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
     /// # Rule 1.5: Before the rule of any request
-    /// 1. Refuse with `Unsupported` if its `terms` have a quorum or a context that is not empty. Only `RemoveReplica` may have
-    ///    `read_quorum` = 1.
-    /// 2. Refuse `Certify` with `Unsupported`, and also a `Custom` request that is not a `Timed` update.
+    /// 1. Refuse the request with `Unsupported` if its options (`terms`) have a quorum or a non-empty causal context, which belong
+    ///    to other protocols. The one exception is `RemoveReplica` with `read_quorum = 1`, by which an operator forces a removal.
+    /// 2. Refuse `Certify` with `Unsupported`, because only replicas may create that operation. Also refuse a `Custom` request,
+    ///    unless it is a `Timed` update, which sets a TTL.
     ///
     /// On the first page.
     #[must_use]
@@ -33,7 +34,7 @@ impl SingleLeader {
             | Operation::Edit { .. }
             | Operation::Transact { .. } => true,
             Operation::Custom(_) => Timed::of(operation).is_some(),
-            // Only replicas certify.
+            // Only replicas may create this operation.
             Operation::Certify(_) => false,
         };
         is_for_clients && (terms.are_default() || is_forced_removal)

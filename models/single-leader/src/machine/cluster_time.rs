@@ -1,20 +1,20 @@
-//! Cluster time, in which TTLs are measured: see [`Clocks`].
+//! Cluster time, the shared clock in which TTLs are measured. See [`Clocks`].
 
 use crate::machine::turn::Turn;
 use crate::{Replica, Role, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Clocks, LogPosition, Timestamp};
 
-/// What connects a replica's own clock to the cluster time.
+/// The offset between a replica's own clock and the cluster time, with the entry from which it was computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Anchor {
-    /// The entry with the last timestamp that the replica has seen.
+    /// The position of the entry that wrote the latest timestamp that the replica has seen.
     pub(crate) position: LogPosition,
-    /// By how many ticks its own clock was ahead of that timestamp then.
+    /// The replica's own clock minus that timestamp, in ticks, at the moment when the replica first saw the timestamp.
     offset: i64,
 }
 
 impl SingleLeader {
-    /// The clocks of a replica whose own clock shows `now`.
+    /// The wall-clock time and the cluster time at `replica`, when its own clock shows `now`.
     #[must_use]
     pub fn clocks(&self, replica: &Replica, now: Timestamp) -> Clocks {
         if !self.has(Safeguard::ExpiryLogged) {
@@ -32,13 +32,16 @@ impl<L> Turn<'_, L> {
 }
 
 impl Turn<'_> {
-    /// A timestamp was written before this replica sees it, so the replica's cluster time is never ahead of the writer's.
+    /// Updates the offset between this replica's clock and the cluster time. A replica sees a timestamp only after it was written,
+    /// so the replica's cluster time is never ahead of the writer's, and no key expires early.
     ///
-    /// # Rule 5.7: Follow the cluster time, after every input and start
-    /// 1. The *timestamp* is the number in the register `\0expires;`: that of `tip` at a leader, and otherwise that of `exposed`.
-    ///    When a replica first sees the timestamp of another entry, it notes `offset` := its clock − the timestamp.
-    /// 2. Its *cluster time* is its clock − `offset`. While there is no timestamp, `offset` is 0.
-    /// 3. A restart, a snapshot from the leader, and the truncation of that entry make the replica note `offset` again.
+    /// # Rule 5.7: Track the cluster time, after every input and every start
+    /// 1. The *timestamp* is the number in the register `\0expires;`. A leader reads it from `tip`, and any other replica from
+    ///    `exposed`. Whenever a different entry has written that register, set `offset := clock − timestamp`, where `clock` is this
+    ///    replica's own clock.
+    /// 2. The replica's *cluster time* is `clock − offset`. While there is no timestamp, `offset` is 0.
+    /// 3. Also compute `offset` again after a restart, after installing a snapshot from the leader, and after truncating the entry
+    ///    that wrote the timestamp.
     pub(crate) fn follow_cluster_time(&mut self) {
         let store = match &self.replica.role {
             Role::Leader(leader) => &leader.tip,

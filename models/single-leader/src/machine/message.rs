@@ -1,29 +1,31 @@
-//! Messages between replicas, and between replicas and the controller.
+//! The messages between replicas, and between replicas and the controller.
 //!
 //! ```text
-//! replication   leader    --Append-->        follower   on every update, and again on a timer
-//!               follower  --Appended-->      leader     the log agrees up to here
-//!               follower  --AppendedInDoubt--> leader  it does, and I may have forgotten what I said before
-//!               follower  --NotAppended-->   leader     it does not: go back to here, or send it all
-//!               leader    --AppendedInDoubt--> follower  a reminder: you have acknowledged more
-//!               leader    --Snapshot-->      follower   it all; answered by Appended
-//! election      candidate --RequestVote-->   member     on suspicion
-//!               member    --Vote-->          candidate
-//!               follower  --PreVote-->      member     I miss the leader: do you, too?
-//!               member    --PreVoted-->     follower   I do
-//!               leader    --TakeOver-->     follower   I am leaving: stand at once
-//! reads         leader    --Confirm-->       member     do I still lead?
-//!               member    --Confirmed-->     leader
-//! registry      leader    --Propose-->       controller these are in sync
-//!               replica   --Register-->      controller I have restarted
-//!               controller --Announce-->     replica    who leads, and who is in sync
+//! replication  leader     --Append-->           follower    new entries; also sent on each heartbeat
+//!              follower   --Appended-->         leader      the logs match up to this position
+//!              follower   --AppendedInDoubt-->  leader      they match, but the follower is recovering
+//!              follower   --NotAppended-->      leader      they do not match: resend from here, or send a snapshot
+//!              leader     --AppendedInDoubt-->  follower    a reminder: the follower has acknowledged more than it has
+//!              leader     --Snapshot-->         follower    the snapshot and the whole log; answered by Appended
+//! election     candidate  --RequestVote-->      member      asks for a vote
+//!              member     --Vote-->             candidate   answers that request
+//!              follower   --PreVote-->          member      asks whether the member would vote for the follower
+//!              member     --PreVoted-->         follower    the member would
+//!              leader     --TakeOver-->         follower    asks the follower to start an election at once
+//! reads        leader     --Confirm-->          member      asks whether the sender is still the leader
+//!              member     --Confirmed-->        leader      the member knows of no later epoch
+//! registry     leader     --Propose-->          controller  proposes a new in-sync set
+//!              replica    --Register-->         controller  reports a restart
+//!              controller --Announce-->         replica     the current leader and in-sync set
 //! ```
 //!
-//! Messages between replicas carry their epoch first. A message of an older epoch is ignored, without an
-//! answer. A message of a newer epoch makes its receiver a follower, unless the election rule lets candidates
-//! ask without binding voters, or a lease promise still binds the receiver. *Deviation:* Raft answers stale
-//! messages so that their sender steps down sooner (§5.1). Here the sender hears from the new leader, or is
-//! suspected. A silent rule cannot be abused by a message that is a week late.
+//! The first field of every message between replicas is the sender's epoch. A message of a later epoch makes its receiver a
+//! follower in that epoch. There are two main exceptions: with `election best-reachable` a vote request changes nothing at the
+//! voter, and a replica ignores candidates while its lease promise lasts.
+//!
+//! A message of an earlier epoch is dropped without an answer. Raft answers such a message, so that its sender steps down sooner
+//! (§5.1). Here the sender instead hears from the new leader, or its followers time out. The benefit is that a stale message has no
+//! effect, even if it arrives a week late.
 
 use serde::{Deserialize, Serialize};
 
@@ -37,128 +39,134 @@ use holdfast_contract::vocabulary::{
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// Leader to follower: these entries follow that mark. Without entries, a heartbeat.
+    /// The leader sends a follower the `entries` that come after `previous`, and its commit index (Raft's `AppendEntries`). Without
+    /// entries, the message is a heartbeat.
     #[doc(alias("AppendEntries"))]
     Append {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The mark before the first entry.
+        /// The log id of the entry just before `entries` (Raft's `prevLogTerm` and `prevLogIndex`).
         previous: LogMark,
-        /// The entries.
+        /// The entries to append.
         entries: Vec<LogEntry>,
-        /// The highest position that the follower may show to readers.
+        /// The position up to which the follower may apply the log, normally the leader's commit index.
         commit: LogPosition,
     },
-    /// Follower to leader: my log agrees with yours up to `position`. [`crate::AckMeans`] says how safely.
+    /// A follower acknowledges that its log matches the leader's up to `position`. [`crate::AckMeans`] decides whether the follower
+    /// has synced those entries by then.
     Appended {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The position.
+        /// The position up to which the two logs match.
         position: LogPosition,
-        /// How often the follower has restarted: what it held before may be gone.
+        /// The follower's incarnation. The leader discards acknowledgements of earlier incarnations, whose entries may have been
+        /// lost.
         incarnation: u64,
     },
-    /// Follower to leader: I cannot continue there.
+    /// A follower rejects an `Append` that does not continue its log, and asks for the entries after `resume`.
     NotAppended {
         /// The leader's epoch.
         epoch: Epoch,
-        /// Continue after this position; `None` asks for a snapshot.
+        /// The position after which the leader should resend entries. `None` asks for a snapshot.
         resume: Option<LogPosition>,
-        /// How often the follower has restarted.
+        /// The follower's incarnation.
         incarnation: u64,
     },
-    /// Leader to follower: everything I have.
+    /// The leader sends a follower its snapshot and all entries after it (Raft's `InstallSnapshot`).
     #[doc(alias("InstallSnapshot"))]
     Snapshot {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The store at the base of the log.
+        /// The leader's snapshot, which is the store at the base of its log.
         snapshot: StateMachine,
-        /// The entries after it.
+        /// All entries of the leader's log after the snapshot.
         entries: Sequence<LogEntry>,
-        /// The highest position that the follower may show to readers.
+        /// The position up to which the follower may apply the log, normally the leader's commit index.
         commit: LogPosition,
     },
-    /// Candidate to member: let me lead.
+    /// A candidate asks a member for its vote, and gives its last log id in `last`.
     RequestVote {
-        /// The epoch to lead in.
+        /// The epoch in which the candidate wants to become leader.
         epoch: Epoch,
-        /// Where the candidate's log ends.
+        /// The candidate's last log id.
         last: LogMark,
     },
-    /// Member to candidate. A refusal is sent only where every member must agree.
+    /// A member answers a candidate's request for a vote. If elections need only a majority, a refusal is not sent. `Vote` without
+    /// `granted` also serves to inform a replica of a later epoch.
     Vote {
-        /// The candidate's epoch.
+        /// The epoch of the election.
         epoch: Epoch,
-        /// Whether the voter agrees.
+        /// Whether the member votes for the candidate.
         granted: bool,
     },
-    /// Leader to member: do I still lead?
+    /// The leader asks a member to confirm that it is still the leader.
     Confirm {
         /// The leader's epoch.
         epoch: Epoch,
-        /// Which question this is.
+        /// The number of this round of confirmations.
         round: u64,
-        /// The leader's clock, echoed by the answer. A lease starts here.
+        /// The leader's clock when it sent this message, or 0 without leases. The answer repeats it, and a lease is counted from
+        /// this time.
         asked_at: Timestamp,
     },
-    /// Member to leader: as far as I know, you do.
+    /// A member confirms that it knows of no later epoch than the leader's.
     Confirmed {
         /// The leader's epoch.
         epoch: Epoch,
-        /// Which question is answered.
+        /// The round of the `Confirm` that this message answers.
         round: u64,
-        /// When it was asked, by the leader's clock.
+        /// The `asked_at` of that `Confirm`, which is a reading of the leader's clock.
         asked_at: Timestamp,
     },
-    /// Leader to controller: let these be in sync.
+    /// The leader asks the controller to replace the in-sync set.
     Propose {
-        /// The version of the registry that this would replace. It grows with every appointment, so
-        /// that it tells the leader's epoch too.
+        /// The version of the registry that the proposal is based on. Every appointment raises the version, so the controller also
+        /// recognises a deposed leader by it.
         version: u64,
-        /// The new set.
+        /// The proposed in-sync set.
         in_sync: ReplicaSet,
     },
-    /// Replica to controller: I have restarted.
+    /// A replica reports to the controller that it has restarted.
     Register {
-        /// How often it has.
+        /// The replica's incarnation, which counts its restarts.
         incarnation: u64,
-        /// Whether it may have lost what it had acknowledged.
+        /// Whether the replica may have lost entries that it had acknowledged.
         unclean: bool,
     },
-    /// Controller to replica: what the registry holds now.
+    /// The controller sends a replica the current registry.
     Announce(Registry),
-    /// Follower to leader: as `Appended`, but it counts for nothing, since my disk may have forgotten part of what was
-    /// synced.
+    /// A recovering follower reports that its log matches up to `position`, which does not count as an acknowledgement; with the
+    /// nonce 0, the leader instead reminds a follower of what it has acknowledged.
     ///
-    /// With the nonce 0, leader to follower, a reminder: you have acknowledged `position` in `incarnation`.
+    /// A reminder says that the follower has acknowledged `position` in `incarnation`. A follower that has less than that has lost
+    /// data.
     AppendedInDoubt {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The position.
+        /// The position up to which the two logs match. In a reminder, the position that the follower has acknowledged.
         position: LogPosition,
-        /// How often the follower has restarted.
+        /// The follower's incarnation.
         incarnation: u64,
-        /// Tells its return from all others: the log has to say it.
+        /// The nonce of the follower's recovery, which the leader has to write to the log. It is 0 in a reminder.
         nonce: u64,
     },
-    /// Follower to member: would you vote for me? I miss the leader.
+    /// A follower whose election timeout has fired asks a member whether it would vote for that follower.
     PreVote {
-        /// The epoch that both are in, or the sender alone.
+        /// The sender's current epoch. A pre-vote does not increment it.
         epoch: Epoch,
-        /// Where the sender's log ends.
+        /// The sender's last log id.
         last: LogMark,
     },
-    /// Member to follower: I would. This is no promise.
+    /// A member answers that it would vote for the follower. The answer does not bind the member.
     PreVoted {
-        /// The epoch of the question.
+        /// The epoch of the `PreVote` that this message answers.
         epoch: Epoch,
     },
-    /// Leader to follower: stand for election at once, since I am leaving.
+    /// A leader that is about to shut down asks a follower to start an election at once (Raft's `TimeoutNow`).
     TakeOver {
         /// The leader's epoch.
         epoch: Epoch,
-        /// Where the leader's log ends. A follower that lacks something waits for its election timeout.
+        /// The leader's last log id. A follower whose log is behind it ignores the message, and waits for its election timeout.
         last: LogMark,
     },
 }

@@ -1,4 +1,5 @@
-//! Obsolete messages: those that their receiver will never act on.
+//! Detects obsolete messages, which can never again have an effect on their receiver. The model checker drops them from the
+//! network, so that it has fewer states to explore.
 
 use super::recovery::doubt::REMINDER;
 use crate::{
@@ -14,20 +15,20 @@ pub(crate) fn is_obsolete(
     from: ReplicaId,
     receiver: &Participant,
 ) -> bool {
-    // Only a replica whose epoch never decreases can be sure never to act on an older one.
+    // A message of an earlier epoch is obsolete only if the receiver's epoch never decreases, not even in a crash.
     let keeps_epochs = matches!(
         policy.persistence,
         Persistence::BeforeAck | Persistence::WhileSending | Persistence::InParallel
     );
     let epochs_only_grow = keeps_epochs && policy.has(Safeguard::StaleEpochsRejected);
-    // It may be answered in any later epoch (rule 2.9).
+    // A vote request may get an answer however old its epoch is (rule 2.9).
     if policy.tells_epochs()
         && matches!(message, Message::RequestVote { .. } | Message::PreVote { .. })
     {
         return false;
     }
     match receiver {
-        // It answers the leader of an earlier epoch.
+        // A witness answers an `Append` of an earlier epoch, so that the old leader steps down.
         Participant::Witness(_)
             if policy.election == Election::Majority
                 && matches!(message, Message::Append { .. }) =>
@@ -54,11 +55,11 @@ fn is_past(
     if epoch != replica.durable.epoch {
         return epoch < replica.durable.epoch;
     }
-    // Once this epoch's leader or follower, a replica is no candidate of it again; and where votes
-    // elect, a leader that restarts does not lead its epoch again.
+    // A replica that has been leader or follower in an epoch never becomes a candidate in that epoch. If leaders are elected by
+    // binding votes, a leader that restarts also never leads the same epoch again.
     let leads_once = policy.elects_by_majority() || policy.election == Election::Fenced;
-    // Where an acknowledgement can only advance the commit index.
-    // A leader that keeps entries compacts its log one step at a time, with any message that arrives.
+    // A repeated acknowledgement is obsolete only if acknowledgements do nothing but advance the commit index. For example, a
+    // leader that keeps entries after a snapshot compacts in several steps, and any acknowledgement may trigger the next step.
     let compacts_at_once = policy.compact_after.is_none() || policy.compact_keeping == 0;
     let answers_count = policy.counts_answers();
     let acks_only_count = compacts_at_once
@@ -78,7 +79,7 @@ fn is_past(
             leads_once && acks_only_count && tells_nothing
         }
         (Message::AppendedInDoubt { position, incarnation, nonce: REMINDER, .. }, _) => {
-            // Then a log never gets shorter than it was acknowledged in its epoch.
+            // If restarts lose nothing, a log never becomes shorter than the replica has acknowledged in this epoch.
             !policy.may_forget() && !replica.has_forgotten(*position, *incarnation)
         }
         (Message::AppendedInDoubt { position, incarnation, nonce, .. }, Role::Leader(leader)) => {
@@ -110,13 +111,13 @@ fn is_past(
                 && policy.has(Safeguard::OneVoteAnEpoch)
                 && replica.durable.vote.is_some_and(|vote| vote != from)
         }
-        // A message that is not named above is never obsolete, so a new one needs no line here.
+        // Treating a message as not obsolete is always safe, so a new kind of message needs no case here.
         _ => false,
     }
 }
 
 impl Message {
-    /// The epoch of a message that replicas of later epochs ignore.
+    /// The message's epoch, if it is a kind of message that a replica in a later epoch ignores.
     const fn epoch(&self) -> Option<Epoch> {
         match self {
             Self::Append { epoch, .. }

@@ -1,4 +1,4 @@
-//! Reads: which replica answers, and what it checks first.
+//! Reads: which replicas may answer a read, and what they check first. By default only the leader answers, using Raft's read index.
 
 use super::turn::Leading;
 use super::turn::Turn;
@@ -18,10 +18,10 @@ impl Turn<'_> {
         }
     }
 
-    /// The leader asks this member whether it still leads.
+    /// Handles a leader's question whether it still leads. The answer is yes if this replica can follow the sender in `epoch`.
     ///
     /// # Rule 4.2: On message `Confirm`
-    /// 1. *Follow* the sender, and answer `Confirmed` with the same fields.
+    /// 1. *Follow* the sender, and answer `Confirmed` with the same `epoch`, `round` and `asked_at`.
     pub(crate) fn on_confirm(
         &mut self,
         from: ReplicaId,
@@ -34,7 +34,7 @@ impl Turn<'_> {
             return;
         }
         if self.keeps_back(Safeguard::NoConfirmationInDoubt) {
-            // ignored: it may have promised another leader to follow no older one.
+            // ignored: before it lost data, this recovering replica may have voted for a later leader.
             return;
         }
         self.replica.promised_at = self.replica.promised_at.max(self.lease_clock());
@@ -43,7 +43,8 @@ impl Turn<'_> {
 }
 
 impl<L> Turn<'_, L> {
-    /// Answers from this replica's store, unless that is behind the client's token and the rule forbids it.
+    /// Answers a read from this replica's applied state. With `read token`, it refuses instead if the client has already seen a
+    /// later position.
     fn read_locally(&mut self, client: ClientId, request: &Request) {
         let exposed = &self.replica.exposed;
         if self.policy.read == ReadRule::FollowerWithToken
@@ -56,7 +57,7 @@ impl<L> Turn<'_, L> {
             .push((client, answer(exposed, request.id, &request.operation, self.clocks())));
     }
 
-    /// The clock, where leases depend on it.
+    /// The current time if leases are used, and otherwise 0.
     fn lease_clock(&self) -> Timestamp {
         match self.policy.read {
             ReadRule::Lease { .. } => self.now,
@@ -78,20 +79,23 @@ impl Leading<'_> {
         }
     }
 
-    /// Read index: a read waits until a majority has confirmed, after it arrived, that this replica still
-    /// leads. A lease is a confirmation that lasts.
+    /// Queues a read until a majority has confirmed, after the read arrived, that this replica is still the leader (read index).
+    /// With leases, an earlier confirmation is enough until the lease expires.
     ///
-    /// A duplicate of an answered read gets the same answer, which was current at some moment since the
-    /// client first asked. It starts no new round: duplicates may arrive without end.
+    /// A retry of an answered read gets the same answer again. That is linearizable, because the answer was current at some moment
+    /// after the client first asked. A retry starts no new round, since any number of duplicates may arrive.
     ///
     /// # Rule 4.1: On request to read
-    /// 1. A replica that does not lead refuses with `NotLeader`, which carries `leader`.
-    /// 2. If the client's entry in `served` is this request, repeat that answer. Drop the request if the entry is a
-    ///    later one, or if the request is in `reads`. Otherwise add it to `reads` for `round` + 1, and *serve reads*.
+    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
+    /// 2. If `served` has the reply to this request, send that reply again, and stop. If `served` has a later request of the same
+    ///    client, or this request is already in `reads`, drop the request.
+    /// 3. Add the read to `reads`, to wait for round `round + 1`. It cannot use the current round, whose confirmations may have
+    ///    been sent before the read arrived. Then *serve reads*.
     ///
     /// # Other settings
-    /// - `read follower`: every replica answers at once from `exposed`.
-    /// - `read token`: as `follower`, but it refuses with `Behind` if the request's token is beyond `exposed`.
+    /// - `read follower`: every replica answers a read at once from its own `exposed`, which may be stale.
+    /// - `read token`: like `read follower`, but a replica refuses with `Behind` if the request's token is greater than the
+    ///   position of `exposed`.
     fn await_confirmation(&mut self, client: ClientId, request: RequestId, operation: Operation) {
         if let Some(last) = self.leader.served.get(&client).filter(|last| last.request >= request) {
             if last.request == request {
@@ -103,7 +107,7 @@ impl Leading<'_> {
         if self.leader.reads.iter().any(|read| read.client == client && read.request == request) {
             return;
         }
-        // A round that is under way may have been confirmed before this read arrived.
+        // The read must wait for the next round, because followers may have confirmed the current one before the read arrived.
         let is_under_way = self.leader.reads.iter().any(|read| read.round == self.leader.round);
         let joins = is_under_way && !self.policy.has(Safeguard::ReadsAwaitNextRound);
         let round = if joins { self.leader.round } else { self.leader.round + 1 };
@@ -111,7 +115,8 @@ impl Leading<'_> {
         self.serve_reads();
     }
 
-    /// Repeats the round that waiting reads need, and renews a lease before any read has to wait for it.
+    /// Resends `Confirm` on a heartbeat if reads are waiting. With leases it always does, so that the lease is renewed before a
+    /// read has to wait for it.
     pub(crate) fn repeat_confirmation(&mut self) {
         match self.policy.read {
             ReadRule::Lease { .. } => self.ask_for_confirmation(self.leader.round.max(1)),
@@ -134,10 +139,10 @@ impl Leading<'_> {
         }
     }
 
-    /// A member confirms that we lead.
+    /// Handles a member's confirmation that this replica is still the leader.
     ///
     /// # Rule 4.3: On message `Confirmed`, at a leader
-    /// 1. Add the sender to `heard`, raise its `round` to `m.round`, and *serve reads*.
+    /// 1. Add the sender to `heard`. In the sender's `Progress`, set `round := max(round, m.round)`. Then *serve reads*.
     pub(crate) fn on_confirmed(&mut self, from: ReplicaId, round: u64, asked_at: Timestamp) {
         let Some(progress) = self.leader.followers.get_mut(&from) else { return };
         progress.round = progress.round.max(round);
@@ -145,23 +150,27 @@ impl Leading<'_> {
         self.serve_reads();
     }
 
-    /// Answers the reads that need wait no longer.
+    /// Answers the reads whose round is confirmed, and starts the next round if reads are waiting for it.
     ///
-    /// A new leader may hold acknowledged entries without knowing that they are. So it answers no read
-    /// before an entry of its own epoch is acknowledged (Ongaro, *Consensus*, 2014, §6.4).
+    /// A new leader has all committed entries, but may not know yet that they are committed. So it answers no read until it has
+    /// committed an entry of its own epoch (Ongaro, *Consensus*, 2014, §6.4).
     ///
-    /// # Rule 4.4: *Serve reads*, also after each *commit*
-    /// 1. If `commit_position` ≥ `epoch_start`: answer from `exposed` each read whose round a majority has confirmed,
-    ///    in the order of arrival. The leader counts as having confirmed every round. Move the answer to `served`.
-    /// 2. If reads wait, all of them for `round` + 1: add 1 to `round`, and send `Confirm` to the other members, with
-    ///    `asked_at` = 0.
-    /// 3. While reads wait, `Heartbeat` repeats `Confirm` with `round` to all other members, after its `Append`.
+    /// # Rule 4.4: *Serve reads*, which also runs after each *commit*
+    /// 1. If `commit_position ≥ epoch_start`, answer each read in `reads` whose round a majority has confirmed. A follower has
+    ///    confirmed all rounds up to the `round` in its `Progress`, and the leader counts as having confirmed every round. Answer
+    ///    from `exposed`, in the order of arrival. Remove each answered read from `reads`, and record its reply in `served`.
+    /// 2. If reads remain, and all of them wait for round `round + 1`, start that round: set `round := round + 1`, and send
+    ///    `Confirm` with `asked_at = 0` to the other members.
+    /// 3. While `reads` is not empty, each `Heartbeat` also sends `Confirm` with the current `round` to the other members, after
+    ///    its `Append` messages. This repeats a round whose messages were lost.
     ///
     /// # Other settings
-    /// - `read leader`: 4.4 waits for no confirmation, and sends none.
-    /// - `read lease=D/P`: every 3.9 sends `Confirm` with the leader's clock. 4.4 answers while a majority has
-    ///   confirmed one from less than D ticks ago. For P ticks after 4.2, and after its start, a replica ignores
-    ///   `PreVote` and `RequestVote`, and does not stand.
+    /// - `read leader`: in 4.4, the leader neither sends `Confirm` nor waits for confirmations, so a deposed leader can return
+    ///   stale values.
+    /// - `read lease=D/P`: every heartbeat (3.9) sends `Confirm`, with the leader's clock as `asked_at`. The leader holds a lease
+    ///   while a majority has answered a `Confirm` that was sent less than D ticks ago, and 4.4 answers reads during that time. For
+    ///   P ticks after it has answered a `Confirm` (4.2), and after it starts, a replica ignores `PreVote` and `RequestVote`, and
+    ///   starts no election.
     pub(crate) fn serve_reads(&mut self) {
         let knows_all = self.replica.commit_position >= self.leader.epoch_start;
         if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {
@@ -190,12 +199,12 @@ impl Leading<'_> {
         }
     }
 
-    /// The last round that a majority has confirmed. This replica confirms all of its own.
+    /// The latest round that a majority has confirmed. The leader counts as having confirmed every round.
     fn confirmed_round(&self) -> u64 {
         self.confirmed(u64::MAX, |of| of.round)
     }
 
-    /// Whether a majority promises to follow no other leader yet.
+    /// Whether the leader holds a valid lease, which means that a majority has recently promised not to elect another leader.
     pub(crate) fn lease_runs(&self) -> bool {
         let ReadRule::Lease { duration, .. } = self.policy.read else { return false };
         let promised = |of: &Progress| (of.round > 0).then_some(of.asked_at);
@@ -203,7 +212,8 @@ impl Leading<'_> {
         asked_at.is_some_and(|asked_at| self.now < asked_at.plus(duration))
     }
 
-    /// The greatest value that a majority has confirmed: `own` is this replica's, `value` finds those of the followers.
+    /// The greatest value that a majority has confirmed. `own` is the leader's value, and `value` reads a follower's value from its
+    /// progress.
     fn confirmed<T: Copy + Default + Ord>(&self, own: T, value: impl Fn(&Progress) -> T) -> T {
         let value = |id| {
             let follower = || self.leader.followers.get(&id).map(&value).unwrap_or_default();
@@ -230,8 +240,8 @@ impl Leader {
         replies
     }
 
-    /// The next round of confirmations, if reads wait for it and none is under way. Reads that arrive in the meantime
-    /// share the round after it.
+    /// The number of the next round, if reads are waiting for it and no read still waits for an earlier round. So all reads that
+    /// arrive during one round share the next one.
     fn next_round(&self) -> Option<u64> {
         let next = self.round + 1;
         let is_due = !self.reads.is_empty() && self.reads.iter().all(|r| r.round == next);
@@ -248,7 +258,8 @@ fn answer(
 ) -> Reply {
     let shown = store.shown_to(operation, clocks);
     let store = shown.as_ref().unwrap_or(store);
-    // The leader has settled deadlines at the end of its log. Here, one may be left that no longer counts; none expires at time 0.
+    // The leader has already checked for expired keys, against `tip`. `store` may still have a TTL register that is no longer
+    // valid. Settling at time 0 hides such a register, and lets no key expire.
     let settled = store.settled(operation, Timestamp(0));
     let outcome = settled.map_or_else(|| store.after(operation).1, |executed| executed.outcome);
     Reply { request, outcome, token: Token(store.applied.position), context: None }

@@ -1,11 +1,11 @@
-//! Whether a leader can serve clients, by the members that answer it.
+//! Decides whether a leader can serve clients, given the members that it can reach.
 
 use crate::{Accepting, AckRule, AckTimeout, Leader, ReadRule, Replica, Role, SingleLeader};
 use holdfast_contract::vocabulary::ReplicaSet;
 
 impl SingleLeader {
-    /// Whether `replica` can acknowledge updates and answer reads while of all members only `heard` answer each other,
-    /// itself included. Always, if it does not lead: then that is for its leader to know.
+    /// Whether `replica` could commit updates and answer reads if only the members in `heard`, which include `replica`, can
+    /// communicate. Always true if `replica` is not a leader, because only the leader can decide that.
     #[must_use]
     pub fn can_serve(&self, replica: &Replica, heard: ReplicaSet) -> bool {
         let Role::Leader(leader) = &replica.role else { return true };
@@ -27,12 +27,12 @@ impl SingleLeader {
                 leader.surely_in_sync().len() >= usize::from(at_least)
                     && leader.in_sync.is_subset(heard)
             }
-            // Arbiters vote and do not acknowledge.
+            // An arbiter votes, but acknowledges no entries.
             AckRule::Majority => self.can_decide(replica, heard.difference(self.arbiters)),
         }
     }
 
-    /// Whether a leader needs a majority for reads, or to accept updates.
+    /// Whether a leader needs a majority's confirmation before it answers reads or accepts updates.
     const fn leads_by_consent(&self) -> bool {
         matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
             || matches!(self.accepting, Accepting::WhileLeased)

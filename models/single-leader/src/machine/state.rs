@@ -1,4 +1,4 @@
-//! State of the participants: what they know, and what they persist.
+//! The state of replicas and of the controller, and the part of it that is saved to disk.
 
 use std::collections::BTreeMap;
 
@@ -16,39 +16,40 @@ pub const FIRST_EPOCH: Epoch = Epoch(1);
 /// The first leader.
 pub const FIRST_LEADER: ReplicaId = ReplicaId(0);
 
-/// State of one participant.
+/// The state of one participant, which is a replica, the controller or a monitor.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Participant {
-    /// A replica of the log.
+    /// A replica that stores the log and the data.
     Replica(Box<Replica>),
-    /// The controller, which keeps the registry.
+    /// The controller, which appoints leaders and records them in its registry.
     Controller(Controller),
-    /// A member that keeps no data. Its log is empty, and begins after the last entry that it acknowledged.
+    /// A member that stores no data. Its log has no entries, and the base of that log is the last entry that the member
+    /// acknowledged.
     Witness(Box<Replica>),
-    /// A second monitor of the leader, beside the controller.
+    /// A second participant, beside the controller, that watches the leader and can appoint a new one.
     Monitor(Monitor),
 }
 
-/// Durable state of one participant.
+/// What a participant has on its disk, and starts from after a crash.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Remembered {
-    /// A replica of the log.
+    /// The durable state of a replica.
     Replica(Durable),
-    /// The controller, which keeps the registry.
+    /// The durable state of the controller, which is its registry.
     Controller(Registry),
-    /// A replica of the log that may have forgotten part of what it had synced.
+    /// The durable state of a recovering replica, whose disk may have lost synced data.
     InDoubt {
-        /// The durable state that is left.
+        /// The state that is still on the disk.
         durable: Durable,
-        /// Tells this return from all others.
+        /// The number that distinguishes this recovery from the replica's earlier ones.
         nonce: u64,
     },
 }
 
 impl Remembered {
-    /// The durable state of a replica, in doubt or not.
+    /// The durable state of a replica, whether or not it is recovering. `None` for the controller.
     #[must_use]
     pub const fn durable(&self) -> Option<&Durable> {
         match self {
@@ -57,7 +58,7 @@ impl Remembered {
         }
     }
 
-    /// The nonce of the return since which a replica is in doubt, if it is.
+    /// The nonce of the replica's current recovery, or `None` if it is not recovering.
     #[must_use]
     pub const fn doubt(&self) -> Option<u64> {
         match self {
@@ -67,29 +68,29 @@ impl Remembered {
     }
 }
 
-/// Durable state of a replica.
+/// The part of a replica's state that survives a crash.
 ///
-/// `snapshot.applied` is the base of `log`.
+/// The log begins where the snapshot ends: `snapshot.applied` is the base of `log`.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The highest epoch that the replica has taken part in. Never decreases.
+    /// The latest epoch that the replica has seen (Raft's `currentTerm`). It never decreases.
     pub epoch: Epoch,
-    /// The candidate that it voted for in that epoch.
+    /// The candidate that the replica voted for in `epoch` (Raft's `votedFor`).
     pub vote: Option<ReplicaId>,
-    /// The store at the base of the log.
+    /// The store that results from all entries up to the base of the log, initially an empty store.
     pub snapshot: StateMachine,
-    /// The log after the base.
+    /// The log entries that follow the snapshot.
     pub log: Log,
-    /// The commit index when it last persisted. Kept for [`crate::Truncation::HighWatermark`] alone.
+    /// The commit index at the time of the last save. Only [`crate::Truncation::HighWatermark`] uses it.
     pub checkpoint: LogPosition,
-    /// How often it has returned in doubt, or a higher number. It counts every restart where leaders are appointed, or
-    /// where a restart may lose what was acknowledged.
+    /// A number that grows each time the replica starts a recovery, so that a leader can discard older acknowledgements. It also
+    /// grows with every restart if a controller appoints leaders, or if a restart can lose acknowledged entries.
     pub incarnation: u64,
 }
 
 impl Durable {
-    /// The members as of the last entry of the log.
+    /// The members that result from all membership changes in the log, committed or not.
     #[must_use]
     pub fn members(&self) -> ReplicaSet {
         let commands = self.log.iter().map(|(_, entry)| &entry.command);
@@ -97,71 +98,72 @@ impl Durable {
     }
 }
 
-/// State of a replica.
+/// The whole state of a running replica.
 ///
-/// `log base <= compacts_to.applied <= exposed.applied <= last position` and `commit_position <= last
-/// position`. `exposed.applied <= commit_position` does not always hold: with
-/// [`crate::Visibility::Appended`], readers see entries before they are acknowledged.
+/// These invariants hold: `log base <= compacts_to.applied <= exposed.applied <= last position`, and
+/// `commit_position <= last position`. `exposed.applied <= commit_position` does not always hold, because with
+/// [`crate::Visibility::Appended`] reads see entries before they are committed.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its durable state.
+    /// The part of the state that survives a crash.
     pub durable: Durable,
-    /// The members as of the last entry of the log.
+    /// The members that result from all membership changes in the log, committed or not.
     pub members: ReplicaSet,
-    /// Commit index: the highest position known to be committed.
+    /// The highest position that the replica knows to be committed (Raft's `commitIndex`).
     #[doc(alias("commit_index", "commitIndex", "high watermark"))]
     pub commit_position: LogPosition,
-    /// The store as reads see it.
+    /// The applied state, which is the store that reads are answered from.
     pub exposed: StateMachine,
-    /// The log that it had when it restarted, replayed; and when it saw the last timestamp in its log.
+    /// Values derived from the log: the store that was replayed at the last restart, and the offset of the cluster time.
     pub replayed: Replayed,
-    /// The store that the log is compacted to once enough entries follow it.
+    /// A copy of `exposed` that becomes the next `snapshot` once enough further entries have been applied.
     pub compacts_to: Option<StateMachine>,
-    /// The replica that it last recognised as the leader. Another one may have replaced it since.
+    /// The last leader that the replica knows of, to which it redirects clients. That leader may have been replaced since.
     pub leader: Option<ReplicaId>,
-    /// Whether it has `Heard` or `Missed` the leader of its epoch. Kept for [`crate::Election::PreVote`] alone.
+    /// Whether the replica has heard from this epoch's leader (`Heard`), or has timed out and collects pre-votes (`Missed`). Only
+    /// [`crate::Election::PreVote`] uses it.
     pub contact: Contact,
-    /// When it last promised the leader to elect no other. Kept for leases alone.
+    /// The time at which the replica last promised the leader not to vote for a while. Only leases use it.
     pub promised_at: Timestamp,
-    /// Set while its disk may have forgotten part of what was synced: the nonce of its return.
+    /// The nonce of the current recovery, or none if the replica is not recovering.
     pub doubt: Option<u64>,
-    /// Follower, candidate or leader.
+    /// Whether the replica is a follower, a candidate or the leader.
     pub role: Role,
 }
 
-/// What a follower hears of the leader of its epoch.
+/// Whether a follower is in contact with the leader of its epoch. Pre-vote depends on this.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Contact {
-    /// Nothing in this epoch.
+    /// The follower has not heard from a leader in this epoch.
     #[default]
     None,
-    /// It has heard from the leader since its last election timeout.
+    /// The follower has heard from the leader since its last election timeout.
     Heard,
-    /// It misses the leader. So do these members, itself included: its pre-votes.
+    /// The follower's election timeout has fired. The set holds the members that have granted it a pre-vote, itself included.
     Missed(ReplicaSet),
 }
 
-/// Role of a replica, with the state that only this role has.
+/// The role of a replica, with the state that only this role has.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
-    /// It copies the leader's log.
+    /// The replica copies the leader's log.
     Follower,
-    /// It asks to lead.
+    /// The replica has started an election and is collecting votes.
     Candidate(Candidate),
-    /// It orders updates.
+    /// The replica accepts updates and decides their order in the log.
     Leader(Box<Leader>),
 }
 
-/// Votes for a candidate.
+/// The state of a candidate: whom it has asked for votes, and who has granted one.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Candidate {
-    /// The members that must agree, the candidate included.
+    /// The members that take part in this election, the candidate included.
     pub electorate: ReplicaSet,
-    /// The members that have agreed, the candidate included.
+    /// The members that have granted their vote, the candidate included.
     pub granted: ReplicaSet,
 }
 
@@ -169,49 +171,52 @@ pub struct Candidate {
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leader {
-    /// The position of its first entry. If it has led its epoch before, that of the last entry from then. Once that is
-    /// acknowledged, the leader knows every entry that was acknowledged earlier.
+    /// The position of the first entry that this leader appended in its epoch, or 0 for the cluster's first leader. A leader that
+    /// resumes its epoch after a restart uses its last position instead. Once this position is committed, the leader's commit index
+    /// covers everything that was committed earlier.
     pub epoch_start: LogPosition,
-    /// The store after the last entry of the log: the results of updates before they are acknowledged.
+    /// The store with the whole log applied, including uncommitted entries. The leader uses it to compute the outcome of an update,
+    /// and to recognise a retried request.
     pub tip: StateMachine,
-    /// The position up to which its own disk has synced the log. Kept for [`crate::Persistence::InParallel`] alone.
+    /// The position up to which the leader's own disk has synced the log. Only [`crate::Persistence::InParallel`] uses it.
     pub synced: LogPosition,
-    /// The progress of each follower.
+    /// The replication progress of each follower.
     pub followers: BTreeMap<ReplicaId, Progress>,
-    /// The replicas that [`crate::AckRule::All`] and [`crate::AckRule::InSync`] wait for, the leader
-    /// included. While a proposal is under way, the registered set and the proposed one.
+    /// The in-sync set: the replicas, the leader included, that must all acknowledge an entry under [`crate::AckRule::All`] and
+    /// [`crate::AckRule::InSync`]. While the controller has not answered a proposed change, this is the union of the old set and
+    /// the proposed set.
     #[doc(alias("ISR"))]
     pub in_sync: ReplicaSet,
-    /// Updates whose clients wait, in the order of the log.
+    /// The updates whose clients are waiting for a reply, in log order.
     pub pending: Vec<PendingUpdate>,
-    /// The followers that have answered since the last check of the quorum. Without [`crate::Election::PreVote`], since
-    /// the last heartbeat with [`crate::Joining::AsLearner`], and else empty.
+    /// The followers that have answered since `CheckQuorum` last fired. Without [`crate::Election::PreVote`], the set covers the
+    /// time since the last heartbeat if [`crate::Joining::AsLearner`] is set, and is empty otherwise.
     pub heard: ReplicaSet,
-    /// Learners: replicas that copy the log before they become members. The next leader knows none of them.
+    /// The replicas that are copying the log before they become members. The set is not replicated, so a new leader starts without
+    /// learners.
     pub learners: ReplicaSet,
-    /// Whether it has stopped waiting for acknowledgements.
+    /// Whether the leader has fallen back to asynchronous replication, because acknowledgements timed out.
     pub degraded: bool,
-    /// Reads that wait for a confirmation.
+    /// The reads that are waiting for a majority to confirm that this replica is still the leader.
     pub reads: Vec<PendingRead>,
-    /// The last read of each client that it has answered after a confirmation, and how: a client
-    /// that lost the answer may ask once more.
+    /// The reply to each client's latest read, which the leader sends again if the client retries that read.
     pub served: BTreeMap<ClientId, Reply>,
-    /// The last confirmation it has asked for.
+    /// The number of the latest round of `Confirm` messages that the leader has sent.
     pub round: u64,
-    /// The registry's version, and the in-sync set it has proposed to replace it.
+    /// What the leader knows of the controller's registry, and the change of the in-sync set that it has proposed, if any.
     pub registry: RegistryView,
 }
 
 impl Leader {
-    /// How much of the log `follower` has acknowledged.
+    /// The position up to which `follower` has acknowledged the log, or 0 if the leader does not track that follower.
     #[must_use]
     pub fn matched(&self, follower: ReplicaId) -> LogPosition {
         self.followers.get(&follower).map_or(LogPosition::ZERO, |of| of.matched)
     }
 
-    /// The replicas that are certainly in sync. A replica that is only proposed is waited for and does
-    /// not count: the registry may never accept it, and appoint another leader meanwhile (Kafka,
-    /// KIP-966).
+    /// The in-sync set without the replicas whose addition is only proposed. The leader waits for a proposed replica, but must not
+    /// count it towards the minimum size of the set: the controller may never accept the proposal, and may appoint another leader
+    /// in the meantime (Kafka, KIP-966).
     #[must_use]
     pub const fn surely_in_sync(&self) -> ReplicaSet {
         match self.registry.proposed {
@@ -221,120 +226,122 @@ impl Leader {
     }
 }
 
-/// The leader's view of the registry.
+/// What the leader knows of the controller's registry.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RegistryView {
-    /// The version it knows.
+    /// The latest version of the registry that the leader has seen.
     pub version: u64,
-    /// The in-sync set of that version.
+    /// The in-sync set in that version of the registry.
     pub in_sync: ReplicaSet,
-    /// The in-sync set that it has proposed against that version, while unanswered.
+    /// The new in-sync set that the leader has proposed, until the controller announces a later version.
     pub proposed: Option<ReplicaSet>,
 }
 
-/// Replication progress of one follower.
+/// What the leader knows about one follower's log.
 ///
-/// `matched < next <= last position + 1`.
+/// The invariant is `matched < next <= last position + 1`.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// The follower has acknowledged the log up to here.
+    /// The position up to which the follower has acknowledged the log (Raft's `matchIndex`).
     #[doc(alias("match_index", "matchIndex"))]
     pub matched: LogPosition,
-    /// The follower needs no entries up to here, which is no acknowledgement: it held them in doubt, or keeps no data.
+    /// The position up to which a recovering follower has copied the log, which does not count towards commits. For a member that
+    /// stores no data, it is the end of the log, since such a member needs no entries.
     pub held: LogPosition,
-    /// The first position not yet sent.
+    /// The position of the next entry to send to the follower (Raft's `nextIndex`).
     #[doc(alias("next_index", "nextIndex"))]
     pub next: LogPosition,
-    /// How often the follower has restarted, as far as the leader knows.
+    /// The highest incarnation of the follower that the leader has seen.
     pub incarnation: u64,
-    /// The last confirmation it has given.
+    /// The latest round of `Confirm` messages that the follower has answered.
     pub round: u64,
-    /// When that was asked for, by the leader's clock.
+    /// The time, by the leader's clock, at which the leader sent the latest `Confirm` that the follower has answered.
     pub asked_at: Timestamp,
 }
 
-/// An update whose client waits.
+/// An update that is in the log, and whose client is waiting for it to be committed.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingUpdate {
-    /// Where the update is in the log.
+    /// The position of the update's entry.
     pub position: LogPosition,
-    /// The client that waits.
+    /// The client that is waiting for the reply.
     pub client: ClientId,
-    /// Its request.
+    /// The id of the client's request.
     pub request: RequestId,
 }
 
-/// A read that waits for the leader to be confirmed.
+/// A read that is waiting for a majority to confirm the leader.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRead {
-    /// The client that waits.
+    /// The client that is waiting for the reply.
     pub client: ClientId,
-    /// Its request.
+    /// The id of the client's request.
     pub request: RequestId,
     /// The read operation.
     pub operation: Operation,
-    /// The confirmation that it waits for.
+    /// The round that a majority must confirm before this read is answered.
     pub round: u64,
 }
 
-/// The controller, which keeps the registry.
+/// The state of the controller, which appoints leaders and records the in-sync set, as Kafka's controller does.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Controller {
-    /// All it knows, and all of it durable.
+    /// The registry. It is the controller's only state, and is saved to disk after every change.
     pub registry: Registry,
 }
 
-/// A monitor that does not keep the registry itself.
+/// The state of a second monitor, which can appoint leaders but has only a copy of the controller's registry.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Monitor {
-    /// The latest registry that it has seen.
+    /// The latest version of the registry that the monitor has received.
     pub seen: Registry,
 }
 
-/// Registry: one replicated record of the leader and its possible successors, as in a coordination service.
+/// The controller's record of the leader and of the replicas that may succeed it. A real system would keep it in a coordination
+/// service.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Registry {
-    /// The epoch of the latest appointment.
+    /// The epoch in which the controller last appointed or removed a leader.
     pub epoch: Epoch,
-    /// Counts every change.
+    /// A number that grows by 1 with every change of the registry.
     pub version: u64,
     /// The current leader, if there is one.
     pub leader: Option<ReplicaId>,
-    /// In-sync set: the replicas that hold every acknowledged entry, and must hold the next ones.
+    /// The in-sync set: the replicas that hold every committed entry, and must acknowledge each new entry before it is committed.
     pub in_sync: ReplicaSet,
-    /// Replicas that left the in-sync set and still hold every acknowledged entry, because none could be
-    /// acknowledged since (KIP-966's eligible leader replicas).
+    /// The replicas that have left the in-sync set but still hold every committed entry, because the set has been too small to
+    /// commit anything since. KIP-966 calls them eligible leader replicas.
     pub eligible: ReplicaSet,
-    /// How often each replica has restarted, as far as it has registered.
+    /// The latest incarnation (number of restarts) that each replica has reported to the controller.
     pub incarnations: BTreeMap<ReplicaId, u64>,
 }
 
-/// Timers of replicas and of the controller.
+/// The timers of replicas and of the controller.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::protocol::Kinds))]
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// A leader repeats what followers have not acknowledged, the controller what it announced.
+    /// The heartbeat interval: a leader resends unacknowledged entries, and the controller resends its registry.
     Heartbeat,
-    /// A follower has heard nothing from its leader, a candidate nothing from its electorate.
+    /// The election timeout: a follower has not heard from the leader, or a candidate has not received enough votes.
     Suspect,
-    /// A candidate has waited long enough for answers.
+    /// With `election best-reachable`, a candidate stops waiting for the members that have not answered.
     Decide,
-    /// A leader has waited long enough for acknowledgements.
+    /// A leader has waited too long for the acknowledgements of an update.
     AckTimeout,
-    /// A leader has heard nothing from this follower.
+    /// A leader has not heard from this follower for too long, and may remove it from the in-sync set.
     Evict(ReplicaId),
-    /// The controller has heard nothing from the leader, and this replica is its choice.
+    /// The controller has not heard from the leader for too long, and tries to appoint this replica instead.
     Appoint(ReplicaId),
-    /// A leader counts the followers that have answered since the last time.
+    /// A leader checks that a majority has answered it since this timer last fired.
     CheckQuorum,
-    /// A leader is about to stop, and this replica is its choice.
+    /// A leader is about to shut down, and transfers leadership to this replica.
     HandOver(ReplicaId),
 }

@@ -1,4 +1,4 @@
-//! Transitions of a participant: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine. They start a participant, and pass each input to its handler.
 
 use super::recovery::doubt::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
@@ -60,7 +60,7 @@ impl Protocol for SingleLeader {
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
         replica.doubt = remembered.and_then(Remembered::doubt);
-        // Where disks are trusted again, an operator has decided so.
+        // A saved recovery is abandoned if an operator has switched to trusting disks, or if the cluster is too small to finish it.
         let is_trusted =
             self.rejoin == Rejoin::Trusted || self.is_indispensable(me, replica.members);
         let doubt_ends = replica.doubt.take_if(|_| is_trusted).is_some();
@@ -105,7 +105,7 @@ impl Protocol for SingleLeader {
         effects: &mut Effects<Self>,
     ) {
         if matches!(input, Input::Message { from, .. } if from.0 >= self.replicas()) {
-            // ignored: there is no such participant.
+            // ignored: the sender's id is not in the cluster.
             return;
         }
         match participant {
@@ -175,7 +175,7 @@ impl Turn<'_> {
                 self.on_answer(from, epoch, |turn| turn.on_confirmed(from, round, asked_at));
             }
             Message::Announce(registry) => self.on_announce(&registry),
-            // ignored: only the controller keeps the registry.
+            // ignored: these messages are for the controller.
             Message::Propose { .. } | Message::Register { .. } => {}
         }
     }
@@ -189,7 +189,7 @@ impl Turn<'_> {
             Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
             Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),
             Timer::HandOver(successor) => self.as_leader(|turn| turn.on_hand_over(successor)),
-            // ignored: only the controller appoints.
+            // ignored: this timer is for the controller.
             Timer::Appoint(_) => {}
         }
     }

@@ -1,4 +1,5 @@
-//! A replica's turn, and what all handlers do with it: change epoch and role, append, persist, send, reply.
+//! `Turn`, the context in which a replica handles one input. It has the operations that all handlers share: changing the epoch or
+//! the role, appending, persisting, sending and replying.
 
 use std::mem;
 
@@ -11,7 +12,8 @@ use holdfast_contract::vocabulary::{
     RequestId, Timestamp, Token,
 };
 
-/// One replica handling one input. `L` is the leader's state in the handlers of a leader, and nothing in all others.
+/// The context in which one replica handles one input. `L` is the leader's state in handlers that only a leader runs, and `()` in
+/// all other handlers.
 pub(crate) struct Turn<'a, L = ()> {
     pub(crate) policy: &'a SingleLeader,
     pub(crate) me: ReplicaId,
@@ -21,7 +23,8 @@ pub(crate) struct Turn<'a, L = ()> {
     pub(crate) leader: L,
 }
 
-/// A leader handling one input. Its state is `leader` for that time, so `replica.role` says nothing.
+/// The context in which a leader handles one input. The leader's state is moved out of `replica.role` into `leader` for that time,
+/// so a handler must not read `replica.role`.
 pub(crate) type Leading<'a> = Turn<'a, &'a mut Leader>;
 
 impl<'a> Turn<'a> {
@@ -35,13 +38,13 @@ impl<'a> Turn<'a> {
         Self { policy, me, now, replica, effects, leader: () }
     }
 
-    /// Becomes a follower, of the current leader or of the next one.
+    /// Becomes a follower, and restarts the election timeout.
     pub(crate) fn become_follower(&mut self) {
         self.replica.role = Role::Follower;
         self.watch_leader();
     }
 
-    /// Starts the election timeout.
+    /// Restarts the election timeout, unless the settings never let a replica start an election.
     fn watch_leader(&mut self) {
         match self.policy.election {
             Election::Never | Election::Appointed { .. } => {}
@@ -55,14 +58,16 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Takes part in `epoch` from now on, and in no older one. Returns whether that is possible.
+    /// Moves this replica to `epoch` if that is later than its own. Returns false if `epoch` is earlier, so that the caller drops
+    /// the message.
     ///
-    /// A newer epoch is persisted before any message in it is sent.
+    /// A new epoch is persisted before the replica sends any message in it.
     ///
     /// # Rule 1.3: Before the rule of any message
-    /// 1. Drop a message of an earlier epoch, without an answer.
-    /// 2. Take a later epoch: clear `vote` and `contact`, become a follower, arm `Suspect`, and persist. A former
-    ///    leader clears `leader`, and any other replica keeps it.
+    /// 1. If `m.epoch < epoch`, drop the message. Unlike in Raft, send no answer: a deposed leader learns the new epoch from its
+    ///    successor's messages.
+    /// 2. If `m.epoch > epoch`, set `epoch := m.epoch`, clear `vote` and `contact`, become a follower, arm `Suspect`, and persist.
+    ///    Clear `leader` only if it names this replica.
     ///
     /// On the first page.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
@@ -71,7 +76,7 @@ impl<'a> Turn<'a> {
             self.replica.durable.vote = None;
             self.replica.contact = Contact::None;
             if self.policy.controller().is_some() {
-                // The registry tells the epoch to a replica whose disk forgets it.
+                // Sync even if the disk is lazy, so that the replica cannot lose an epoch that the controller has announced.
                 self.keep(SyncPolicy::BeforeRelease);
             }
             self.replica.leader = self.replica.leader.filter(|leader| *leader != self.me);
@@ -81,11 +86,13 @@ impl<'a> Turn<'a> {
         epoch == self.replica.durable.epoch
     }
 
-    /// Recognises `leader` as the leader of `epoch`. Returns whether that is possible.
+    /// Accepts `leader` as the leader of `epoch`. Returns false if that epoch is over, or if this replica is its leader.
     ///
     /// # Rule 1.4: *Follow* the sender
-    /// 1. A leader drops the message. A candidate becomes a follower, and persists the sender as its `vote`.
-    /// 2. The sender is `leader`, and `contact` is `Heard`. Arm `Suspect`.
+    /// 1. If this replica is a leader, drop the message.
+    /// 2. If it is a candidate, it has lost the election. Become a follower, set `vote` to the sender, and persist, so that the
+    ///    candidacy is also over after a restart.
+    /// 3. Set `leader` to the sender and `contact := Heard`, and arm `Suspect`.
     ///
     /// On the first page.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
@@ -93,10 +100,10 @@ impl<'a> Turn<'a> {
             return false;
         }
         match self.replica.role {
-            // Two leaders of one epoch: possible where elections need no promises.
+            // An epoch can have two leaders if the election setting needs no binding votes.
             Role::Leader(_) => return false,
             Role::Candidate(_) => {
-                // Its candidacy is over, also after a restart.
+                // Replace the vote for itself, so that the candidacy is also over after a restart.
                 self.replica.durable.vote = Some(leader);
                 self.become_follower();
                 self.persist(SyncPolicy::BeforeRelease);
@@ -108,17 +115,18 @@ impl<'a> Turn<'a> {
         true
     }
 
-    /// Sends the client to the leader that this replica knows.
+    /// Refuses the request with `NotLeader`, which names the last leader that this replica knows of.
     pub(crate) fn redirect(&mut self, client: ClientId, request: RequestId) {
         self.refuse(client, request, Refusal::NotLeader { leader: self.replica.leader });
     }
 }
 
 impl<L> Turn<'_, L> {
-    /// Keeps what the policy keeps, as safely as `sync` unless the policy is lazier.
+    /// Saves the durable state, and syncs it as `sync` asks. With `persistence lazy`, it does not wait for the sync, unless this
+    /// step already does.
     pub(crate) fn persist(&mut self, sync: SyncPolicy) {
         match (self.policy.persistence, &self.effects.persist) {
-            // One step persists once, as safely as its most demanding part needs.
+            // A step saves its state only once, so a lazy save must not cancel a sync that the step has already asked for.
             (_, Some(Persist { sync: SyncPolicy::BeforeRelease, .. })) => {
                 self.keep(SyncPolicy::BeforeRelease);
             }
@@ -135,12 +143,15 @@ impl<L> Turn<'_, L> {
         }
     }
 
-    /// Keeps what the policy keeps, exactly as safely as `sync`.
+    /// Saves the parts of the durable state that the `persistence` setting keeps. It syncs exactly as `sync` asks, even with
+    /// `persistence lazy`.
     ///
     /// # Other settings
-    /// - `persistence lazy`: only the first state and `incarnation` are synced before messages leave.
-    /// - `persistence epoch-only`, `persistence log-only`, `persistence nothing`: a crash keeps only `epoch`, `vote`
-    ///   and `incarnation`; all but `epoch` and `vote`; or nothing.
+    /// - `persistence lazy`: a replica waits for its disk only when it saves its initial state or a new `incarnation`, or takes a
+    ///   later epoch in a cluster with a controller. Everywhere else it persists lazily.
+    /// - `persistence epoch-only`: only `epoch`, `vote` and `incarnation` survive a crash.
+    /// - `persistence log-only`: everything except `epoch` and `vote` survives a crash.
+    /// - `persistence nothing`: nothing survives a crash.
     pub(crate) fn keep(&mut self, sync: SyncPolicy) {
         if self.policy.truncation == Truncation::HighWatermark {
             self.replica.durable.checkpoint = self.replica.commit_position;
@@ -186,14 +197,15 @@ impl<L> Turn<'_, L> {
         self.reply(client, request, Outcome::Refused(refusal), Token::default());
     }
 
-    /// The members other than this replica, with the outgoing ones, and those that do not count yet.
+    /// The members other than this replica. During a joint change, this includes both the old and the new members, even if the new
+    /// ones do not vote yet.
     pub(crate) fn others(&self) -> ReplicaSet {
         self.voters().union(self.replica.members).without(self.me)
     }
 }
 
 impl Turn<'_> {
-    /// Handles a follower's answer in `epoch`, if this replica leads that epoch. Part of rule 3.10.
+    /// Runs `handle` for a follower's answer, if this replica is the leader of `epoch`. Part of rule 3.10.
     pub(crate) fn on_answer(
         &mut self,
         from: ReplicaId,
@@ -208,7 +220,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Runs a handler of the leader. Followers and candidates ignore what is meant for a leader.
+    /// Runs `handle` if this replica is a leader, and does nothing otherwise. If the handler steps down, the replica then becomes a
+    /// follower.
     pub(crate) fn as_leader(&mut self, handle: impl FnOnce(&mut Leading<'_>)) {
         let mut leader = match mem::replace(&mut self.replica.role, Role::Follower) {
             Role::Leader(leader) => leader,
@@ -229,7 +242,8 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Makes this replica a follower at the end of its turn: of `successor`, if it knows one.
+    /// Steps down: this replica becomes a follower when the current handler returns. It will redirect clients to `successor`, if
+    /// there is one.
     pub(crate) const fn step_down(&mut self, successor: Option<ReplicaId>) {
         self.replica.leader = successor;
     }
@@ -240,14 +254,14 @@ impl Leading<'_> {
 }
 
 impl<L> Turn<'_, L> {
-    /// Appends an entry to this replica's log. A change of members takes effect at once (Ongaro,
+    /// Appends an entry to this replica's log. A membership change takes effect at once, before it is committed (Ongaro,
     /// *Consensus*, 2014, §4.1).
     pub(crate) fn append_entry(&mut self, entry: LogEntry) -> LogPosition {
         self.replica.members = entry.command.members_after(self.replica.members);
         self.replica.durable.log.append(entry)
     }
 
-    /// Lets readers see the log up to `target`.
+    /// Applies the log to `exposed` up to `target`, so that reads see those entries.
     pub(crate) fn expose_to(&mut self, target: LogPosition) {
         let replica = &mut *self.replica;
         if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {

@@ -1,8 +1,9 @@
-//! Pre-vote and check-quorum: a leader stays exactly while a majority hears it, and it hears a majority.
+//! Pre-vote and check-quorum. Together they keep a leader in place exactly as long as it can exchange messages with a majority.
 //!
-//! A replica that misses the leader asks whether others do, before it raises its epoch (pre-vote; Ongaro,
-//! *Consensus*, 2014, §9.6). Those that hear the leader do not agree. So a leader that is heard and hears no follower would
-//! stay for ever, unless it steps down by itself (check-quorum, §6.2). Each of the rules does harm without the others.
+//! With pre-vote, a replica whose election timeout fires first asks the others whether they would vote for it, and only then
+//! increments its epoch (Ongaro, *Consensus*, 2014, §9.6). A replica that still hears from the leader does not agree. So a leader
+//! that can send but not receive would never be replaced. With check-quorum, that leader steps down by itself (§6.2). Neither
+//! mechanism should be used without the other.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -10,16 +11,16 @@ use crate::{Contact, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
-    /// The leader of this epoch is there.
+    /// Records that this replica has heard from the leader of its epoch, so that it refuses pre-votes.
     pub(crate) fn hear_leader(&mut self) {
         if self.policy.election == Election::PreVote {
             self.replica.contact = Contact::Heard;
         }
     }
 
-    /// Election timeout: asks the others whether they miss the leader, too.
+    /// Starts a pre-vote after an election timeout: asks the other members whether they would vote for this replica.
     pub(crate) fn ask_for_pre_votes(&mut self) {
-        // A candidate without enough votes begins anew, in the same epoch.
+        // A candidate whose election has timed out goes back to the pre-vote, and keeps its epoch.
         self.replica.role = Role::Follower;
         self.replica.contact = Contact::Missed(ReplicaSet::EMPTY.with(self.me));
         let epoch = self.replica.durable.epoch;
@@ -31,14 +32,15 @@ impl Turn<'_> {
         self.count_pre_votes();
     }
 
-    /// Handles the question of a follower that misses the leader.
+    /// Handles a request for a pre-vote.
     ///
-    /// It spreads its epoch, as every message does: otherwise a long log of an older epoch and a short one of a newer
-    /// epoch would refuse each other for ever. A replica whose own elections begin without a pre-vote agrees whether it
-    /// hears the leader or not, so that the two policies work together.
+    /// The receiver adopts a later epoch from this message, as from any other. Otherwise a replica with a long log in an earlier
+    /// epoch and a replica with a short log in a later epoch would refuse each other for ever. A replica that runs without pre-vote
+    /// does not track `contact`, so it agrees even if it hears from the leader. That lets both settings work in one cluster.
     ///
     /// # Rule 2.2: On message `PreVote`
-    /// 1. Answer `PreVoted`, unless it leads, `contact` is `Heard`, or its last mark is above `m.last`.
+    /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and `m.last` is at least its own last log id.
+    ///    Otherwise send nothing.
     ///
     /// On the first page.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
@@ -48,7 +50,7 @@ impl Turn<'_> {
             || self.keeps_back(Safeguard::NoVoteInDoubt)
             || !self.observe_epoch(epoch)
         {
-            // ignored: it would not vote, or the epoch has passed.
+            // ignored: this replica would not vote at present, or the sender's epoch is over.
             return;
         }
         let leads = matches!(self.replica.role, Role::Leader(_));
@@ -59,10 +61,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles the answer of a member that misses the leader, too.
+    /// Counts a pre-vote that another member has granted.
     ///
     /// # Rule 2.3: On message `PreVoted`
-    /// 1. While `contact` is `Missed`, count the sender. With a majority, itself included, *stand*.
+    /// 1. If `contact` is `Missed`, add the sender to its set of pre-votes. If that set, which includes this replica, is a
+    ///    majority, *start an election*.
     ///
     /// On the first page.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
@@ -83,18 +86,20 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// A follower answers this leader.
+    /// Records that `follower` has answered, for check-quorum and for the check before a membership change.
     pub(crate) fn count_answer(&mut self, follower: ReplicaId) {
         if self.policy.counts_answers() {
             self.leader.heard = self.leader.heard.with(follower);
         }
     }
 
-    /// A leader that no majority has answered since the last time steps down. Its followers then miss it.
+    /// Check-quorum: the leader steps down unless a majority has answered it since the last check. Its heartbeats then stop, so
+    /// that the followers time out and can elect another leader.
     ///
     /// # Rule 2.8: On timer `CheckQuorum`, at a leader
-    /// 1. If `heard` and itself are a majority, clear `heard` and arm the timer. Otherwise become a follower of no
-    ///    leader, and arm `Suspect`.
+    /// 1. If the leader and the followers in `heard` are a majority, clear `heard` and arm `CheckQuorum`.
+    /// 2. Otherwise step down: become a follower, clear `leader`, and arm `Suspect`. Without this step, followers that still
+    ///    receive heartbeats would refuse every pre-vote, although the leader cannot commit.
     ///
     /// On the first page.
     pub(crate) fn on_check_quorum(&mut self) {

@@ -1,8 +1,9 @@
-//! Leadership transfer: a leader that is about to stop asks a follower to take over at once (Ongaro, *Consensus*, 2014,
-//! §3.10), so that no election timeout has to pass.
+//! Leadership transfer. A leader that is about to shut down asks a follower to start an election at once, so that the cluster does
+//! not wait for an election timeout (Ongaro, *Consensus*, 2014, §3.10).
 //!
-//! The leader steps down before it asks. So it appends nothing that the next leader lacks, and reads by no lease that
-//! the next leader knows nothing of. The vote is the usual one: a lost or late request costs time, or an election.
+//! The leader steps down in the same step in which it asks. So it appends no further entries that its successor would lack, and it
+//! answers no more reads under its lease. The election itself is an ordinary one. If the request is lost or late, that costs time
+//! or an extra election, but is safe.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -10,7 +11,7 @@ use crate::{Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
 
 impl<L> Turn<'_, L> {
-    /// Lets the leader choose this follower when it stops.
+    /// Arms `HandOver` for `follower`, which makes it a possible successor when the leader shuts down.
     pub(crate) fn may_hand_over(&mut self, follower: ReplicaId) {
         if self.policy.hands_over() && !self.policy.without_data().contains(follower) {
             self.effects.arm.push(Timer::HandOver(follower));
@@ -19,18 +20,20 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// This replica is about to stop. Any choice of a successor is safe, and one with the whole log is quick.
+    /// Transfers leadership to `successor`, because this replica is about to shut down. Any successor is safe, but only one that
+    /// has the whole log takes over at once.
     ///
     /// # Rule 7.1: On timer `HandOver`, at a leader
-    /// 1. If the chosen replica is a member with data: send it `TakeOver`, set `leader` to it, and become a follower.
+    /// 1. The timer names a successor. If that replica is a member that stores data, send it `TakeOver`, set `leader` to the
+    ///    successor, and become a follower.
     ///
     /// # Other settings
-    /// - `leaving hands-over`: where majorities elect, 2.7 arms `HandOver` for each follower. A node fires one before
-    ///   it stops.
+    /// - `leaving hands-over`: if leaders are elected by a majority, 2.7 arms a `HandOver` timer for each follower. A node fires
+    ///   one of these timers before it shuts down (7.1).
     pub(crate) fn on_hand_over(&mut self, successor: ReplicaId) {
         let successors = self.others().difference(self.policy.without_data());
         if !self.policy.hands_over() || !successors.contains(successor) {
-            // ignored: there is nothing to hand over, or the successor has been removed.
+            // ignored: leadership transfer is off, or the successor is no longer a member with data.
             return;
         }
         let epoch = self.replica.durable.epoch;
@@ -45,10 +48,11 @@ impl Leading<'_> {
 }
 
 impl Turn<'_> {
-    /// The leader asks this replica to take over.
+    /// Handles the leader's request that this replica take over.
     ///
     /// # Rule 6.6: On message `TakeOver`
-    /// 1. A follower that is no outsider, is not in doubt, and whose last mark ≥ `m.last` *stands*.
+    /// 1. *Start an election*, without a pre-vote, if this replica is a follower, is neither an outsider (5.4) nor recovering
+    ///    (6.1), and its last log id is at least `m.last`.
     pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
         if !self.policy.elects_by_majority() || !self.observe_epoch(epoch) {
             return;

@@ -1,4 +1,4 @@
-//! Leader election: timeouts, votes, takeover.
+//! Leader election: the election timeout, requesting and granting votes, and becoming leader.
 
 use std::collections::BTreeMap;
 
@@ -12,31 +12,34 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
-    /// Election timeout: a follower has not heard from its leader, or a candidate from enough voters.
+    /// Handles the election timeout: a follower has not heard from its leader, or a candidate has not received enough votes.
     ///
-    /// # Rule 2.1: On timer `Suspect`, unless it leads
-    /// 1. Become a follower whose `contact` is `Missed`, and count only its own pre-vote. Send `PreVote`, in the
-    ///    present epoch, to the other members, and arm `Suspect`. If it is the only member, it *stands* at once.
+    /// # Rule 2.1: On timer `Suspect`, at a follower or candidate
+    /// 1. Become a follower, and set `contact := Missed`, with a set of pre-votes that holds only this replica.
+    /// 2. Send `PreVote` to the other members, and arm `Suspect`. The message carries the current epoch, so a replica that cannot
+    ///    win does not depose a working leader.
+    /// 3. If this replica is the only member, *start an election* at once.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `election never`, `election appointed`: `Suspect` is never armed.
-    /// - `election majority`: 2.1 stands at once (2.4). `contact` stays empty, `CheckQuorum` is never armed, and 3.9
-    ///   clears `heard`.
-    /// - `election anyone`: 2.1 begins the next epoch, votes for itself, persists, and leads as in 2.6, without a
-    ///   message.
-    /// - `election fenced`: 2.1 stands at once, and needs the votes of all members but the suspected leader. A refusal
-    ///   is sent as `Vote`, and makes the candidate a follower.
-    /// - `election best-reachable`: as `fenced`, but a voter only compares logs and changes no state. The candidate
-    ///   also arms `Decide` (7.2).
+    /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an election.
+    /// - `election majority`: there is no pre-vote and no check-quorum. 2.1 starts an election at once (2.4), `contact` stays
+    ///   empty, and `CheckQuorum` is never armed. Each heartbeat (3.9) clears `heard`.
+    /// - `election anyone`: in 2.1, the replica increments `epoch`, votes for itself, persists, and becomes leader as in 2.6,
+    ///   without asking any other replica.
+    /// - `election fenced`: 2.1 starts an election at once. The candidate needs the vote of every member except the leader that it
+    ///   has timed out on. A voter that refuses answers `Vote` with `granted = false`, and the candidate then becomes a follower.
+    /// - `election best-reachable`: like `fenced`, except that a voter only compares the logs, and changes none of its state. The
+    ///   candidate also arms `Decide`, which limits how long it waits for answers (7.2).
     pub(crate) fn on_suspect(&mut self) {
         if matches!(self.replica.role, Role::Leader(_)) {
-            // ignored: a leader does not suspect itself.
+            // ignored: a leader has no election timeout.
             return;
         }
         if self.is_outsider() {
-            // It may not lead. But it may be a member without knowing it, whose pre-vote the others need.
+            // An outsider must not start an election. But it may have been added without knowing it, so it clears `contact` to be
+            // able to grant pre-votes.
             self.replica.contact = Contact::None;
             return;
         }
@@ -44,7 +47,7 @@ impl Turn<'_> {
             return self.miss_leader();
         }
         if self.has_promised() || self.keeps_back(Safeguard::NoVoteInDoubt) {
-            // A replica that grants no vote for now does not elect itself.
+            // A replica that may not vote at present must not vote for itself either.
             self.announce_epoch();
             return self.effects.arm.push(Timer::Suspect);
         }
@@ -65,9 +68,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica has been removed from the members, and the removal is acknowledged. A replica
-    /// whose removal is not acknowledged yet may have to lead to complete it (Ongaro, *Consensus*, 2014,
-    /// §4.2.2).
+    /// Whether this replica is not a member, and any removal of it is committed. A replica whose removal is uncommitted is not an
+    /// outsider yet, because it may have to become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2).
     pub(crate) fn is_outsider(&self) -> bool {
         let known = self.voters().union(self.replica.exposed.members);
         let may_stand = self.policy.has(Safeguard::LeavingMembersStand);
@@ -78,9 +80,12 @@ impl Turn<'_> {
         }
     }
 
-    /// # Rule 2.4: *Stand* for election
-    /// 1. Add 1 to `epoch`, vote for itself, clear `contact`, become a candidate, and persist.
-    /// 2. Send `RequestVote` to the other members, and arm `Suspect`. An only member has won.
+    /// Starts an election in the next epoch, and asks the members in `electorate` for their votes.
+    ///
+    /// # Rule 2.4: *Start an election*
+    /// 1. Set `epoch := epoch + 1`, set `vote` to this replica, clear `contact`, become a candidate, and persist.
+    /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
+    /// 3. If this replica is the only member, it has already won. Continue as a candidate does when `Vote` completes its majority.
     ///
     /// On the first page.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
@@ -97,8 +102,9 @@ impl Turn<'_> {
         self.count_votes();
     }
 
-    /// The replicas whose removal may still be undone. Their votes do not count, but they have to hear of this epoch: one of
-    /// them may be the only replica that can win, and its requests of an earlier epoch are ignored here.
+    /// The replicas whose removal is not yet committed. Their votes do not count, but they still get vote requests, so that they
+    /// learn the current epoch. One of them may be the only replica that can win, and its requests would be ignored while its epoch
+    /// is behind.
     pub(crate) fn leaving(&self) -> ReplicaSet {
         if self.policy.elects_by_majority() {
             self.replica.awaiting_removal()
@@ -107,7 +113,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Becomes the first candidate of a new epoch.
+    /// Increments the epoch, votes for this replica, and becomes a candidate.
     fn become_candidate(&mut self, electorate: ReplicaSet) {
         self.replica.durable.epoch = self.replica.durable.epoch.next();
         self.replica.durable.vote = Some(self.me);
@@ -120,14 +126,17 @@ impl Turn<'_> {
     /// Handles a candidate's request for a vote.
     ///
     /// # Rule 2.5: On message `RequestVote`
-    /// 1. A follower grants its vote, unless it has voted for another replica or its last mark is above `m.last`. It
-    ///    sets `vote` to the sender, persists if that is a change, and answers `Vote` with `granted`.
-    /// 2. A refusal is not sent. Unlike in Raft, granting a vote does not arm `Suspect`.
+    /// 1. Grant the vote if this replica is a follower, `vote` is empty or already names the sender, and `m.last` is at least its
+    ///    own last log id. To grant it, set `vote` to the sender, persist if `vote` has changed, and answer `Vote` with
+    ///    `granted = true`.
+    /// 2. Otherwise send nothing. Raft sends a refusal, but a candidate counts only the votes that are granted.
+    /// 3. Unlike in Raft, granting a vote does not arm `Suspect`. That timer was already restarted when this replica adopted the
+    ///    candidate's epoch.
     ///
     /// On the first page.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.has_left(from, last) {
-            // ignored: it would depose the leader again and again.
+            // ignored: a removed replica would otherwise depose the leader again and again.
             return;
         }
         self.tell_epoch(from, epoch);
@@ -135,7 +144,7 @@ impl Turn<'_> {
             || self.has_promised()
             || self.keeps_back(Safeguard::NoVoteInDoubt)
         {
-            // ignored: the epoch has passed, a promise is to run out first, or it may have voted already.
+            // ignored: the epoch is over, a lease promise still holds, or this replica is recovering and may have voted already.
             return;
         }
         let (granted, tells_refusal) = match self.policy.election {
@@ -152,10 +161,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether a candidate has been removed without hearing of it (Ongaro, *Consensus*, 2014, §4.2.3). One that is unknown
-    /// here because it has joined since has a later log, and may be the only one that can win.
+    /// Whether `candidate` appears to have been removed from the members without learning of it (Ongaro, *Consensus*, 2014,
+    /// §4.2.3). A candidate may also be unknown here because it was added recently. That candidate has a more up-to-date log, and
+    /// must not be ignored, since it may be the only replica that can win.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
-        // A witness does not know the members, and silence elects the best reachable replica.
+        // A witness does not know the members. With `best-reachable`, ignoring a candidate would help it to win.
         self.policy.has(Safeguard::HeardLeaderKept)
             && !self.keeps_no_data()
             && self.policy.election != Election::BestReachable
@@ -163,13 +173,17 @@ impl Turn<'_> {
             && last < self.replica.durable.log.last_mark()
     }
 
-    /// A candidate of an earlier epoch learns this one from the voter's own requests, unless the voter has missed that one
-    /// of the two has joined. Then it has to be told.
+    /// Sends the current epoch to a candidate whose epoch is behind, if the candidate would not learn it otherwise.
     ///
-    /// # Rule 2.9: Candidates that are no members, before 1.3
-    /// 1. Drop the `RequestVote` of a replica that is no member by this log, if `m.last` is below the last mark.
-    /// 2. If the first members are fewer than the replicas: answer a `PreVote` or `RequestVote` of an earlier epoch
-    ///    with `Vote`, not `granted`, if this replica is an outsider (5.4) or the sender is no member by its log.
+    /// Normally such a candidate learns the epoch from this replica's own vote requests. But this replica sends it none if it has
+    /// missed the entry that added the candidate, or the entry that added this replica itself.
+    ///
+    /// # Rule 2.9: Vote requests that involve a non-member, before 1.3
+    /// 1. Drop a `RequestVote` if the sender is not a member according to this replica's log, and `m.last` is less than this
+    ///    replica's last log id. A removed replica could otherwise depose the leader again and again.
+    /// 2. This step applies only if the configuration has more replicas than initial members. If a `PreVote` or `RequestVote` has
+    ///    `m.epoch < epoch`, and either this replica is an outsider (5.4) or the sender is not a member according to this replica's
+    ///    log, answer `Vote` with `granted = false`. The sender might never learn the current epoch otherwise.
     pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
@@ -180,8 +194,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Votes for `candidate` if it may lead. A vote, like every newer epoch, is a promise to follow no
-    /// older leader. It is persisted before it is sent.
+    /// Votes for `candidate` if the election rules allow that, and returns whether it did. By moving to the candidate's epoch, this
+    /// replica also stops following any earlier leader. The vote is persisted before it is sent.
     fn grant_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
         self.observe_epoch(epoch);
         let vote = self.replica.durable.vote;
@@ -196,8 +210,8 @@ impl Turn<'_> {
         granted
     }
 
-    /// Whether a log that ends at `last` holds everything acknowledged that this one holds: the
-    /// later last epoch wins, and of equal ones the longer log (Raft, §5.4.1).
+    /// Whether a log with the last log id `last` is at least as up to date as this replica's log. The later last epoch wins, and if
+    /// the epochs are equal, the longer log wins (Raft, §5.4.1).
     pub(crate) fn is_up_to_date(&self, last: LogMark) -> bool {
         if !self.policy.has(Safeguard::BehindLogsRefused) {
             return true;
@@ -210,11 +224,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a member's answer to this replica's candidacy.
+    /// Handles a member's answer to this replica's request for a vote.
     ///
     /// # Rule 2.6: On message `Vote`
-    /// 1. A candidate counts the sender if `m.granted`. With a majority it has won: it *leads*, with `epoch_start` =
-    ///    its last position + 1, and *appends* `NewEpoch`.
+    /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote.
+    /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader* with
+    ///    `epoch_start := last_position + 1`, and *append* the no-op `NewEpoch`. Committing that entry also commits all entries of
+    ///    earlier epochs.
     ///
     /// On the first page.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
@@ -227,7 +243,7 @@ impl Turn<'_> {
             return self.count_votes();
         }
         match self.policy.election {
-            // Where every member must agree, one refusal ends the candidacy.
+            // These elections need every answer to be a vote, so one refusal ends the candidacy.
             Election::BestReachable | Election::Fenced => self.become_follower(),
             Election::Never
             | Election::Anyone
@@ -252,18 +268,18 @@ impl Turn<'_> {
         }
     }
 
-    /// The candidate stops waiting for answers: members that have not answered count as unreachable.
+    /// Ends the candidate's wait for answers, with `election best-reachable`.
     ///
     /// # Rule 7.2: On timer `Decide`, at a candidate
-    /// 1. It has won (2.6): members that have not answered count as unreachable.
+    /// 1. The candidate has won, and continues as in 2.6. No member has refused it, and the members that have not answered count as
+    ///    unreachable.
     pub(crate) fn on_decide(&mut self) {
         if matches!(self.replica.role, Role::Candidate(_)) {
             self.become_leader(self.replica.members);
         }
     }
 
-    /// Becomes leader of the current epoch and appends its first entry. Once that is acknowledged, so is
-    /// everything before it.
+    /// Becomes leader of the current epoch, and appends a no-op entry. Committing that entry also commits all entries before it.
     pub(crate) fn become_leader(&mut self, in_sync: ReplicaSet) {
         let deposed = self.replica.leader.replace(self.me);
         let in_sync = match (self.policy.eviction, deposed) {
@@ -282,14 +298,15 @@ impl Turn<'_> {
         });
     }
 
-    /// Starts to lead. Everything that was acknowledged earlier lies at `epoch_start` or before it.
+    /// Sets up the leader's state and timers. Every entry that was committed earlier is at or before `epoch_start`.
     ///
-    /// The leader does not know yet what followers hold, and tries to continue where its own log ends.
+    /// The leader does not know yet which entries the followers have, so it first assumes that they have its whole log.
     ///
-    /// # Rule 2.7: *Lead*
-    /// 1. Become a leader with a new `Leader` state, and set `leader` to itself. `tip` is the store after the whole
-    ///    log, and `synced` is the last position.
-    /// 2. Each other member gets a `Progress` with `next` = the last position + 1. Arm `Heartbeat` and `CheckQuorum`.
+    /// # Rule 2.7: *Become leader*
+    /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the store with the whole log applied, and
+    ///    `synced := last_position`.
+    /// 2. Create a `Progress` for each other member, with `next := last_position + 1`.
+    /// 3. Arm `Heartbeat` and `CheckQuorum`.
     ///
     /// On the first page.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
@@ -305,7 +322,7 @@ impl Turn<'_> {
         self.replica.role = Role::Leader(Box::new(Leader {
             epoch_start,
             tip,
-            // It was elected by promises that were synced after the log.
+            // The whole log is on disk, because this replica synced it together with its vote for itself.
             synced: if self.policy.awaits_own_disk() { last } else { LogPosition::ZERO },
             followers: self.others().iter().map(|follower| (follower, progress)).collect(),
             in_sync,
@@ -326,7 +343,7 @@ impl Turn<'_> {
         self.others().iter().for_each(|follower| self.may_hand_over(follower));
     }
 
-    /// Whether a lease that this replica promised to honour is still running.
+    /// Whether this replica's promise not to vote, which it gave for the leader's lease, still holds.
     pub(crate) fn has_promised(&self) -> bool {
         match self.policy.read {
             ReadRule::Lease { promise, .. } => {

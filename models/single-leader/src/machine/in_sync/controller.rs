@@ -1,5 +1,5 @@
-//! The controller: it keeps the record of who leads and who is in sync, and appoints from it
-//! (Kafka's controller and ISR, KIP-966).
+//! The controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's ISR). When
+//! the leader fails, the controller appoints a new leader from that set.
 
 use std::collections::BTreeMap;
 
@@ -23,13 +23,13 @@ impl Registry {
         }
     }
 
-    /// How often `replica` has restarted, as far as it has registered.
+    /// The latest incarnation that `replica` has reported, or 0 if it has reported no restart.
     pub(crate) fn incarnation(&self, replica: ReplicaId) -> u64 {
         self.incarnations.get(&replica).copied().unwrap_or_default()
     }
 
-    /// Replaces the in-sync set. A replica that leaves it stays eligible while nothing more can be
-    /// acknowledged, which is while fewer than `at_least` are in sync.
+    /// Replaces the in-sync set. While the set has fewer than `at_least` replicas, nothing can be committed. A replica that leaves
+    /// the set at such a time keeps every committed entry, so it stays eligible to become leader.
     fn set_in_sync(&mut self, in_sync: ReplicaSet, policy: &SingleLeader) {
         let left = self.in_sync.difference(in_sync);
         let nothing_can_be_acknowledged = match policy.ack {
@@ -47,7 +47,8 @@ impl Registry {
         self.in_sync = in_sync;
     }
 
-    /// Makes `replica` the leader of the next epoch, if it may lead and does not yet.
+    /// Makes `replica` the leader of the next epoch, unless it is already the leader or may not become leader. Returns whether it
+    /// was appointed.
     pub(crate) fn appoint(&mut self, policy: &SingleLeader, replica: ReplicaId) -> bool {
         let may_lead = self.in_sync.union(self.eligible).contains(replica);
         let unclean = policy.election == Election::Appointed { unclean: true };
@@ -61,8 +62,7 @@ impl Registry {
             };
             self.set_in_sync(in_sync.with(replica), policy);
         } else {
-            // An unclean election: this replica's log becomes the truth, even if other logs hold
-            // more.
+            // In an unclean election, this replica's log replaces all others, even if they hold committed entries that it lacks.
             self.in_sync = ReplicaSet::EMPTY.with(replica);
             self.eligible = ReplicaSet::EMPTY;
         }
@@ -79,7 +79,7 @@ impl Controller {
         self.keep(effects);
     }
 
-    /// Starts counting the leader's silence from now.
+    /// Restarts the timers that detect a failed leader. There is one timer for each replica that could be appointed.
     fn watch_leader(&self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         effects.arm.extend(policy.replica_ids().map(Timer::Appoint));
     }
@@ -148,7 +148,7 @@ impl Controller {
                 effects.arm.push(Timer::Heartbeat);
                 self.announce(policy, effects);
             }
-            // ignored: those are for replicas of the log.
+            // ignored: only replicas use these timers.
             Timer::Suspect
             | Timer::Decide
             | Timer::AckTimeout
@@ -158,12 +158,15 @@ impl Controller {
         }
     }
 
-    /// A leader proposes who is in sync: a compare-and-set on the registry.
+    /// Handles a leader's proposal of a new in-sync set, as a compare-and-set on the registry's version.
     ///
     /// # Rule 7.6: On message `Propose`, at the controller
-    /// 1. Drop it unless `m.version` is the registry's. Arm `Appoint` for each replica. Stop if the set is the same.
-    /// 2. Take `m.in_sync`. If it has fewer than the N of `ack in-sync=N`, replicas that have left it become
-    ///    `eligible`; otherwise none is. Publish (7.9).
+    /// 1. Drop the message unless `m.version` is the registry's current version.
+    /// 2. The message shows that the leader is alive, so arm `Appoint` for each replica. Stop if `m.in_sync` equals the registry's
+    ///    `in_sync`.
+    /// 3. Set `in_sync := m.in_sync`. If the new set has fewer than the N replicas of `ack in-sync=N`, nothing can be committed, so
+    ///    add the replicas that have left the set to `eligible`. Otherwise clear `eligible`. A replica in `in_sync` is never also
+    ///    in `eligible`. Publish the registry (7.9).
     fn on_propose(
         &mut self,
         policy: &SingleLeader,
@@ -173,7 +176,7 @@ impl Controller {
     ) {
         let is_current = version == self.registry.version;
         if !is_current && policy.has(Safeguard::ProposalsFenced) {
-            // ignored: the proposer no longer leads, or knows an older registry.
+            // ignored: the sender has been deposed, or has not yet seen the current version of the registry.
             return;
         }
         self.watch_leader(policy, effects);
@@ -184,14 +187,16 @@ impl Controller {
         self.change(policy, effects);
     }
 
-    /// Registers a restart. A replica that may have lost acknowledged entries leaves the in-sync set;
-    /// whether it may still lead is decided anew.
+    /// Records that a replica has restarted. If the replica may have lost acknowledged entries, it leaves the in-sync set. If it
+    /// was the leader, the controller decides again whether it may lead.
     ///
     /// # Rule 7.7: On message `Register`, at the controller
-    /// 1. Drop it unless `m.incarnation` is above the known one, and take that. If `m.unclean`, remove the sender from
-    ///    `in_sync` and `eligible`.
-    /// 2. If the sender is the leader, begin the next epoch: with it if it is in sync, otherwise with no leader.
-    ///    Publish (7.9).
+    /// 1. Drop the message unless `m.incarnation` is greater than the sender's incarnation in the registry. Record the new
+    ///    incarnation.
+    /// 2. If `m.unclean` is true, the sender may have lost entries, so remove it from `in_sync` and `eligible`.
+    /// 3. If the sender is the registry's leader, increment the registry's epoch. The sender stays leader if it is still in
+    ///    `in_sync`, and otherwise the new epoch has no leader.
+    /// 4. Publish the registry (7.9).
     fn on_register(
         &mut self,
         policy: &SingleLeader,
@@ -216,15 +221,17 @@ impl Controller {
         self.change(policy, effects);
     }
 
-    /// Failover: the leader is silent, and `replica` is the next choice.
+    /// Handles a failover: the controller has not heard from the leader for too long, and tries to appoint `replica`.
     ///
     /// # Rule 7.8: On timer `Appoint`, at the controller
-    /// 1. Arm the timer. Stop if its replica leads, or is neither in sync nor eligible.
-    /// 2. Put it into `in_sync` in place of the old leader, as 7.6 takes a set. It leads the next epoch. Publish (7.9).
+    /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the leader, or is in neither `in_sync`
+    ///    nor `eligible`.
+    /// 2. Remove the old leader from `in_sync` and add the replica, updating `eligible` as in 7.6. Increment the registry's epoch,
+    ///    make the replica its leader, and publish the registry (7.9).
     ///
     /// # Other settings
-    /// - `election appointed-unclean`: as `appointed`, and 7.8 also appoints a replica that is neither in sync nor
-    ///   eligible. It alone is in sync then, and none is eligible.
+    /// - `election appointed-unclean`: like `appointed`, but 7.8 also appoints a replica that is in neither `in_sync` nor
+    ///   `eligible`, which can lose committed entries. That replica becomes the only one in `in_sync`, and `eligible` is cleared.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,
@@ -241,17 +248,19 @@ impl Controller {
         }
     }
 
+    /// Saves and announces a change of the registry, as a new version.
+    ///
     /// # Rule 7.9: Publish the registry
-    /// 1. Add 1 to its version, persist, and send `Announce` to every replica. The controller's `Heartbeat` repeats
-    ///    that message.
+    /// 1. Set `version := version + 1`, persist, and send `Announce` with the registry to every replica. The controller repeats
+    ///    that message on each `Heartbeat`, in case it was lost.
     fn change(&mut self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         self.registry.version += 1;
         self.keep(effects);
         self.announce(policy, effects);
     }
 
-    /// Sends the registry to every replica, and again with every heartbeat: an announcement may be lost,
-    /// and so may a registration. A replica whose restart is missing in the announcement registers again.
+    /// Sends the registry to every replica. The controller repeats this on every heartbeat, because messages may be lost. That also
+    /// repairs a lost `Register`: a replica registers again if the announcement lacks its latest restart.
     pub(crate) fn announce(&self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         let announcement = Message::Announce(self.registry.clone());
         let listeners = policy.replica_ids().chain(policy.second_monitor());

@@ -1,4 +1,5 @@
-//! The in-sync set at the leader: which replicas acknowledgements wait for, and how that set changes.
+//! The leader's side of the in-sync set, which holds the replicas that must acknowledge each entry. The leader evicts followers
+//! that stop answering, and adds them again when they have caught up.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -8,7 +9,7 @@ use crate::{
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl<L> Turn<'_, L> {
-    /// Starts the silence timeout of a follower that may be evicted.
+    /// Restarts the timer after which the leader evicts `follower` from the in-sync set, if the settings evict silent followers.
     pub(crate) fn watch_follower(&mut self, follower: ReplicaId) {
         match self.policy.eviction {
             Eviction::Never | Eviction::Deposed => {}
@@ -20,22 +21,25 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// Silence timeout: nothing was heard from `follower` for too long.
+    /// Evicts `follower` from the in-sync set, because the leader has not heard from it for too long.
     ///
     /// # Rule 7.4: On timer `Evict`, at a leader
-    /// 1. It is armed for each follower in 2.7, at each of its acknowledgements, and here. Remove the follower from
-    ///    `in_sync`, as `eviction` says.
-    /// 2. In 3.6, a member returns in the same way once its `matched` ≥ max(`commit_position`, `epoch_start`).
+    /// 1. The timer names a follower. The leader arms it when it becomes leader (2.7), on each acknowledgement from that follower,
+    ///    and each time it fires. When it fires, remove the follower from `in_sync`, in the way that the setting `eviction`
+    ///    specifies.
+    /// 2. In 3.6, add a member back to `in_sync` in the same way, once its `matched ≥ max(commit_position, epoch_start)`.
     ///
     /// # Other settings
-    /// - `eviction deposed`: a new leader begins without the one that it replaces in `in_sync`. `Evict` is never armed.
-    /// - `eviction local`: 7.4 changes `in_sync` at once, and commits.
-    /// - `eviction registered`: 7.4 sends `Propose`, unless a proposal is open. Until 7.5, the leader waits for both
-    ///   sets, and only the registered one counts for `ack in-sync=N`.
+    /// - `eviction deposed`: a new leader leaves its predecessor out of `in_sync`. `Evict` is never armed.
+    /// - `eviction local`: in 7.4, the leader changes `in_sync` at once, without asking any other participant, and then commits
+    ///   (3.7).
+    /// - `eviction registered`: in 7.4, the leader sends the new set to the controller in `Propose`, unless an earlier proposal is
+    ///   still unanswered. Until the answer arrives (7.5), the leader waits for the replicas of both the old and the new set. Only
+    ///   the old set counts towards the minimum size of `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
         if !self.leader.in_sync.contains(follower) {
-            // ignored: it has been evicted already.
+            // ignored: the follower has already been evicted.
             return;
         }
         let remaining = self.leader.in_sync.without(follower);
@@ -51,12 +55,11 @@ impl Leading<'_> {
         }
     }
 
-    /// Adds a follower that has caught up to the in-sync set.
+    /// Adds `follower` to the in-sync set if it has caught up, which means that it has every committed entry.
     ///
-    /// Caught up means that it holds every acknowledged entry. This leader's commit index may be behind
-    /// its predecessor's. But everything that the predecessor acknowledged lies before the start of this
-    /// epoch (KIP-320). A removed member may still answer; it receives no entries, so the leader would
-    /// wait for it in vain.
+    /// Reaching this leader's commit index is not enough, because that index may still be behind the previous leader's. So the
+    /// follower must also reach `epoch_start`, which comes after everything that earlier leaders committed (KIP-320). A removed
+    /// member is never added, even if it still answers: it gets no more entries, so the leader would wait for it for ever.
     pub(crate) fn consider_in_sync(&mut self, follower: ReplicaId) {
         let committed = self.replica.commit_position;
         if self.leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
@@ -82,27 +85,28 @@ impl Leading<'_> {
 }
 
 impl Turn<'_> {
-    /// Handles an announcement by the registry's controller.
+    /// Handles the controller's announcement of the current registry.
     ///
     /// # Rule 7.5: On message `Announce`, at a replica
-    /// 1. If the registry has another `incarnation` of this replica, send `Register`, and stop. Observe its epoch
-    ///    (1.3).
-    /// 2. A leader takes a later version: `in_sync`, the followers' incarnations, and no open proposal. Then it
-    ///    commits.
-    /// 3. Another replica that the registry names as the leader has won (2.6), and takes the same. Otherwise it sets
-    ///    `leader`.
+    /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller has missed a restart. Send it
+    ///    `Register`, and stop. Otherwise apply 1.3 with the registry's epoch.
+    /// 2. If this replica is a leader, and the registry's version is later than the one that it knows, adopt the registry: take
+    ///    over its version, its `in_sync` and the followers' incarnations, and clear the unanswered proposal. Then *commit*.
+    /// 3. If this replica is not a leader, but the registry names it as the leader, become leader as in 2.6, and adopt the registry
+    ///    in the same way. Any other follower or candidate sets `leader` to the registry's leader.
     ///
     /// # Other settings
-    /// - `election appointed`: a controller, with the last id, keeps the registry: at first epoch 1, version 0, leader
-    ///   0, and all members in sync. It refuses requests with `NotLeader`. 1.2 sends it `Register`. Members do not
-    ///   change.
+    /// - `election appointed`: there are no elections. A controller, which has the highest id, keeps the registry and appoints the
+    ///   leaders. The registry begins with epoch 1, version 0, replica 0 as leader, and all members in sync. The controller refuses
+    ///   clients' requests with `NotLeader`. A replica that restarts (1.2) sends `Register` to the controller. The members cannot
+    ///   be changed.
     pub(crate) fn on_announce(&mut self, registry: &Registry) {
         if registry.incarnation(self.me) != self.replica.durable.incarnation {
-            // It is older than this replica's last restart: the registration may be lost.
+            // The registry lacks this replica's last restart, so the `Register` message may have been lost.
             return self.register();
         }
         if !self.observe_epoch(registry.epoch) {
-            // ignored: it is older than what this replica knows.
+            // ignored: the announcement is from an earlier epoch.
             return;
         }
         let is_blank = self.keeps_no_data();
@@ -113,7 +117,7 @@ impl Turn<'_> {
                     turn.advance_commit_index();
                 });
             }
-            // ignored: it is what this leader knew when it last proposed, or older.
+            // ignored: the leader already knows this version of the registry, or a later one.
             Role::Leader(_) => {}
             Role::Follower | Role::Candidate(_)
                 if registry.leader == Some(self.me) && !is_blank =>
@@ -125,7 +129,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Registers a restart with the controller.
+    /// Reports this replica's restart to the controller.
     pub(crate) fn register(&mut self) {
         let incarnation = self.replica.durable.incarnation;
         let unclean = self.policy.may_forget();
@@ -136,8 +140,8 @@ impl Turn<'_> {
 }
 
 impl Leader {
-    /// Proposes a new in-sync set, unless a proposal is under way. Until the registry answers, the leader waits for the
-    /// replicas of both sets, and only the old set counts.
+    /// Proposes a new in-sync set, unless an earlier proposal is still unanswered, and returns the message to send. Until the
+    /// controller answers, the leader waits for the replicas of both sets, and only the old set counts towards the minimum size.
     fn propose(
         &mut self,
         policy: &SingleLeader,
@@ -151,14 +155,15 @@ impl Leader {
         self.proposal(policy)
     }
 
-    /// The message for the controller: the proposal that is unanswered. Without one, the current set is a heartbeat.
+    /// The `Propose` message for the controller, if there is a controller. It carries the unanswered proposal. If there is none, it
+    /// carries the current set, and serves as the leader's heartbeat.
     pub(crate) fn proposal(&self, policy: &SingleLeader) -> Option<(ReplicaId, Message)> {
         let RegistryView { version, proposed, .. } = self.registry;
         let in_sync = proposed.unwrap_or(self.in_sync);
         Some((policy.controller()?, Message::Propose { version, in_sync }))
     }
 
-    /// Takes over what the registry says.
+    /// Adopts the version, the in-sync set and the followers' incarnations from `registry`, and clears the unanswered proposal.
     fn learn(&mut self, registry: &Registry) {
         for (id, incarnation) in &registry.incarnations {
             if let Some(progress) = self.followers.get_mut(id) {

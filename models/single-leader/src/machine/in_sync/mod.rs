@@ -1,4 +1,5 @@
-//! In-sync sets, as in Kafka: the leader proposes them, and a controller registers them and appoints leaders.
+//! In-sync sets, as in Kafka. The leader proposes changes to the set, and a controller records them and appoints leaders from the
+//! set.
 
 mod leader;
 mod controller;

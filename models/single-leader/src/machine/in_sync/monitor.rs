@@ -1,14 +1,15 @@
-//! A second monitor: it appoints leaders by what it last saw of the registry.
+//! A second monitor, which watches the leader and appoints a new one based on its own copy of the registry.
 //!
-//! The controller keeps the registry, and monitors the leader. Another monitor may have seen an older registry. So it
-//! says which version its own replaces, and the controller refuses all others: the monitor looks again.
+//! The controller keeps the registry, and is the first monitor. The second monitor's copy may be out of date. So the monitor sends
+//! its appointment as the next version of the registry, and the controller accepts it only if that version directly follows the
+//! current one. If the controller refuses, the monitor tries again after it has received the current registry.
 
 use crate::{Controller, Message, Monitor, Monitors, Registry, Safeguard, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, Reply, Token};
 
 impl SingleLeader {
-    /// The participant that monitors the leader beside the controller.
+    /// The id of the second monitor, if the settings have one.
     #[must_use]
     pub fn second_monitor(&self) -> Option<ReplicaId> {
         let controller = self.controller().filter(|_| self.monitors == Monitors::Two);
@@ -64,7 +65,8 @@ impl Monitor {
         }
     }
 
-    /// The leader is silent, and `replica` is the next choice.
+    /// Handles the monitor's `Appoint` timer: the leader seems to have failed, so the monitor asks the controller to appoint the
+    /// replica that the timer names.
     fn on_timeout(&self, policy: &SingleLeader, timer: Timer, effects: &mut Effects<SingleLeader>) {
         let (Timer::Appoint(replica), Some(controller)) = (timer, policy.controller()) else {
             return;
@@ -83,11 +85,13 @@ impl Monitor {
 }
 
 impl Controller {
-    /// Handles what another monitor wants the registry to be: a compare-and-set, as every change is.
+    /// Handles the second monitor's request to replace the registry by `next`. Like a leader's proposal, it is a compare-and-set on
+    /// the version.
     ///
     /// # Other settings
-    /// - `monitors two`: a second monitor applies 7.8 to the last registry that it has heard, and sends the result as
-    ///   `Announce`. The controller takes and announces it only if it has the next version and no older epoch.
+    /// - `monitors two`: a second monitor applies 7.8 to the latest registry that it has received, and sends the result to the
+    ///   controller in `Announce`. The controller adopts and announces that registry only if its version is the current version
+    ///   plus 1, and its epoch is not earlier than the current epoch.
     pub(crate) fn on_replacement(
         &mut self,
         policy: &SingleLeader,
@@ -97,7 +101,7 @@ impl Controller {
         let follows = next.version.checked_sub(1) == Some(self.registry.version);
         let is_fenced = !follows && policy.has(Safeguard::MonitorsFenced);
         if is_fenced || next.epoch < self.registry.epoch {
-            // ignored: the monitor has seen an older registry, and hears of this one.
+            // ignored: the monitor's copy was out of date. The next announcement will update it.
             return;
         }
         self.registry = next;

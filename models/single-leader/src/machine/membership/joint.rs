@@ -1,11 +1,12 @@
-//! Joint consensus: any number of members change at once.
+//! Joint consensus, which changes any number of members at once (Ongaro, *Consensus*, 2014, §4.3).
 //!
-//! From the first change on, the outgoing members decide, too: those before it. Acknowledgements, votes and confirmations
-//! need a majority of both sets. Once every change is committed, the leader appends an empty entry, and from there on
-//! the outgoing members no longer count (Ongaro, *Consensus*, 2014, §4.3).
+//! A *joint change* begins with the first entry that adds or removes a member. The members before that entry are the *outgoing*
+//! members. During the change, commits, elections and read confirmations need a majority of the outgoing members and a majority of
+//! the new members. Once all entries of the change are committed, the leader appends a no-op entry, the *end* of the change. From
+//! that entry on, only the new members count.
 //!
-//! A new leader commits an entry of its own epoch before it ends a change, and before it adds to one that an earlier
-//! leader began. Otherwise an earlier leader, whose log has other changes, may be elected by other members.
+//! A new leader commits an entry of its own epoch before it ends a change, and before it extends a change that an earlier leader
+//! began. Otherwise an earlier leader, whose log has different changes, could be elected again by a different set of members.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -18,14 +19,15 @@ impl Durable {
         self.log.get(position).is_some_and(|entry| entry.command.changes_members())
     }
 
-    /// The members as of `position`.
+    /// The members that result from the log up to `position`.
     fn members_at(&self, position: LogPosition) -> ReplicaSet {
         let until = self.log.iter().take_while(|(at, _)| *at <= position);
         until
             .fold(self.snapshot.members, |members, (_, entry)| entry.command.members_after(members))
     }
 
-    /// The position of the last change that was committed when a leader appended its end.
+    /// The position just before the last entry that ends a joint change, or 0 if there is none. A leader appends an end only after
+    /// it has committed the change, so the changes up to this position are committed.
     fn ended_change(&self) -> LogPosition {
         let mut epoch = self.log.base().epoch;
         let mut ended = LogPosition::ZERO;
@@ -38,15 +40,15 @@ impl Durable {
         ended
     }
 
-    /// The outgoing members as of `position`: none unless a joint change is under way there.
+    /// The outgoing members of the joint change that is in progress at `position`, or the empty set if there is no such change.
     ///
-    /// No log is compacted up to an entry in a joint change, so a change before its base is over.
+    /// A log is never compacted up to a position inside a joint change, so no change is in progress at the base of the log.
     fn outgoing(&self, position: LogPosition) -> ReplicaSet {
         let mut members = self.snapshot.members;
         let mut outgoing = ReplicaSet::EMPTY;
         let mut epoch = self.log.base().epoch;
         for (_, entry) in self.log.iter().take_while(|(at, _)| *at <= position) {
-            // The empty entry with which a leader begins its epoch ends no change: it may come before the commit.
+            // A leader's first no-op does not end a change, because it may be appended before the change is committed.
             let ends = entry.command == Command::NewEpoch && entry.epoch == epoch;
             if ends {
                 outgoing = ReplicaSet::EMPTY;
@@ -61,7 +63,7 @@ impl Durable {
 }
 
 impl SingleLeader {
-    /// The members that a joint change is about to replace.
+    /// The outgoing members of the joint change that is in progress at the end of the log, or the empty set if there is none.
     pub(crate) fn outgoing(&self, durable: &Durable) -> ReplicaSet {
         self.outgoing_at(durable, durable.log.last_position())
     }
@@ -75,7 +77,8 @@ impl SingleLeader {
         !self.outgoing_at(&replica.durable, position).is_empty()
     }
 
-    /// The members that count at `replica`, and the outgoing ones.
+    /// The new members and the outgoing members that `replica` uses for its quorums. With `jointly-once-committed`, only changes
+    /// that it knows to be committed count.
     fn counted(&self, replica: &Replica) -> (ReplicaSet, ReplicaSet) {
         let durable = &replica.durable;
         if self.changing != Changing::JointlyOnceCommitted || !self.changes_jointly() {
@@ -83,19 +86,20 @@ impl SingleLeader {
         }
         let mut known = replica.commit_position;
         if self.has(Safeguard::EndProvesCommit) {
-            // After a restart, a replica may know no other proof.
+            // A restart resets the commit index, so the end of a change may be the replica's only evidence that the change is
+            // committed.
             known = known.max(durable.ended_change());
         }
         (durable.members_at(known), durable.outgoing(known))
     }
 
-    /// The members that vote as far as `replica` knows and, during a joint change, the outgoing ones.
+    /// All replicas whose votes count at `replica`: the members and, during a joint change, the outgoing members.
     pub(crate) fn voters(&self, replica: &Replica) -> ReplicaSet {
         let (members, outgoing) = self.counted(replica);
         members.union(outgoing)
     }
 
-    /// The sets of which a majority each has to agree: the members and, during a joint change, the outgoing ones.
+    /// The sets that must each agree by a majority: the members and, during a joint change, the outgoing members.
     pub(crate) fn electorates(&self, replica: &Replica) -> (ReplicaSet, Option<ReplicaSet>) {
         let (members, outgoing) = self.counted(replica);
         if outgoing.is_empty() {
@@ -109,7 +113,7 @@ impl SingleLeader {
         }
     }
 
-    /// Whether the replicas in `some` are a majority, of both sets during a joint change.
+    /// Whether the replicas in `some` are a majority of the members and, during a joint change, also of the outgoing members.
     pub(crate) fn can_decide(&self, replica: &Replica, some: ReplicaSet) -> bool {
         let (members, outgoing) = self.electorates(replica);
         is_majority(some, members) && outgoing.is_none_or(|outgoing| is_majority(some, outgoing))
@@ -117,29 +121,31 @@ impl SingleLeader {
 }
 
 impl<L> Turn<'_, L> {
-    /// The members and, during a joint change, the outgoing ones.
+    /// All replicas whose votes count: the members and, during a joint change, the outgoing members.
     pub(crate) fn voters(&self) -> ReplicaSet {
         self.policy.voters(self.replica)
     }
 
-    /// Whether the replicas in `some` are a majority.
+    /// Whether the replicas in `some` are a majority. During a joint change, they must be a majority of both sets of members.
     pub(crate) fn can_decide(&self, some: ReplicaSet) -> bool {
         self.policy.can_decide(self.replica, some)
     }
 }
 
 impl Leading<'_> {
-    /// Ends a joint change whose entries are committed. Returns whether there was one.
+    /// Appends the end of a joint change, if all entries of that change are committed. Returns whether it appended one.
     ///
     /// # Other settings
-    /// - `changing jointly`: from the first change on, a majority means one of the old members and one of the new.
-    ///   Further changes may follow at once, unless the change is an earlier leader's and `commit_position` <
-    ///   `epoch_start`. Once all are committed, and `epoch_start` too, the leader appends `NewEpoch`, which ends the
-    ///   change. The operator is answered when that is committed.
-    /// - `changing jointly-once-committed`: as `jointly`, but a replica counts by a change only once it knows it to be
-    ///   committed, or holds its end.
+    /// - `changing jointly`: members change by joint consensus. From the first entry that changes the members, every majority has
+    ///   to be both a majority of the old members and a majority of the new members. The leader accepts further changes at once,
+    ///   unless an earlier leader began the joint change and `commit_position < epoch_start`. Once all changes are committed and
+    ///   `commit_position ≥ epoch_start`, the leader appends `NewEpoch`, which ends the joint change. The operator gets the reply
+    ///   when that entry is committed.
+    /// - `changing jointly-once-committed`: like `jointly`, but a replica uses a change for its majorities only once it knows that
+    ///   the change is committed, or has the entry that ends the change.
     pub(crate) fn end_joint_change(&mut self) -> bool {
-        // First: this runs for each update, and looking for uncommitted changes takes longer the more updates wait.
+        // Check this first. The function runs for every update, and the search for uncommitted changes below is slow when many
+        // updates wait.
         if self.policy.outgoing(&self.replica.durable).is_empty() {
             return false;
         }
@@ -153,13 +159,14 @@ impl Leading<'_> {
         true
     }
 
-    /// Whether other members may count since the commit index was at `known`.
+    /// Whether the members that count may have changed since the commit index was `known`. If so, the commit index has to be
+    /// computed again.
     pub(crate) fn counts_others_since(&self, known: LogPosition) -> bool {
         self.policy.changing == Changing::JointlyOnceCommitted
             && self.replica.commit_position > known
     }
 
-    /// Whether a joint change is committed and its end is not. Only then may the outgoing members go.
+    /// Whether a joint change is committed, but its end is not. The outgoing members are still needed until the end is committed.
     pub(crate) fn awaits_end(&self) -> bool {
         self.policy.is_joint(self.replica, self.replica.commit_position)
     }

@@ -1,4 +1,4 @@
-//! Who the members are, and how that changes.
+//! Membership: how members are added and removed, and members that store no data.
 
 mod one_at_a_time;
 mod joint;

@@ -1,4 +1,5 @@
-//! Membership changes, by entries of the log: one member at a time, or [jointly](super::joint).
+//! Membership changes, which are entries of the log. They change one member at a time, unless the settings choose
+//! [joint consensus](super::joint).
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
@@ -7,47 +8,57 @@ use holdfast_contract::vocabulary::{
 };
 
 impl SingleLeader {
-    /// Whether a leader refuses a change of members unless enough of the new ones answer.
+    /// Whether a leader checks, before a membership change, that enough of the resulting members are answering it.
     pub(crate) const fn checks_changes(&self) -> bool {
         matches!(self.joining, Joining::AsLearner)
     }
 
-    /// Whether a voter may be unknown to a candidate that it has to elect, or the reverse: see rule 2.9.
+    /// Whether replicas can be added, so that a voter may not know that it or a candidate is a member. Rule 2.9 then answers vote
+    /// requests of earlier epochs.
     pub(crate) fn tells_epochs(&self) -> bool {
         self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
     }
 
-    /// Whether a leader keeps track of the followers that answer: for that, or for check-quorum.
+    /// Whether a leader records which followers answer it. Check-quorum needs that, and so does the check before a membership
+    /// change.
     pub(crate) const fn counts_answers(&self) -> bool {
         self.checks_changes() || matches!(self.election, Election::PreVote)
     }
 }
 
 impl Leading<'_> {
-    /// Two majorities intersect if their sets differ by one member. So a change waits until the last one
-    /// is committed (Ongaro, *Consensus*, 2014, §4.1), and until this leader has committed an entry of
-    /// its own: an earlier leader's change may still be uncommitted (Ongaro, raft-dev, 10 July 2015).
-    /// Joint consensus needs neither rule, but a change that an earlier leader began has to end first.
+    /// The reason to refuse a membership change, or `None` if the leader can append it now.
     ///
-    /// # Rule 5.3: Check a change of members, before it is appended
-    /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, no member would be left, or
-    ///    the settings need more members. Adding a member, or removing a replica that is none, counts as a change.
-    /// 2. A replica to add that is neither a member nor a learner becomes a learner, and is *replicated* to at once.
-    ///    From then on it is among the others that are replicated to. Refuse with `ChangeUnderWay` at that request, and
-    ///    until its `matched` is nine tenths of `commit_position`, rounded up.
-    /// 3. Refuse with `ChangeUnderWay` while another change is not committed, or `commit_position` < `epoch_start`.
-    /// 4. Refuse with `Unavailable` unless a majority of the new members is the leader, or in `heard` and has
-    ///    acknowledged an entry, if any is committed. A request with `read_quorum` = 1 skips this step.
-    /// 5. A change counts at each replica as soon as it is in its log, and until it is truncated. A learner without a
-    ///    `Progress` gets one with `next` = the last position + 1. A removed follower keeps its `Progress`.
+    /// Majorities of two sets of members are only sure to overlap if the sets differ by at most one member. So a change waits until
+    /// the previous change is committed (Ongaro, *Consensus*, 2014, §4.1). It also waits until this leader has committed an entry
+    /// of its own epoch, because another replica may hold an uncommitted change of an earlier leader (Ongaro, raft-dev, 10
+    /// July 2015). Joint consensus needs neither rule, except that a new leader must commit an entry of its own before it extends
+    /// an earlier leader's change.
+    ///
+    /// # Rule 5.3: Check a membership change, before it is appended
+    /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, if no member would be left, or if the
+    ///    settings need more members than would be left. Adding a replica that is already a member, or removing one that is not, is
+    ///    handled like any other change.
+    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`, *replicate* to it at once, and refuse with
+    ///    `ChangeUnderWay`. From then on, replicate to it whenever a rule replicates to the other members. Refuse further requests
+    ///    to add it in the same way, until its `matched` is at least nine tenths of `commit_position`, rounded up. A member with an
+    ///    empty log could otherwise stall commits.
+    /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if `commit_position < epoch_start`.
+    /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive, because the change could not be
+    ///    committed otherwise. The leader itself is responsive. A follower is responsive if it is in `heard`, and either its
+    ///    `matched > 0` or `commit_position = 0`. An operator can skip this step with `read_quorum = 1` in the request.
+    /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and is undone if the entry is
+    ///    truncated. A learner that has no `Progress` gets one with `next := last_position + 1`. The leader keeps the `Progress` of
+    ///    a removed follower.
     ///
     /// # Other settings
-    /// - `joining at-once`: 5.3 has no steps 2 and 4.
-    /// - `arbiters`: 5.3 has no step 2 for an arbiter, which acknowledges no entry.
-    /// - `ack k=N`, `ack all`, `ack in-sync=N`: in step 4 of 5.3, the members that answer must also be enough for 3.7. They
-    ///   include N followers, or all of `in_sync` as it will be after the change, which has at least N replicas.
-    /// - `members`: the first members. Other replicas take no part until they are added.
-    /// - `replicas N`: the replicas that can be members.
+    /// - `joining at-once`: 5.3 skips steps 2 and 4, so a replica is added without first copying the log.
+    /// - `arbiters`: 5.3 skips step 2 when an arbiter is added, because an arbiter acknowledges no entries.
+    /// - `ack k=N`, `ack all`, `ack in-sync=N`: in step 4 of 5.3, the responsive members must also be enough to commit (3.7). With
+    ///   `ack k=N`, they must include N followers. With the other two settings, they must include all of `in_sync` as it will be
+    ///   after the change, and with `ack in-sync=N` that set must have at least N replicas.
+    /// - `members`: the initial members. The other replicas take no part until they are added.
+    /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
@@ -64,8 +75,9 @@ impl Leading<'_> {
         (!terms.is_forced() && !self.could_go_on(operation)).then_some(Refusal::Unavailable)
     }
 
-    /// Whether enough of the members after `change` answer. Otherwise the change would never commit, and no other one
-    /// could undo it (etcd's `strict-reconfig-check`). A follower in doubt answers, and acknowledges nothing.
+    /// Whether enough of the members that result from `change` are answering the leader. Otherwise the change would never be
+    /// committed, and no later change could undo it (etcd's `strict-reconfig-check`). A recovering follower does not count, because
+    /// it answers but acknowledges nothing.
     fn could_go_on(&self, change: &Operation) -> bool {
         let mut members = self.replica.members;
         if let Operation::AddReplica(added) = *change {
@@ -97,13 +109,13 @@ impl Leading<'_> {
         }
     }
 
-    /// Whether this leader has committed no entry of its own epoch, and has to before it changes who decides.
+    /// Whether this leader must still commit an entry of its own epoch before it may change the members.
     pub(crate) fn awaits_own_commit(&self) -> bool {
         self.replica.commit_position < self.leader.epoch_start
             && self.policy.has(Safeguard::ChangesAfterOwnCommit)
     }
 
-    /// Whether a change of members is not committed yet.
+    /// Whether the log has a membership change that is not yet committed.
     pub(crate) fn is_changing(&self) -> bool {
         let Durable { log, .. } = &self.replica.durable;
         let first = self.replica.commit_position.max(log.base().position).0 + 1;
@@ -111,8 +123,8 @@ impl Leading<'_> {
         uncommitted.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
     }
 
-    /// Whether the members can acknowledge updates after the change. Where a controller
-    /// appoints leaders, members do not change: the registry's sets decide.
+    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If a controller appoints the
+    /// leaders, no change is possible, because its registry decides which replicas count.
     fn is_possible(&self, change: &Operation) -> bool {
         let members = self.replica.members;
         let is_enough =
@@ -125,7 +137,8 @@ impl Leading<'_> {
                 Operation::RemoveReplica(removed) => {
                     let has_successor =
                         *removed != self.me || self.policy.election != Election::Never;
-                    // Candidates would ask any other one for its vote.
+                    // Refuse to remove an unknown id, because candidates send vote requests to replicas whose removal is
+                    // uncommitted.
                     let exists =
                         ReplicaSet::first(self.policy.replicas).union(members).contains(*removed);
                     exists && has_successor && is_enough(members.without(*removed))
@@ -144,9 +157,9 @@ impl Leading<'_> {
             }
     }
 
-    /// Whether the replica that `change` adds still has to copy the log. From then on it is a learner (Ongaro,
-    /// *Consensus*, 2014, §4.2.1). While clients write, a far learner is always a round trip behind: so nine tenths are
-    /// enough, as in etcd.
+    /// Whether the replica that `change` adds must first catch up. If so, this makes it a learner and starts sending it the log
+    /// (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a distant learner is always a round trip behind. So, as in etcd,
+    /// it has caught up once it has nine tenths of the committed entries.
     pub(crate) fn has_to_learn(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
@@ -167,16 +180,18 @@ impl Leading<'_> {
         true
     }
 
-    /// A removed leader steps down once its removal is acknowledged (Ongaro, *Consensus*, 2014, §4.2.2):
-    /// by then the others hold the entry, and hear that it is committed.
+    /// Steps down if this leader's own removal is committed (Ongaro, *Consensus*, 2014, §4.2.2). It first replicates once more, so
+    /// that the followers learn of that commit.
     ///
-    /// # Rule 5.4: Leave
-    /// 1. A replica is an outsider if it is a member neither by its log nor by `exposed`, and no uncommitted entry
-    ///    removes it.
-    /// 2. On `Suspect`, an outsider only clears `contact`, and does not arm the timer again. After a *commit*, a leader
-    ///    that is an outsider replicates once more, clears `leader`, becomes a follower, and arms `Suspect`.
-    /// 3. `PreVote` and `RequestVote` also go to replicas that an uncommitted entry removes. Their answers do not
-    ///    count.
+    /// # Rule 5.4: Leave the cluster
+    /// 1. A replica is an *outsider* if it is neither in `members` nor among the members of `exposed`, and no uncommitted entry of
+    ///    its log removes it. A replica whose removal is uncommitted is not yet an outsider, because it may have to become leader
+    ///    to commit that removal.
+    /// 2. On `Suspect`, an outsider only clears `contact`. It starts no election, and does not arm the timer again.
+    /// 3. If a leader is an outsider after a *commit*, it replicates to the members once more, so that they learn of the commit.
+    ///    Then it clears `leader`, becomes a follower, and arms `Suspect`.
+    /// 4. Also send `PreVote` and `RequestVote` to each replica that an uncommitted entry removes, so that it learns the epoch. Its
+    ///    answers do not count.
     pub(crate) fn leave_if_removed(&mut self) {
         let exposed = &self.replica.exposed;
         let is_removed = !self.replica.members.union(exposed.members).contains(self.me)
@@ -190,8 +205,8 @@ impl Leading<'_> {
 }
 
 impl Replica {
-    /// The replicas that the log removes by entries that are not known to be committed. The store cannot tell: after a
-    /// restart it is the snapshot, which may be from before they joined.
+    /// The replicas that are removed by entries after the commit index. This reads the log rather than comparing with `exposed`,
+    /// because after a restart `exposed` is the snapshot, which may be from before those replicas joined.
     pub(crate) fn awaiting_removal(&self) -> ReplicaSet {
         let all = ReplicaSet::first(ReplicaSet::CAPACITY);
         let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);
@@ -202,8 +217,8 @@ impl Replica {
 }
 
 impl Leader {
-    /// After a membership change, the leader waits for members that joined since `before`, and no longer
-    /// for removed ones.
+    /// Updates the in-sync set and the learners after a membership change. `before` holds the previous members. From then on, the
+    /// leader waits for added members, and no longer waits for removed ones.
     pub(crate) fn wait_for_members(&mut self, before: ReplicaSet) {
         let after = self.tip.members;
         self.learners = self.learners.difference(after);

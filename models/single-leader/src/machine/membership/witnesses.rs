@@ -1,8 +1,8 @@
-//! Members without data: witnesses acknowledge and vote, arbiters only vote.
+//! Members that store no data. A *witness* acknowledges entries and votes, and an *arbiter* only votes.
 //!
-//! A witness acknowledges an entry by its mark: its epoch and its position. The latest mark is on its disk, and it
-//! votes for no candidate whose log ends before that. An arbiter keeps no mark. It votes for any candidate, so it must
-//! not acknowledge.
+//! A witness saves only the log id (epoch and position) of the latest entry that it has acknowledged. That is enough to refuse a
+//! candidate whose log ends before that entry. An arbiter saves no log id. It therefore votes for any candidate, and so it must not
+//! acknowledge entries.
 
 use crate::machine::turn::Turn;
 use crate::{AckRule, Contact, Election, FIRST_LEADER, Message, Safeguard, SingleLeader};
@@ -11,7 +11,7 @@ use holdfast_contract::vocabulary::{
 };
 
 impl SingleLeader {
-    /// The replicas that keep no data: none unless majorities acknowledge and elect.
+    /// The witnesses and arbiters. The set is empty unless both commits and elections use majorities.
     #[must_use]
     pub const fn without_data(&self) -> ReplicaSet {
         if matches!(self.ack, AckRule::Majority) && self.elects_by_majority() {
@@ -28,17 +28,19 @@ impl Turn<'_> {
         self.policy.without_data().contains(self.me)
     }
 
-    /// The leader's log ends at `last`. A witness never returns to an earlier mark: it may have acknowledged the later
-    /// one under another leader.
+    /// Handles an `Append` or a snapshot at a witness or arbiter. `last` is the leader's last log id. A witness never goes back to
+    /// an earlier log id, because it may have acknowledged the later one to another leader.
     ///
     /// # Other settings
-    /// - `witnesses`: such a member gets `Append` without entries, with the leader's last mark. It persists the highest
-    ///   mark as its log's base, acknowledges the position, and votes by that mark. It never stands.
-    /// - `arbiters`: such a member keeps no mark, acknowledges position 0, and votes for any candidate. It never
-    ///   stands.
+    /// - `witnesses`: these members store no data. The leader sends a witness `Append` without entries, with the leader's last log
+    ///   id as `previous`. The witness persists the highest log id that it has received as the base of its empty log, and
+    ///   acknowledges the position in the message. When it votes, it compares the candidate's log with that base. A witness never
+    ///   starts an election.
+    /// - `arbiters`: these members store neither data nor a log id. An arbiter always acknowledges position 0, votes for a
+    ///   candidate whatever its log is, and never starts an election.
     pub(crate) fn bear_witness(&mut self, leader: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.policy.arbiters.contains(self.me) {
-            // A sign of life.
+            // Acknowledging position 0 commits nothing, but shows the leader that the arbiter is up.
             return self.confirm_appended(leader, epoch, LogPosition::ZERO);
         }
         let is_news = last > self.replica.durable.log.last_mark();
@@ -50,19 +52,21 @@ impl Turn<'_> {
         self.confirm_appended(leader, epoch, last.position);
     }
 
-    /// Handles an `Append` from the leader of an earlier epoch. Other replicas spread their epoch by starting an election, which a
-    /// witness never does. Without check-quorum, a leader that needs this witness would then wait for it for ever.
+    /// Handles an `Append` from the leader of an earlier epoch. A witness or arbiter answers with its own epoch, so that this
+    /// leader steps down. Other replicas spread their epoch by starting an election, which a witness never does. Without
+    /// check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for ever.
     ///
     /// # Other settings
-    /// - `witnesses`, `arbiters`: with `election majority`, such a member answers an `Append` of an earlier epoch with
-    ///   `Vote`, not `granted`. So the leader learns of the later epoch.
+    /// - `witnesses`, `arbiters`: with `election majority`, such a member answers an `Append` of an earlier epoch with `Vote` and
+    ///   `granted = false`. The old leader learns the later epoch from that answer, and steps down.
     pub(crate) fn depose(&mut self, leader: ReplicaId) {
         if self.keeps_no_data() && self.policy.election == Election::Majority {
             self.send(leader, Message::Vote { epoch: self.replica.durable.epoch, granted: false });
         }
     }
 
-    /// A witness does not stand for election. From now on it agrees if others miss the leader, too.
+    /// Handles the election timeout at a witness or arbiter. It starts no election, but clears `contact`, so that it grants
+    /// pre-votes to other replicas.
     pub(crate) fn miss_leader(&mut self) {
         self.replica.contact = Contact::None;
     }

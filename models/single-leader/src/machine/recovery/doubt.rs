@@ -1,15 +1,17 @@
-//! Replicas whose disk may have forgotten part of what was synced.
+//! Recovery of a replica whose disk may have lost synced data. The code calls such a replica *in doubt*.
 //!
-//! A majority counts on promises that disks keep: acknowledgements, votes, confirmations. A replica that may have
-//! forgotten some is in doubt. It copies the log as any follower, and promises nothing, until an entry that a leader
-//! appended after its return is committed without it. By then the forgotten promises are worth nothing: the leader
-//! that they helped has lost, or this replica holds its log.
+//! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may have lost some of them. So it
+//! copies the log like any follower, but it does not acknowledge, vote or confirm reads. The leader appends a *recovery entry* for
+//! it, and the recovery ends when the other replicas have committed that entry. By then the lost acknowledgements and votes no
+//! longer matter: either the leader that they supported has been replaced, or the recovering replica has that leader's log.
 //!
-//! A candidate may forget its candidacy, too, and stand in the same epoch again. A vote does not say which of the two it
-//! answers, so this relies on the contract: an answer reaches only the start that has asked.
+//! A candidate may also lose the record of its candidacy, and start a second election in the same epoch. A vote does not say which
+//! of the two elections it belongs to. So the protocol relies on a guarantee of the network layer: an answer is never delivered to
+//! a replica that has restarted since it asked.
 //!
-//! A disk that looks whole gives no reason for doubt. But the leader knows what each follower has acknowledged: one that
-//! claims less is reminded, and compares. Nothing reminds a replica once that leader has stopped leading.
+//! A disk that was restored from a backup may look intact, so the replica does not start a recovery by itself. But the leader knows
+//! what each follower has acknowledged. If a follower reports less than that, the leader sends it a *reminder*, and the follower
+//! detects the loss. This works only until that leader is replaced.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -19,41 +21,46 @@ use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
 
-/// The nonce of no return. With it, [`Message::AppendedInDoubt`] goes the other way: a leader reminds a follower of its
-/// acknowledgement. Earlier releases ignore that, as any answer to a replica that does not lead.
+/// The nonce that identifies no recovery. A [`Message::AppendedInDoubt`] with this nonce goes from the leader to a follower, and
+/// reminds the follower of what it has acknowledged. Earlier releases ignore a reminder, because to them it is an answer sent to a
+/// replica that is not the leader.
 pub(crate) const REMINDER: u64 = 0;
 
 impl SingleLeader {
-    /// Whether replicas can be in doubt: the others have to be a majority, and to go on as one. The members may grow to
-    /// all replicas.
+    /// Whether this configuration supports recovery. The other replicas must be able to commit and elect without the recovering
+    /// one, which needs majority quorums and at least three replicas. All replicas count here, because any of them may become a
+    /// member.
     #[must_use]
     pub fn can_doubt(&self) -> bool {
-        // A witness would not learn that its return is in the log.
+        // A witness stores no entries, so it could not see that its recovery entry is committed.
         self.ack == AckRule::Majority
             && self.elects_by_majority()
             && self.replicas >= 3
             && self.without_data().is_empty()
     }
 
-    /// Whether `me` takes part although its disk may have forgotten: its log has it as one of fewer than three `members`,
-    /// who could never end its doubt. In a cluster that began with three, such a log may be from the middle of a replacement.
+    /// Whether replica `me` skips recovery although its disk may have lost data. It does if it is one of fewer than three
+    /// `members`, because the others could never commit its recovery entry. This does not apply to a cluster that began with three
+    /// or more members: there the replica's log may just end in the middle of replacing a member.
     #[must_use]
     pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
         self.members.len() < 3 && members.len() < 3 && members.contains(me)
     }
 
-    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// The durable state with which a replica starts a recovery, or `None` if it does not need one. `is_short` says that the disk
+    /// is known to lack synced data. See [`holdfast_contract::protocol::Protocol::doubting`].
     ///
-    /// # Rule 6.1: *Doubt* the disk, at a start
-    /// 1. If something is missing that was synced, and there are three replicas or more: set `doubt` = a nonce above
-    ///    all earlier ones, and `incarnation` = max(`incarnation` + 1, the nonce). Persist both.
-    /// 2. A replica stays in doubt through restarts. It is never in doubt as one of fewer than three members of a
-    ///    cluster that began so small.
+    /// # Rule 6.1: *Start a recovery*, when the replica starts
+    /// 1. If the disk lacks data that was synced, and the configuration has at least three replicas, choose a nonce that is greater
+    ///    than all earlier ones. Set `doubt := nonce` and `incarnation := max(incarnation + 1, nonce)`, and persist both. The
+    ///    replica is recovering while `doubt` is set.
+    /// 2. A restart does not end a recovery. But a replica never recovers while it is one of fewer than three members, in a cluster
+    ///    that also began with fewer than three. The other members could not commit without it.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: no replica is ever in doubt, and 6.4 sends nothing. Nor does 6.1 apply unless majorities
-    ///   acknowledge and elect, and all members keep data.
-    /// - `rejoin always-in-doubt`: 6.1 applies at every restart.
+    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the leader sends no reminders
+    ///   (6.4). Whatever `rejoin` is, 6.1 applies only if commits and elections need a majority, and all members store data.
+    /// - `rejoin always-in-doubt`: a replica starts a recovery (6.1) at every restart, even if its disk looks intact.
     pub(crate) fn doubts(
         &self,
         remembered: &Remembered,
@@ -66,32 +73,33 @@ impl SingleLeader {
             Rejoin::AlwaysInDoubt => true,
         };
         let mut durable = remembered.durable().filter(|_| doubts && self.can_doubt())?.clone();
-        // Later than any that a leader knows, so that it believes no older acknowledgement.
+        // The new incarnation must exceed any that a leader has seen, so that the leader discards the earlier acknowledgements.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
         Some(Remembered::InDoubt { durable, nonce })
     }
 }
 
 impl Replica {
-    /// Whether it lacks something that it has acknowledged in `incarnation` and in its present epoch.
+    /// Whether this replica has lost data, given that it acknowledged `position` in `incarnation` during its current epoch.
     pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
         (self.durable.incarnation, self.durable.log.last_position()) < (incarnation, position)
     }
 }
 
 impl Turn<'_> {
-    /// The leader says that this replica has acknowledged its log up to `position`.
+    /// Handles the leader's reminder that this replica has acknowledged the log up to `position`.
     ///
-    /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0
-    /// 1. It takes no later epoch. If `m.epoch` = `epoch`, and (`incarnation`, the last position) is below
-    ///    (`m.incarnation`, `m.position`): *doubt* the disk, with the nonce `m.incarnation` + 1.
+    /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0, which is a reminder
+    /// 1. As an exception to 1.3, do not adopt a later epoch. Drop the message unless `m.epoch = epoch`.
+    /// 2. If `(incarnation, last_position) < (m.incarnation, m.position)`, comparing incarnations first, this replica has lost
+    ///    data. *Start a recovery* with the nonce `m.incarnation + 1`.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
         if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
         {
-            // ignored: the leader has changed, or the message that claimed less was late.
+            // ignored: the reminder is from another epoch, or it answers a stale rejection and nothing was lost.
             return;
         }
-        // No earlier return has had this nonce: an incarnation is at least the nonce of its return.
+        // No earlier recovery has used this nonce, because each recovery raises the incarnation to at least its nonce.
         let nonce = incarnation.saturating_add(1);
         let remembered = Remembered::Replica(self.replica.durable.clone());
         if let Some(Remembered::InDoubt { durable, nonce }) =
@@ -103,14 +111,15 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica is in doubt, so that `safeguard` withholds its votes, acknowledgements or
-    /// confirmations.
+    /// Whether this replica is recovering and `safeguard` is on, so that the replica has to withhold its vote, acknowledgement or
+    /// confirmation.
     pub(crate) fn keeps_back(&self, safeguard: Safeguard) -> bool {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
     }
 
-    /// A recovering replica ignores a leader of an earlier epoch, and starts no election that would replace that leader. It may
-    /// have raised its epoch before it noticed the loss, so it sends that epoch to the others. Part of rule 6.7.
+    /// Sends a recovering replica's epoch to the other members, so that a leader of an earlier epoch steps down. The replica may
+    /// have raised its epoch before it detected the loss of data. It would then ignore that leader for ever, since it starts no
+    /// election that could replace the leader. Part of rule 6.7.
     pub(crate) fn announce_epoch(&mut self) {
         if self.replica.doubt.is_some() {
             let epoch = self.replica.durable.epoch;
@@ -120,19 +129,22 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends the doubt once the entry that tells of this return is known to be committed. With an entry of its epoch, the
-    /// replica refuses all candidates of that epoch: it may have voted there.
+    /// Ends the recovery once this replica knows that its recovery entry is committed.
     ///
-    /// # Rule 6.2: In doubt, in place of answering `Appended`
-    /// 1. If the client table of `exposed` has the nonce as the request of client 2⁶³ + its id, and the entry at
-    ///    `commit_position` is of `epoch`: clear `doubt`, persist, and answer `Appended`.
-    /// 2. Otherwise answer `AppendedInDoubt` with the nonce.
+    /// The replica must also have a committed entry of its current epoch. It may have voted in that epoch and lost the vote, and
+    /// such an entry makes it refuse every candidate of that epoch.
     ///
-    /// # Rule 6.7: Keep back in doubt
-    /// 1. On `Suspect`, start no election. Send `Vote`, not `granted`, to the other members, so that a leader of an earlier
-    ///    epoch steps down. Arm the timer again.
-    /// 2. On `Confirm`, *follow* the sender, but do not answer. After 2.9, drop `PreVote` and `RequestVote` without taking
-    ///    their epoch.
+    /// # Rule 6.2: While recovering, instead of answering `Appended`
+    /// 1. The recovery is complete if two conditions hold. First, the recovery entry (6.3) is applied: the client table of
+    ///    `exposed` has the nonce as the request of the client with the id 2⁶³ plus this replica's id. Second, the entry at
+    ///    `commit_position` has the current `epoch`. If both hold, clear `doubt`, persist, and answer `Appended`.
+    /// 2. Otherwise answer `AppendedInDoubt`, with the same position and with the nonce.
+    ///
+    /// # Rule 6.7: While recovering, do not vote or confirm
+    /// 1. On `Suspect`, start no election. Instead, send `Vote` with `granted = false` to the other members, so that a leader of an
+    ///    earlier epoch steps down. Arm `Suspect` again.
+    /// 2. On `Confirm`, *follow* the sender, but do not answer.
+    /// 3. On `PreVote` or `RequestVote`, apply 2.9, and then drop the message without adopting its epoch.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -150,12 +162,14 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Reminds a follower whose log ends at `position` in `incarnation`, if it has acknowledged more.
+    /// Sends `follower` a reminder if it has acknowledged more than it reports. The follower has reported that its log ends at
+    /// `position` in `incarnation`.
     ///
-    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before its `incarnation` is compared
-    /// 1. If the message has a `resume`, and (`m.incarnation`, `m.resume`) is below the follower's known
-    ///    (`incarnation`, `matched`), send it `AppendedInDoubt` with these known values and the nonce 0. A cluster of
-    ///    fewer than three replicas sends nothing, because its replicas trust their disks.
+    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before 6.8 compares incarnations
+    /// 1. If `m.resume` is not empty, compare the message with the follower's `Progress`. If
+    ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the follower may have lost data. Send
+    ///    it `AppendedInDoubt` with that `incarnation`, with `matched` as the position, and with the nonce 0.
+    /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust their disks.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
         if self.policy.rejoin != Rejoin::Trusted
@@ -170,13 +184,14 @@ impl Leading<'_> {
         }
     }
 
-    /// A follower in doubt holds our log up to `position`. This is no acknowledgement, and the log has to
-    /// record the follower's return.
+    /// Handles a recovering follower's report that it has the log up to `position`. The report does not count as an
+    /// acknowledgement. The leader appends the follower's recovery entry, unless the log already has it.
     ///
-    /// # Rule 6.3: On message `AppendedInDoubt` with a nonce, at a leader
-    /// 1. Go on as for `Appended`, with `held` in place of `matched`, and without committing.
-    /// 2. Unless `tip` has the nonce as the request of client 2⁶³ + the sender: append an empty `Transact` as that
-    ///    request, commit, and replicate.
+    /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
+    /// 1. Handle the message like a follower's `Appended` (3.6), but update `held` instead of `matched`, and do not commit.
+    /// 2. The *recovery entry* is an `Update` with an empty `Transact`. Its client id is 2⁶³ plus the sender's id, and its request
+    ///    id is `m.nonce`. Unless the client table of `tip` already has that request, *append* this entry, which also commits and
+    ///    replicates.
     pub(crate) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
@@ -203,6 +218,6 @@ impl Leading<'_> {
     }
 }
 
-/// Changes nothing. The entry matters, not what it does.
+/// The operation of a recovery entry: an empty transaction. Only the entry's client id and request id matter.
 const NOTHING: Operation =
     Operation::Transact { reads: Vec::new(), writes: Vec::new(), unchanged: Vec::new() };

@@ -1,9 +1,11 @@
-//! What a start finds after a crash between two parts of saving a durable state.
+//! Models a crash in the middle of a save. A save may write several files, and these functions compute the state that a replica
+//! finds if only the first file was written.
 
 use crate::{Durable, Part, Remembered, SAVING_ORDER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Log, LogMark, LogPosition, Sequence, StateMachine};
 
-/// See [`holdfast_contract::protocol::Protocol::half_saved`].
+/// The state on disk after a crash between the two writes that replace `earlier` by `later`, or `None` if that save is atomic. See
+/// [`holdfast_contract::protocol::Protocol::half_saved`].
 pub(crate) fn half_saved(
     policy: &SingleLeader,
     earlier: &Remembered,
@@ -21,8 +23,9 @@ pub(crate) fn half_saved(
     })
 }
 
-/// A log that grows is saved with the epoch. Without a safeguard, a file of its own holds epoch and vote, and is
-/// written last.
+/// The state after a crash during a save that leaves the snapshot unchanged. Normally entries are saved atomically with the epoch,
+/// so this returns `None`. Without the safeguard `epoch-not-behind`, the epoch and the vote are in a separate file that is written
+/// last.
 fn half_appended(policy: &SingleLeader, was: &Durable, is: &Durable) -> Option<Durable> {
     if policy.has(Safeguard::EpochNotBehind) || was.epoch == is.epoch || was.log == is.log {
         return None;
@@ -30,7 +33,8 @@ fn half_appended(policy: &SingleLeader, was: &Durable, is: &Durable) -> Option<D
     Some(Durable { epoch: was.epoch, vote: was.vote, ..is.clone() })
 }
 
-/// A snapshot and the log that it replaces are saved one after the other.
+/// The state after a crash during a save that replaces the snapshot. The snapshot and the log are written one after the other, and
+/// only the first has reached the disk.
 fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable {
     let [first, second] = SAVING_ORDER;
     let saved = if policy.has(Safeguard::SnapshotBeforeLog) { first } else { second };
@@ -42,8 +46,8 @@ fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable 
     Durable { snapshot, log, ..is.clone() }
 }
 
-/// The new snapshot. Without a safeguard, a file of its own holds the applied position, and only one of the two
-/// files is new.
+/// The snapshot that is on disk after the crash, normally the new one. Without `position-not-ahead` or `position-not-behind`, the
+/// applied position and the data are in separate files, and only one of them is new.
 fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> StateMachine {
     let (data, applied) = if !policy.has(Safeguard::PositionNotAhead) {
         (was, is.applied)
@@ -57,8 +61,9 @@ fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> Sta
     snapshot
 }
 
-/// The entries that continue a snapshot. A log that ends before it, begins later, or had another entry there
-/// does not. Without a safeguard, the entry there is not compared.
+/// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the log ends before that entry,
+/// begins after it, or has a different entry at that position. Without `snapshot-continued`, the entry at that position is not
+/// compared.
 fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     let is_same = |epoch| epoch == applied.epoch || !policy.has(Safeguard::SnapshotContinued);
     if !log.epoch_at(applied.position).is_some_and(is_same) {
@@ -69,8 +74,9 @@ fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     Log::new(applied, log.entries().clone())
 }
 
-/// Whether a disk holds what no complete save leaves there: data that is newer than its position, entries of a
-/// newer epoch than the replica's, or a snapshot without the entries that replicas keep after one.
+/// Whether `durable` can only result from an interrupted save. That is the case if the snapshot's data is newer than its applied
+/// position, if the log has entries of a later epoch than the replica's, or if the entries that compaction keeps after a snapshot
+/// are missing.
 pub(crate) fn is_half_saved(policy: &SingleLeader, durable: &Durable) -> bool {
     let Durable { epoch, snapshot, log, .. } = durable;
     let applied = snapshot.applied.position;

@@ -1,4 +1,4 @@
-//! Starts, and what a disk holds after a crash.
+//! Starting and restarting a replica, what its disk holds after a crash, and recovery from the loss of synced data.
 
 mod start;
 pub(crate) mod replay;

@@ -1,18 +1,18 @@
-//! The log of a restarted replica, replayed before it takes part. Otherwise a new leader would replay it in its first step,
-//! and a long log could take longer than the election timeout of the others.
+//! Replays the log when a replica restarts, before the replica takes part in the cluster. Otherwise it would have to replay the log
+//! in its first step as leader. With a long log, that could take longer than the election timeout of the other replicas.
 
 use std::hash::{Hash, Hasher};
 
 use crate::machine::cluster_time::Anchor;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine};
 
-/// What a replica has derived from its log since it started, and does not persist.
+/// Values that a replica has derived from its log since it started. They are not saved to disk.
 #[derive(Clone, Debug, Default)]
 pub struct Replayed {
-    /// The store after some entries of the log, until readers see it. It follows from the log, so two states are equal whether
-    /// they have it or not.
+    /// The store that resulted from replaying the log at the restart, kept until `exposed` reaches it. It is only a cache, so
+    /// comparing and hashing states ignores it.
     store: Option<StateMachine>,
-    /// When the replica saw the last timestamp in its log.
+    /// The offset between the replica's clock and the cluster time.
     pub(crate) anchor: Option<Anchor>,
 }
 
@@ -48,19 +48,20 @@ impl Replayed {
         Self { store: Some(store), anchor: None }
     }
 
-    /// The store between `from` and `target`, if it is there.
+    /// The replayed store, if its position is after `from` and at most `target`. The caller can then start from it instead of
+    /// applying those entries again.
     pub(crate) fn between(&self, from: LogPosition, target: LogPosition) -> Option<&StateMachine> {
         let store = self.store.as_ref();
         store.filter(|store| from < store.applied.position && store.applied.position <= target)
     }
 
-    /// Entries after `position` are truncated.
+    /// Discards the values that depend on entries after `position`, because those entries are being truncated.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
         self.store.take_if(|store| store.applied.position > position);
         self.anchor.take_if(|anchor| anchor.position > position);
     }
 
-    /// Readers see the store now.
+    /// Discards the replayed store, once `exposed` has taken it over.
     pub(crate) fn drop_store(&mut self) {
         self.store = None;
     }

@@ -1,16 +1,17 @@
-//! Saving in parts: the order in which a snapshot and the log reach a disk, and what a crash leaves in between.
+//! The order in which the snapshot and the log are written to disk, which decides what a crash in between leaves behind.
 //!
-//! The log grows by records, each of which is there or not, with the epoch and the vote. A new snapshot replaces part
-//! of the log, and that takes two steps. Nodes take them in [`SAVING_ORDER`], as a test of their disk shows.
+//! Appending to the log is atomic: each record is either written completely or not at all, and includes the epoch and the vote.
+//! Replacing a part of the log by a new snapshot takes two writes. Nodes do them in [`SAVING_ORDER`], which a test of their disk
+//! code checks.
 
-/// A part of the durable state with a file of its own.
+/// A part of the durable state that is saved in its own file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The store, with the position up to which it is applied, the epoch and the vote.
+    /// The snapshot: the store and its applied position, together with the epoch and the vote.
     Snapshot,
-    /// The entries.
+    /// The log entries.
     Log,
 }
 
-/// The order in which a disk replaces the parts. Crashes are explored after the first.
+/// The order in which a node writes the two parts. The model checker explores a crash after the first write.
 pub const SAVING_ORDER: [Part; 2] = [Part::Snapshot, Part::Log];

@@ -1,4 +1,4 @@
-//! Start of a replica: for the first time, and after a crash.
+//! How a replica starts, both for the first time and after a crash.
 
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
 use crate::machine::turn::Turn;
@@ -7,9 +7,13 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
 impl Turn<'_> {
+    /// Starts a replica of a new cluster.
+    ///
     /// # Rule 1.1: On start, the first time
-    /// 1. Persist epoch 1, with replica 0 as `vote`, and an empty `snapshot` with the first members.
-    /// 2. Replica 0 *leads*, with `epoch_start` = 0. It appends no entry and sends nothing. The others *follow* it.
+    /// 1. Set `epoch := 1`, set `vote` to replica 0, set `snapshot` to an empty store with the initial members, and persist.
+    /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a vote for replica 0. At replica 0,
+    ///    *become leader* with `epoch_start := 0`, but append no entry and send no message. At every other replica, *follow*
+    ///    replica 0.
     ///
     /// On the first page.
     pub(crate) fn start_first(&mut self) {
@@ -20,26 +24,27 @@ impl Turn<'_> {
             self.become_follower();
             self.hear_leader();
         }
-        // A new disk is synced before anything else, even if the policy syncs lazily later.
+        // The initial state is always synced, even with `persistence lazy`.
         self.keep(SyncPolicy::BeforeRelease);
     }
 
-    /// A restarted replica becomes a follower. Where takeovers need no votes, no other replica would
-    /// notice that the leader is gone either. There it leads again.
+    /// Restarts a replica from its durable state, normally as a follower. If the election setting needs no binding votes, a replica
+    /// that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
     ///
     /// # Rule 1.2: On start, after a crash
-    /// 1. Begin as a follower of no known leader, with `snapshot` as `exposed` and its position as `commit_position`.
-    ///    Arm `Suspect`.
+    /// 1. Start as a follower with an empty `leader`. Set `exposed := snapshot`, and set `commit_position` to the position of that
+    ///    snapshot. Arm `Suspect`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`,
-    ///   `election appointed`: 1.2 first adds 1 to `incarnation`, and syncs that.
-    /// - `election never`, `election anyone`, `election best-reachable`: in 1.2, a replica that led its epoch leads
-    ///   again (2.7), with `epoch_start` = its last position.
-    /// - `truncation high-watermark`: every save sets `checkpoint` = `commit_position`, and 1.2 truncates the log after
-    ///   it.
+    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:
+    ///   with any of these, a restart (1.2) first sets `incarnation := incarnation + 1` and syncs it. The leader can then discard
+    ///   acknowledgements from before the restart.
+    /// - `election never`, `election anyone`, `election best-reachable`: in 1.2, a replica that was the leader of its epoch becomes
+    ///   leader of that epoch again (2.7), with `epoch_start := last_position`.
+    /// - `truncation high-watermark`: every save sets `checkpoint := commit_position`, and a restart (1.2) removes all entries
+    ///   after `checkpoint`.
     pub(crate) fn start_again(&mut self) {
         if self.policy.may_forget() || self.policy.controller().is_some() {
             self.replica.durable.incarnation += 1;
@@ -49,18 +54,18 @@ impl Turn<'_> {
             self.truncate_to_checkpoint();
         }
         if self.policy.ack_means == AckMeans::Applied {
-            // It has told a leader that readers see these entries.
+            // This replica has acknowledged its entries as applied, so reads must see them again after the restart.
             self.expose_to(self.replica.durable.log.last_position());
         }
         match self.policy.election {
             Election::Never | Election::Anyone | Election::BestReachable if self.has_led() => {
-                // It may have acknowledged everything in its log before the crash.
+                // Before the crash, this leader may have committed any entry of its log.
                 let epoch_start = self.replica.durable.log.last_position();
                 self.replica.leader = Some(self.me);
                 self.begin_leading(epoch_start, self.replica.members);
                 self.as_leader(|turn| turn.advance_commit_index());
                 if self.policy.ack_timeout == AckTimeout::Expose {
-                    // The crash has ended every wait, as in PostgreSQL.
+                    // As in PostgreSQL, a restart makes the writes visible that were still waiting for acknowledgements.
                     self.expose_to(epoch_start);
                 }
             }
@@ -74,9 +79,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether it led its epoch before the crash. A vote for itself does not prove that, since its
-    /// candidacy may have failed. The first entry of the epoch does; only the first leader leads without
-    /// one.
+    /// Whether this replica was the leader of its epoch before the crash. A vote for itself is not enough, because it may have lost
+    /// the election, so its log must also end with an entry of that epoch. The cluster's first leader is the exception, since it
+    /// appends no entry when it starts.
     fn has_led(&self) -> bool {
         let Durable { epoch, vote, log, .. } = &self.replica.durable;
         let is_first = (*epoch, self.me) == (FIRST_EPOCH, FIRST_LEADER);

@@ -1,15 +1,16 @@
 //! Message coalescing: merges consecutive messages to the same replica.
 //!
-//! A leader sends each entry as it appends it, and a follower answers each message. Where a node batches many
-//! steps, a message often continues the one before it. The merged message is one that the protocol could have
-//! sent itself, and networks may lose the others anyway. A model checker explores the messages one by one.
+//! A leader sends each entry as soon as it appends it, and a follower answers each message. When a node handles many inputs in one
+//! batch, a message therefore often continues the previous one, and the two can be merged. That is safe because the protocol could
+//! have sent the merged message itself, and the network could have lost the original ones. The model checker explores the messages
+//! without merging them.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{Command, Key, LogEntry, LogMark, Operation, Outcome, Value};
 
 impl SingleLeader {
-    /// Merges `later` into `earlier`, the message that goes to the same replica just before it. Gives
-    /// `later` back if that is not possible, or if the result would exceed `room` bytes.
+    /// Merges `later` into `earlier`, which is the previous message to the same replica. Returns `later` unchanged if the two
+    /// cannot be merged, or if the result would exceed `room` bytes.
     #[must_use]
     pub fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         match (earlier, later) {
@@ -46,27 +47,28 @@ impl SingleLeader {
     }
 }
 
-/// The mark of the last of `entries`, which follow `previous`.
+/// The log id of the last of `entries`, which follow `previous`. Without entries, it is `previous`.
 fn end(previous: LogMark, entries: &[LogEntry]) -> LogMark {
     let epoch = entries.last().map_or(previous.epoch, |entry| entry.epoch);
     LogMark { epoch, position: previous.position.plus(entries.len()) }
 }
 
-/// Maximum size of a message without its entries: numbers of up to ten bytes.
+/// An upper bound on the encoded size of a message without its entries, in bytes. Each number takes up to ten bytes.
 const MESSAGE: usize = 64;
 
-/// Maximum size of an entry without keys and values: numbers of up to ten bytes.
+/// An upper bound on the encoded size of an entry without its keys and values, in bytes. Each number takes up to ten bytes.
 const ENTRY: usize = 80;
 
-/// Maximum overhead for each key and each value in a transaction.
+/// An upper bound on the extra bytes that the encoding adds to each key and each value of a transaction.
 const NAMED: usize = 16;
 
-/// How many bytes an encoding of `entries` takes at most.
+/// An upper bound on the encoded size of `entries`, in bytes.
 fn bytes(entries: &[LogEntry]) -> usize {
     entries.iter().map(entry_bytes).sum()
 }
 
-/// The same for one entry. Most are writes, and their size is exact: otherwise datagrams would leave half empty.
+/// An upper bound on the encoded size of one entry. For a plain write, the most common entry, the size is exact, because a loose
+/// bound would leave datagrams half empty.
 fn entry_bytes(LogEntry { epoch, command }: &LogEntry) -> usize {
     match command {
         Command::Update { client, request, operation: Operation::Write { key, value } } => {
@@ -79,7 +81,7 @@ fn entry_bytes(LogEntry { epoch, command }: &LogEntry) -> usize {
     }
 }
 
-/// The length of a number of variable length: seven bits a byte.
+/// The encoded size of `number` as a variable-length integer, which holds seven bits in each byte.
 const fn number(number: u64) -> usize {
     (u64::BITS - (number | 1).leading_zeros()).div_ceil(7) as usize
 }

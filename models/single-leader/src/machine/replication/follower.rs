@@ -1,4 +1,5 @@
-//! Log replication at a follower: it appends what continues its log, rejects what does not, and truncates what conflicts.
+//! Log replication at a follower. The follower appends entries that continue its log, rejects entries that do not, and truncates
+//! its own entries where they conflict with the leader's.
 
 use crate::machine::recovery::replay::apply_to;
 use crate::machine::turn::Turn;
@@ -7,15 +8,16 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
 
 impl Turn<'_> {
-    /// Handles entries from the leader: appends them if they continue this log.
+    /// Handles an `Append` from the leader, and appends its entries if they continue this replica's log.
     ///
     /// # Rule 3.4: On message `Append`
-    /// 1. *Follow* the sender. If the log lacks the mark `m.previous`, *reject*, and stop.
-    /// 2. Keep each entry that the log has with the same epoch. At the first other one, truncate the log and append the
-    ///    rest. Persist a change.
-    /// 3. Let p be the position of `m.previous` plus the number of entries. Raise `commit_position` to min(`m.commit`,
-    ///    p), and apply the log up to there to `exposed`.
-    /// 4. Answer `Appended` with p.
+    /// 1. *Follow* the sender. If the log does not contain the log id `m.previous`, *reject* the message, and stop.
+    /// 2. Go through `m.entries`, and skip each entry that the log already has at that position with the same epoch. At the first
+    ///    entry that is missing or has another epoch, remove the log's entries from that position on, and append the rest of
+    ///    `m.entries`. Persist if the log has changed.
+    /// 3. Let p be the position of `m.previous` plus the number of entries in the message. Set
+    ///    `commit_position := max(commit_position, min(m.commit, p))`, and apply the log to `exposed` up to `commit_position`.
+    /// 4. Answer `Appended` with `position = p`.
     ///
     /// On the first page.
     pub(crate) fn on_append(
@@ -31,14 +33,14 @@ impl Turn<'_> {
             if self.policy.has(Safeguard::StaleEpochsRejected)
                 || !matches!(self.replica.role, Role::Follower)
             {
-                // ignored: the sender no longer leads, and will hear from the new leader.
+                // ignored: the sender has been deposed, and will learn that from the new leader.
                 return;
             }
         } else if !self.follow(from, epoch) {
             return;
         }
         if self.keeps_no_data() {
-            // Leaders send it no entries.
+            // A witness or arbiter gets no entries, only the log id at which the log of the leader ends.
             return self.bear_witness(from, epoch, previous);
         }
         match self.agrees_with_compacted(epoch, previous, &entries) {
@@ -55,16 +57,17 @@ impl Turn<'_> {
         let Some(position) = self.append_entries(previous, entries) else {
             return self.ask_for_snapshot(from);
         };
-        // The leader may have committed more than this message proves to be in this log.
+        // This message proves that the logs match only up to `position`, so entries after it must not be committed here.
         let commit = commit.min(position);
         self.replica.commit_position = self.replica.commit_position.max(commit);
         self.expose();
         self.confirm_appended(from, epoch, position);
     }
 
-    /// Tells the leader up to where this log agrees with its own.
+    /// Tells the leader that this replica's log matches the leader's up to `position`. A recovering replica uses `AppendedInDoubt`,
+    /// which does not count as an acknowledgement.
     pub(crate) fn confirm_appended(&mut self, to: ReplicaId, epoch: Epoch, position: LogPosition) {
-        // The leader may just have said what ends it.
+        // The message being answered may have committed the entry that ends the recovery.
         self.end_doubt();
         let incarnation = self.replica.durable.incarnation;
         let message = match self.replica.doubt.filter(|_| self.policy.has(Safeguard::NoAckInDoubt))
@@ -75,16 +78,18 @@ impl Turn<'_> {
         self.send(to, message);
     }
 
-    /// Whether `entries` that end before the base of this log equal those that were compacted here;
-    /// `None` if that cannot be told. Entries that reach the base are compared there.
+    /// Whether `entries` that end before the base of this log match the entries that this replica has compacted. Returns `None` if
+    /// that cannot be determined. Entries that reach the base pass this check, because they are compared with the base later.
     ///
     /// # Rule 5.6: Compare an `Append` with a compacted log, if `m.previous` is before the base
-    /// 1. A mark before the base matches if it is (0, 0) or has the base's epoch, and conflicts if it has a later
-    ///    epoch.
-    /// 2. Unless the base is of `m.epoch`, or the entries reach the base: if the message's last mark does not match,
-    ///    answer `NotAppended`, and stop. `resume` is empty after a conflict, and otherwise the base.
-    /// 3. If `m.previous` or the entry at the base conflicts, answer `NotAppended` without `resume`, and stop.
-    ///    Otherwise the `Append` matches; skip the entries before the base.
+    /// 1. The entries before the base are gone, so their log ids are compared with the base. Such a log id *matches* if it is
+    ///    (0, 0) or has the same epoch as the base. It *conflicts* if its epoch is later than that of the base. Otherwise it is
+    ///    *undecided*.
+    /// 2. If the message's entries end before the base, and the epoch of the base is not `m.epoch`, check the message's last log
+    ///    id. If it conflicts, answer `NotAppended` with an empty `resume`, and stop. If it is undecided, answer `NotAppended` with
+    ///    the position of the base as `resume`, and stop.
+    /// 3. If `m.previous` conflicts, or the message's entry at the position of the base has another epoch than the base, answer
+    ///    `NotAppended` with an empty `resume`, and stop. Otherwise accept the `Append` (3.4), and skip its entries up to the base.
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,
@@ -94,7 +99,7 @@ impl Turn<'_> {
         let log = &self.replica.durable.log;
         let is_compared = self.policy.truncation != Truncation::Never
             && self.policy.has(Safeguard::PrefixChecked);
-        // A base of the leader's own epoch makes all of this log the leader's.
+        // If the base is an entry of this leader's epoch, then all compacted entries are also in the leader's log.
         if !is_compared || previous.position >= log.base().position || log.base().epoch == epoch {
             return Some(true);
         }
@@ -104,7 +109,7 @@ impl Turn<'_> {
         if reaches_base { Some(true) } else { log.agrees_with(LogMark { epoch, position }) }
     }
 
-    /// Where entries after `previous` go in this log, if they continue it as far as one can tell.
+    /// The position in this log after which the message's entries belong, or `None` if this log is known not to contain `previous`.
     fn continued(&self, previous: LogMark) -> Option<LogPosition> {
         let log = &self.replica.durable.log;
         if !self.policy.has(Safeguard::PrefixChecked) {
@@ -116,18 +121,20 @@ impl Turn<'_> {
         continues.then_some(previous.position)
     }
 
-    /// Appends the new ones of `entries`, which follow `previous`. Returns up to where this log agrees
-    /// with the leader's, or nothing if only a copy of the leader's log can make it agree.
+    /// Appends those of `entries` that the log does not have yet; the first of `entries` belongs after `previous`. Returns the
+    /// position up to which this log then matches the leader's, or `None` if the follower needs a snapshot.
     ///
-    /// Entries that match stay, and so does what follows them: a delayed, shorter message of the same
-    /// epoch must not undo what was acknowledged since (Raft, §5.3).
+    /// The log is truncated only at a conflict. Otherwise a delayed, shorter message of the same epoch could remove entries that
+    /// the follower has acknowledged since (Raft, §5.3).
     ///
     /// # Other settings
-    /// - `ack-means received`: 3.4 persists lazily.
-    /// - `ack-means applied`: a follower applies its whole log to `exposed`, also in 1.2.
-    /// - `truncation never`: 3.4 compares no epochs, and keeps every entry that it has.
-    /// - `truncation snapshot`: instead of truncating, and in 3.5 unless its log is too short, a follower asks for a
-    ///   snapshot.
+    /// - `ack-means received`: in 3.4, the follower persists lazily, so it acknowledges entries before they are synced.
+    /// - `ack-means applied`: a follower applies its whole log to `exposed` before it acknowledges, and again after a restart
+    ///   (1.2).
+    /// - `truncation never`: in 3.4, the follower does not compare epochs, and keeps every entry that it has, even one that
+    ///   conflicts with the leader's.
+    /// - `truncation snapshot`: a follower asks for a snapshot wherever 3.4 would truncate its log. It also asks for a snapshot in
+    ///   3.5, unless its log merely ends before `m.previous`.
     fn append_entries(
         &mut self,
         previous: LogPosition,
@@ -166,7 +173,8 @@ impl Turn<'_> {
         Some(position)
     }
 
-    /// Lets readers at a follower see what the policy allows. They never see less than before.
+    /// Applies as much of a follower's log as the settings allow, and compacts the log if that is due. It never undoes an applied
+    /// entry.
     pub(crate) fn expose(&mut self) {
         let last = self.replica.durable.log.last_position();
         let target = match (self.policy.visibility, self.policy.ack_means) {
@@ -177,17 +185,21 @@ impl Turn<'_> {
         self.compact(SyncPolicy::BeforeRelease);
     }
 
-    /// Log mismatch: tells the leader from which earlier position the logs can agree.
+    /// Rejects an `Append` whose `previous` is not in this log, and gives the leader an earlier position at which the logs may
+    /// match.
     ///
-    /// # Rule 3.5: *Reject*
-    /// 1. Answer `NotAppended`. `resume` is the last position before `m.previous` whose epoch is at most that of
-    ///    `m.previous`, or else the base; empty if `m.previous` is at the base.
+    /// # Rule 3.5: *Reject* an `Append`
+    /// 1. Answer `NotAppended`. Its `resume` is the last position in this log that is before `m.previous` and whose epoch is at
+    ///    most that of `m.previous`, or the position of the base if there is none. Raft goes back one entry at a time; this hint
+    ///    lets the leader skip all entries that cannot match.
+    /// 2. As an exception, leave `resume` empty if `m.previous` is at the position of the base. The follower cannot go back
+    ///    further, so it needs a snapshot.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `truncation high-watermark`: unless its log is too short, 3.5 truncates after `commit_position`, and resumes
-    ///   there.
+    /// - `truncation high-watermark`: in 3.5, unless its log merely ends before `m.previous`, the follower removes all entries
+    ///   after `commit_position`, and answers with that position as `resume`.
     pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;
@@ -210,9 +222,9 @@ impl Turn<'_> {
         self.reject_entries(leader, Some(resume));
     }
 
-    /// The last position before `previous` whose entry is no newer than the leader's there. Entries
-    /// of a newer epoch than `previous` cannot be in the leader's log before it, so a whole epoch is
-    /// skipped at once (Kafka, KIP-279).
+    /// The last position before `previous` at which this log may match the leader's. Epochs never decrease along a log, so an entry
+    /// with a later epoch than `previous` cannot be in the leader's log before `previous`. This skips whole epochs at once (Kafka,
+    /// KIP-279).
     fn last_plausible_position(&self, previous: LogMark) -> LogPosition {
         let log = &self.replica.durable.log;
         let mut position = log.last_position().min(previous.position.previous());
@@ -229,7 +241,7 @@ impl Turn<'_> {
         self.send(leader, Message::NotAppended { epoch, resume, incarnation });
     }
 
-    /// Truncates the log after `position`, and rolls back what readers saw of the dropped entries.
+    /// Removes the entries after `position`. If some of them were already applied, it rebuilds `exposed` without them.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
         let replica = &mut *self.replica;
         let position = position.max(replica.durable.log.base().position);

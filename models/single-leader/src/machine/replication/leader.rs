@@ -1,8 +1,8 @@
-//! The leader's path of a write, top to bottom: request, append, replicate, acknowledgements, commit, reply. Then what
-//! happens when that stalls: heartbeats, rejections and timeouts.
+//! Log replication at the leader. The functions follow a write from top to bottom: request, append, replicate, acknowledgements,
+//! commit and reply. After them come the handlers for a write that stalls: heartbeats, rejections and timeouts.
 //!
-//! Under [`crate::Persistence::InParallel`] a leader sends entries while its disk syncs them, and counts that disk as it
-//! counts a follower (Ongaro, *Consensus*, 2014, §10.2.1).
+//! With [`crate::Persistence::InParallel`], the leader sends entries while its own disk is still syncing them. The disk then
+//! acknowledges the entries as a follower would (Ongaro, *Consensus*, 2014, §10.2.1).
 
 use crate::machine::turn::Leading;
 use crate::{
@@ -16,28 +16,32 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Leading<'_> {
-    /// Handles a client's request. A read that finds an expired key becomes an update: it is answered once the deletion
-    /// is acknowledged, so no later read finds the key again, whatever the clock of its leader says.
+    /// Handles a client's request. A read that finds an expired key is turned into an update that deletes the key, and is answered
+    /// once that deletion is committed. So no later read finds the key again, even at a leader whose clock is behind.
     ///
-    /// # Rule 5.5: Settle TTLs, at a leader, before each request
-    /// 1. Relax each condition in `unchanged` whose key is absent from `tip` and whose position is below `deleted`: if
-    ///    the log still has all entries after that position, and none is an update of that key or a `Clear` that removed
-    ///    it, replace the position by the last position. In a `Certify`, also drop such keys from `compared`, judged by its
-    ///    snapshot.
-    /// 2. The operation *concerns* the key of a `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update, and every key
-    ///    that a `Transact` names, also through the key's TTL register. Steps 3 and 4 work on a copy of `tip`, as the
-    ///    next entry would.
-    /// 3. A TTL register holds a *cluster time* (5.7), or 5 × 10¹⁸ + a reading of the leader's clock. Delete each concerned
-    ///    key whose TTL has come, with its TTL register. Delete a TTL register that the operation names and that no longer
-    ///    counts. Then execute the operation. A `Transact` that reads `\0expires;` finds the cluster time there.
-    /// 4. If `Add` or `CompareAndSet` has written a key with a TTL, write that TTL again. If the operation has written a
-    ///    key with a TTL of N ticks from now, write `+N` to its TTL register, and then the cluster time + N.
-    /// 5. If step 3 deleted something before the operation, step 4 wrote a TTL, or the operation is a `Timed` update,
-    ///    go on as for an update, also for a read, with `Certify` in place of the operation. It has the position of
-    ///    `tip` as its snapshot, no conditions, and the outcome. Its writes are the registers that changed, by
-    ///    ascending key, each key before its TTL register.
-    /// 6. In any `Certify` or `Transact`, replace each pair of writes of step 4 by one write of this leader's cluster time + N.
-    ///    If there was such a pair, or a write to `\0expires;`, the last write puts the cluster time there.
+    /// # Rule 5.5: Resolve TTLs, at a leader, before each request
+    /// 1. Avoid false conflicts. The store keeps no tombstones, so any deletion seems to have changed every absent key. Take each
+    ///    condition (key, position) in the operation's `unchanged` whose key is absent from `tip` and whose position is less than
+    ///    `deleted` of `tip`. If the log still has all entries after that position, and none of them updates the key or is a
+    ///    `Clear` that removed it, replace the position by `last_position`. In a `Certify`, also remove from `compared` each key
+    ///    that passes this test with the operation's `snapshot` as the position.
+    /// 2. Find the keys that the operation *concerns*. A `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update concerns its key.
+    ///    A `Transact` concerns every key that it names, and every key whose TTL register it names. Steps 3 and 4 work on a copy of
+    ///    `tip`, as if they were the next entry.
+    /// 3. Delete each concerned key that has expired, together with its TTL register. That register holds either a cluster time
+    ///    (5.7), or 5 × 10¹⁸ plus a time that is compared with the leader's own clock. Also delete each TTL register that the
+    ///    operation names and that is no longer valid. Then execute the operation. A `Transact` that reads the register
+    ///    `\0expires;` gets the current cluster time.
+    /// 4. If `Add` or `CompareAndSet` has written a key that has a TTL, write the TTL register again, so that it stays valid. If
+    ///    the operation has written a key with a TTL of N ticks from now, write its TTL register twice: first the text `+N`, and
+    ///    then the cluster time plus N.
+    /// 5. If step 3 deleted something before it executed the operation, or step 4 wrote a TTL, or the operation is a `Timed`
+    ///    update, replace the operation by a `Certify`. Handle that as an update (3.1), even if the request was a read. The
+    ///    `Certify` has the position of `tip` as its `snapshot`, no conditions, and the outcome from step 3. Its writes are the
+    ///    registers that changed, in ascending order of keys, with each key before its TTL register.
+    /// 6. In any `Certify` or `Transact`, replace each pair of writes of the form in step 4 by one write of this leader's cluster
+    ///    time plus N. If there was such a pair, or a write to `\0expires;`, the operation's last write sets `\0expires;` to the
+    ///    cluster time.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         let Durable { snapshot, log, .. } = &self.replica.durable;
         self.leader.tip.discount_deletions(snapshot, log, &mut request.operation);
@@ -48,7 +52,7 @@ impl Leading<'_> {
                 return self.reply(client, request.id, executed.outcome, token);
             }
             let deletion = Operation::Certify(Box::new(executed));
-            // A key that cannot be deleted now is still there.
+            // If the leader cannot append the deletion now, the read goes ahead and still finds the key.
             if !is_read || self.refusal(&deletion, &request.terms).is_none() {
                 request.operation = deletion;
             }
@@ -61,23 +65,23 @@ impl Leading<'_> {
         }
     }
 
-    /// What the leader has to log instead of the operation, if it concerns a deadline. It decides at the end of its log:
-    /// a deadline may have been extended by an entry that is not committed yet.
+    /// The result that the leader has to log in place of `operation`, if the operation involves a TTL. The leader decides by `tip`,
+    /// because an entry that is not yet committed may have extended the TTL.
     fn settled(&self, operation: &Operation) -> Option<Executed> {
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
         let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
         store.settled_by(operation, self.clocks())
     }
 
-    /// Handles a client's update: appends it, replicates it, and answers once the acknowledgement rule is
-    /// satisfied.
+    /// Handles a client's update: appends it, replicates it, and replies once it is committed.
     ///
     /// # Rule 3.1: On request to update
-    /// 1. Unless it leads, refuse with `NotLeader`, which carries `leader`.
-    /// 2. If the client table of `tip` has a later request of the client, drop this one. If it has this one, answer
-    ///    with the recorded outcome and token if that entry is committed, and otherwise make sure that it is in
-    ///    `pending`.
-    /// 3. Refuse a new `Edit` with `Unsupported`. Add any other new update to `pending`, and *append* it as `Update`.
+    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
+    /// 2. Look up the client in the client table of `tip`. If the table has a later request of that client, drop this request.
+    /// 3. If the table has this same request, the client is retrying. If the request's entry is committed, reply with the recorded
+    ///    outcome and token. Otherwise add the request to `pending`, unless it is there already. In both cases, stop.
+    /// 4. Refuse an `Edit` with `Unsupported`, because this protocol has no sets or texts. Add any other update to `pending`, and
+    ///    *append* it as an `Update` command.
     ///
     /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -96,15 +100,16 @@ impl Leading<'_> {
         let command = Command::Update { client, request: request.id, operation: request.operation };
         let position = self.append(command);
         self.await_acknowledgement(PendingUpdate { position, client, request: request.id });
-        // First, so that followers learn at once of updates that need no acknowledgement.
+        // Commit before sending: if the update needs no acknowledgement, the same message then carries its commit.
         self.advance_commit_index();
         self.replicate();
     }
 
-    /// The log holds the request already: answer from the client table, now or when acknowledged. Part of rule 3.1.
+    /// Handles a retry of a request that is already in the log. The reply comes from the client table, at once if the entry is
+    /// committed, and otherwise when it commits. Part of rule 3.1.
     fn on_duplicate(&mut self, client: ClientId, request: RequestId, last: Answered) {
         if last.request > request {
-            // ignored: the client has gone on since, so it has its answer.
+            // ignored: the client has sent a later request, so it no longer waits for this one.
             return;
         }
         let Answered { outcome, token, .. } = last;
@@ -116,12 +121,11 @@ impl Leading<'_> {
         }
     }
 
-    /// Why the update cannot be appended now, if it cannot.
+    /// The reason to refuse the update, or `None` if the leader can append it now.
     ///
     /// # Other settings
-    /// - `lag-limit N`: 3.1 refuses with `Unavailable` while a follower's `matched` is N or more behind the last
-    ///   position.
-    /// - `accepting while-leased`: 3.1 refuses with `Unavailable` unless the lease runs.
+    /// - `lag-limit N`: 3.1 refuses updates with `Unavailable` while any follower has `last_position − matched ≥ N`.
+    /// - `accepting while-leased`: 3.1 refuses updates with `Unavailable` unless the leader holds a valid lease.
     pub(crate) fn refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if let AckRule::InSync { at_least } = self.policy.ack
             && self.leader.surely_in_sync().len() < usize::from(at_least)
@@ -152,24 +156,26 @@ impl Leading<'_> {
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_) => None,
-            // Sets, texts and requests of other types are for others.
+            // Edits of sets and texts, and custom requests, belong to other protocols.
             Operation::Edit { .. } | Operation::Custom(_) => Some(Refusal::Unsupported),
         }
     }
 
-    /// Appends an entry of the leader's own epoch and keeps it.
+    /// Appends an entry of the current epoch to the leader's log, and saves it. Returns the entry's position.
     ///
     /// # Rule 3.2: *Append* a command
-    /// 1. Add an entry of `epoch` to the log, and apply it to `tip`. Persist lazily. If this input syncs the disk for
+    /// 1. Add an entry with the command and the current `epoch` to the log, and apply it to `tip`.
+    /// 2. Persist lazily, so that followers can store the entry while the leader's disk syncs it. If this step syncs the disk for
     ///    another reason, set `synced` to the entry's position.
-    /// 2. *Commit*, and *replicate* to all others.
+    /// 3. *Commit*, and then *replicate* to every other member.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `persistence before-ack`: 3.2 syncs before anything is sent, and the leader counts its whole log in 3.7.
-    /// - `persistence while-sending`: the leader counts its whole log in 3.7, and syncs it whenever `commit_position`
-    ///   grows.
+    /// - `persistence before-ack`: in 3.2, the leader syncs the entry before it sends anything. In 3.7, it therefore counts itself
+    ///   with `last_position` instead of `synced`.
+    /// - `persistence while-sending`: in 3.7, the leader counts itself with `last_position` instead of `synced`. To make that safe,
+    ///   it persists whenever `commit_position` grows.
     pub(crate) fn append(&mut self, command: Command) -> LogPosition {
         let entry = LogEntry { epoch: self.replica.durable.epoch, command };
         let before = self.replica.members;
@@ -179,15 +185,15 @@ impl Leading<'_> {
         let sends_first = self.policy.sends_first();
         self.persist(if sends_first { SyncPolicy::Lazy } else { SyncPolicy::BeforeRelease });
         self.await_own_disk();
-        // A new member may never answer.
+        // Start the timers for a new member here, because it may never send the answer that would start them.
         let joined = self.others().difference(before);
         joined.iter().for_each(|follower| self.watch_follower(follower));
         joined.iter().for_each(|follower| self.may_hand_over(follower));
         position
     }
 
-    /// Counts this disk for the whole log, if what the leader says in this step waits until that is synced. A replica alone
-    /// is elected in the step in which it votes and appends, and its disk has nothing to tell afterwards.
+    /// Sets `synced` to the end of the log, if this step syncs the disk before it sends anything. A cluster with one member needs
+    /// this. Its replica votes, wins and appends in a single synced step, and the disk sends no acknowledgement afterwards.
     pub(crate) fn await_own_disk(&mut self) {
         let waits =
             matches!(self.effects.persist, Some(Persist { sync: SyncPolicy::BeforeRelease, .. }));
@@ -199,7 +205,7 @@ impl Leading<'_> {
     fn await_acknowledgement(&mut self, update: PendingUpdate) {
         let is_first = self.leader.pending.is_empty();
         let place = self.leader.pending.partition_point(|other| other.position <= update.position);
-        // In the order of the log, equal ones are neighbours.
+        // `pending` is sorted by position, so a duplicate of this update would be directly before `place`.
         let same = self.leader.pending[..place].iter().rev();
         if same.take_while(|other| other.position == update.position).any(|other| *other == update)
         {
@@ -211,7 +217,7 @@ impl Leading<'_> {
         }
     }
 
-    /// Sends every follower and learner what it has not been sent.
+    /// Sends an `Append` to every follower and learner, with the entries that it has not been sent yet.
     pub(crate) fn replicate(&mut self) {
         if self.has_stepped_down() {
             return;
@@ -221,16 +227,19 @@ impl Leading<'_> {
         }
     }
 
-    /// Sends `follower` the next entries, as many as one message carries; none is a heartbeat.
+    /// Sends `follower` its next entries, as many as fit in one message. If there are none, the message is a heartbeat.
     ///
     /// # Rule 3.3: *Replicate* to a follower
-    /// 1. Send `Append` with the mark before `next`, up to `batch` entries from `next` on, and `commit_position`. Send
-    ///    it even if there are no such entries. Move `next` past the entries.
+    /// 1. Send the follower an `Append`. Its `previous` is the log id at position `next − 1`, its `entries` are up to `batch`
+    ///    entries from `next` on, and its `commit` is `commit_position`. If there are no such entries, send the message anyway, as
+    ///    a heartbeat.
+    /// 2. Add the number of entries sent to `next`. Unlike in basic Raft, the leader does not wait for the answer, so that several
+    ///    messages can be in flight.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `batch N`: the most entries in one `Append`.
+    /// - `batch N`: one `Append` carries at most N entries (3.3).
     pub(crate) fn send_entries(&mut self, follower: ReplicaId) {
         let commit = self.shared_position();
         let log = &self.replica.durable.log;
@@ -238,7 +247,7 @@ impl Leading<'_> {
         let progress = self.leader.followers.entry(follower).or_insert(unknown);
         let mut position = progress.next.previous();
         if self.policy.without_data().contains(follower) {
-            // It learns from an empty message where the log ends, and needs no entries.
+            // A member without data needs only the leader's last log id, which an empty `Append` carries.
             position = log.last_position();
             progress.held = position;
         }
@@ -256,13 +265,13 @@ impl Leading<'_> {
         self.send(follower, Message::Append { epoch, previous, entries, commit });
     }
 
-    /// Handles a follower's acknowledgement: its log matches this one up to `position`.
+    /// Handles a follower's acknowledgement that its log matches the leader's up to `position`.
     ///
     /// # Rule 3.6: On message `Appended`, at a leader
-    /// 1. From its own disk: drop the message unless it is of this epoch and `m.position` is above `synced`. Set
-    ///    `synced` to `m.position`.
-    /// 2. From a follower: raise `matched` to `m.position`, at most the last position, and `next` to `matched` + 1. If
-    ///    `matched` has grown and entries are unsent, *replicate* to it.
+    /// 1. If the sender is this replica, the message comes from its own disk. Drop it unless `m.epoch = epoch` and
+    ///    `m.position > synced`. Set `synced := m.position`.
+    /// 2. If the sender is a follower, set its `matched := max(matched, min(m.position, last_position))`, and then its
+    ///    `next := max(next, matched + 1)`. If `matched` has grown and `next ≤ last_position`, *replicate* to that follower.
     /// 3. *Commit*.
     ///
     /// On the first page.
@@ -281,11 +290,10 @@ impl Leading<'_> {
         self.advance_and_notify();
     }
 
-    /// Handles the acknowledgement of this replica's own disk: it holds the log up to `position`.
-    /// Part of rule 3.6.
+    /// Handles the report of this replica's own disk that it has synced the log up to `position`. Part of rule 3.6.
     pub(crate) fn on_synced(&mut self, epoch: Epoch, position: LogPosition) {
         if epoch != self.replica.durable.epoch || position <= self.leader.synced {
-            // ignored: the disk tells nothing new about the log of this epoch.
+            // ignored: the report is from another epoch, or covers no new entries.
             return;
         }
         self.leader.synced = position;
@@ -293,10 +301,12 @@ impl Leading<'_> {
         self.advance_and_notify();
     }
 
-    /// Advances the commit index after an acknowledgement, and tells the followers if the policy says so.
+    /// Advances the commit index after an acknowledgement. With `notice at-once`, it also sends the new commit index to the
+    /// followers.
     ///
     /// # Other settings
-    /// - `notice at-once`: if `commit_position` grows in 3.6, the leader replicates to all.
+    /// - `notice at-once`: if `commit_position` grows in 3.6, the leader replicates to all followers, so that they learn of the
+    ///   commit without waiting for the next heartbeat.
     pub(crate) fn advance_and_notify(&mut self) {
         let known = self.replica.commit_position;
         self.advance_commit_index();
@@ -305,22 +315,25 @@ impl Leading<'_> {
         }
     }
 
-    /// Advances the commit index as far as the rule allows, answers the clients that waited for it, and
-    /// exposes what readers may see.
+    /// Advances the commit index as far as the acknowledgements allow, applies the committed entries, and replies to the clients
+    /// that were waiting for them.
     ///
     /// # Rule 3.7: *Commit*
-    /// 1. Take the highest position that a majority holds, by `matched` and `synced`. If it is at least `epoch_start`,
-    ///    raise `commit_position` to it.
-    /// 2. Apply the log up to `commit_position` to `exposed`. Followers learn of the commit from the next `Append`.
-    /// 3. Remove the committed updates from `pending`. Answer each with the outcome and token in the client table of
-    ///    `tip`, unless that table has a later request of the client by now.
+    /// 1. Let p be the highest position that a majority has stored. Count each follower with its `matched`, and the leader with
+    ///    `synced`.
+    /// 2. If `p ≥ epoch_start`, set `commit_position := max(commit_position, p)`. As in Raft, this condition commits entries of
+    ///    earlier epochs only together with an entry of the leader's own epoch.
+    /// 3. Apply the log to `exposed`, up to `commit_position`. Followers learn the new commit index from the next `Append`.
+    /// 4. Remove the committed updates from `pending`. Reply to each with the outcome and token from the client table of `tip`.
+    ///    Send no reply if that table already has a later request of the same client.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `visibility appended`: `exposed` follows the whole log, at leaders and followers.
-    /// - `visibility committed`: `exposed` and the `commit` of messages follow what a majority holds, whatever `ack`
-    ///   is.
+    /// - `visibility appended`: leaders and followers apply every entry to `exposed` as soon as it is in their log, so reads see
+    ///   uncommitted entries.
+    /// - `visibility committed`: the leader applies entries to `exposed` only up to the position that a majority has stored,
+    ///   whatever `ack` is. It also sends that position as the `commit` of its messages.
     pub(crate) fn advance_commit_index(&mut self) {
         let (known, reached) = (self.replica.commit_position, self.acknowledged_position());
         let own_epoch = reached >= self.leader.epoch_start;
@@ -340,7 +353,8 @@ impl Leading<'_> {
         self.leave_if_removed();
     }
 
-    /// Lets readers see what the policy allows. They never see less than before.
+    /// Applies as much of the log as the `visibility` setting allows, and compacts the log if that is due. It never undoes an
+    /// applied entry.
     fn expose(&mut self) {
         let last = self.replica.durable.log.last_position();
         let target = match self.policy.visibility {
@@ -369,22 +383,24 @@ impl Leading<'_> {
         }
     }
 
-    /// Heartbeat: repeats what followers have not acknowledged, and keeps them from suspecting the
-    /// leader.
+    /// Handles the heartbeat timer. The leader resends all unacknowledged entries, and its messages restart the followers' election
+    /// timeouts.
     ///
     /// # Rule 3.9: On timer `Heartbeat`, at a leader
-    /// 1. Set each `next` back to `matched` + 1, *replicate* to all others, and arm the timer.
+    /// 1. Set `next := matched + 1` for each follower, so that entries whose message was lost are sent again.
+    /// 2. *Replicate* to every other member, and arm `Heartbeat`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `election appointed`: 3.9 also sends `Propose` with the open proposal, or else with `in_sync`.
+    /// - `election appointed`: on each heartbeat (3.9), the leader also sends `Propose` to the controller. The message repeats the
+    ///   unanswered proposal, or carries the current `in_sync` if there is none.
     pub(crate) fn on_heartbeat(&mut self) {
         for progress in self.leader.followers.values_mut() {
             progress.next = progress.matched.max(progress.held).next();
         }
         if self.policy.election != Election::PreVote {
-            // With pre-vote, check-quorum does this.
+            // With pre-vote, the `CheckQuorum` timer clears this set instead.
             self.leader.heard = ReplicaSet::EMPTY;
         }
         let proposal = self.leader.proposal(self.policy);
@@ -397,12 +413,13 @@ impl Leading<'_> {
         }
     }
 
-    /// Handles a follower's rejection: its log does not match where this leader tried to continue.
+    /// Handles a follower's rejection of entries that did not continue its log.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. Without `m.resume`, send the follower a snapshot. If `m.resume` is below `matched`, the answer is stale or the
-    ///    follower has lost data. Send no entries, and only *remind* it, as [the section on lost disks](#lost-disks) says.
-    /// 2. Otherwise set `next` = min(`m.resume`, the last position) + 1, and *replicate* to the follower.
+    /// 1. If `m.resume` is empty, send the follower a [snapshot](#snapshots).
+    /// 2. If `m.resume < matched`, either the answer is stale or the follower has lost data. Send no entries, and only *remind* the
+    ///    follower of what it has acknowledged, as [the section on lost disks](#lost-disks) describes.
+    /// 3. Otherwise set `next := min(m.resume, last_position) + 1`, and *replicate* to the follower.
     ///
     /// On the first page.
     pub(crate) fn on_not_appended(
@@ -416,7 +433,7 @@ impl Leading<'_> {
         let Some(progress) = self.heard_from(from, incarnation) else { return };
         match resume {
             None => self.send_snapshot(from),
-            // ignored: it has continued there since, or is about to doubt its disk.
+            // ignored: the rejection is stale, or the follower has lost data and the reminder above will start its recovery.
             Some(position) if position < progress.matched => {}
             Some(position) => {
                 progress.next = position.min(last).next();
@@ -425,19 +442,22 @@ impl Leading<'_> {
         }
     }
 
-    /// The progress of a follower that answers, unless the answer is from before its last restart: what it held then
-    /// may be gone (Kafka, KIP-903).
+    /// Returns the progress of a follower that has answered, or `None` if the answer has to be dropped. An answer from an earlier
+    /// incarnation is dropped, because the follower may since have lost the entries that it acknowledged (Kafka, KIP-903).
     ///
-    /// # Rule 3.10: Before the rule of a follower's answer
-    /// 1. A leader adds the sender of `Appended` or `NotAppended` to `heard`, unless the sender is its own disk. It
-    ///    drops the answer of a replica that has no `Progress`.
+    /// # Rule 3.10: Before the rule of `Appended` or `NotAppended`, at a leader
+    /// 1. If the sender is another replica, add it to `heard`. Then drop the message if the leader has no `Progress` for that
+    ///    replica.
     ///
     /// On the first page.
     ///
-    /// # Rule 6.8: Notice a follower's return, at a leader
-    /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` whose `incarnation` is below the known one. Take a
-    ///    higher one, and set `matched` = `held` = 0.
-    /// 2. `Heartbeat` sets `next` back to `held` + 1, if `held` is above `matched`.
+    /// # Rule 6.8: Track a follower's incarnation, at a leader
+    /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` if `m.incarnation` is less than the `incarnation` in the sender's
+    ///    `Progress`.
+    /// 2. If `m.incarnation` is greater, the follower may have lost entries. In its `Progress`, set `incarnation := m.incarnation`,
+    ///    `matched := 0` and `held := 0`.
+    /// 3. On `Heartbeat` (3.9), set `next := max(matched, held) + 1`, so that a recovering follower is not sent the same entries
+    ///    again.
     pub(crate) fn heard_from(
         &mut self,
         follower: ReplicaId,
@@ -451,20 +471,21 @@ impl Leading<'_> {
         (!checked || incarnation == progress.incarnation).then_some(progress)
     }
 
-    /// Acknowledgement timeout: the acknowledgements did not come in time.
+    /// Handles the timeout of updates whose acknowledgements have not arrived in time.
     ///
     /// # Rule 7.3: On timer `AckTimeout`, at a leader
-    /// 1. It is armed when `pending` gets its first update. If updates still wait, do what `ack-timeout` says.
+    /// 1. The leader arms this timer when it adds an update to an empty `pending`. If `pending` is not empty when the timer fires,
+    ///    do what the setting `ack-timeout` specifies.
     ///
     /// # Other settings
-    /// - `ack-timeout degrade`: 7.3 sets `degraded`: 3.7 counts the leader alone, until the rule of `ack` covers the
-    ///   whole log again.
-    /// - `ack-timeout indeterminate`: 7.3 answers all of `pending` with `Indeterminate`.
-    /// - `ack-timeout expose`: as `indeterminate`, and it applies the whole log to `exposed`. So does a leader that
-    ///   leads again after a crash.
+    /// - `ack-timeout degrade`: 7.3 sets `degraded`, and the leader falls back to asynchronous replication: 3.7 counts only the
+    ///   leader's own log. The leader clears `degraded` once the whole log has the acknowledgements that `ack` requires.
+    /// - `ack-timeout indeterminate`: 7.3 replies `Indeterminate` to every update in `pending`, and removes it from there.
+    /// - `ack-timeout expose`: like `indeterminate`, but the leader also applies its whole log to `exposed`, so reads see those
+    ///   updates. A leader that resumes its epoch after a crash applies its whole log too.
     pub(crate) fn on_ack_timeout(&mut self) {
         if self.leader.pending.is_empty() {
-            // ignored: they came.
+            // ignored: the acknowledgements have arrived in the meantime.
             return;
         }
         match self.policy.ack_timeout {
@@ -481,7 +502,7 @@ impl Leading<'_> {
         }
     }
 
-    /// Waits for acknowledgements again once they have caught up with the log.
+    /// Ends the fallback to asynchronous replication, once the followers have acknowledged the whole log.
     pub(crate) fn recover_from_degradation(&mut self) {
         let last = self.replica.durable.log.last_position();
         self.leader.degraded = self.leader.degraded && self.held_by_rule() != last;
@@ -495,14 +516,15 @@ impl Leading<'_> {
 }
 
 impl Progress {
-    /// Nothing is known of the follower: try to continue where the leader's log ends.
+    /// The initial progress of a follower. The leader will first send the entries after `last`, where its own log ends.
     pub(crate) const fn unknown(last: LogPosition) -> Self {
         let asked_at = Timestamp(0);
         let (matched, held) = (LogPosition::ZERO, LogPosition::ZERO);
         Self { matched, held, next: last.next(), incarnation: 0, round: 0, asked_at }
     }
 
-    /// The follower has restarted this often. If that is news, nothing is known of what it holds.
+    /// Records the follower's incarnation. If it is a new one, the follower may have lost entries, so its earlier acknowledgements
+    /// are discarded.
     pub(crate) const fn restarted(&mut self, incarnation: u64) {
         if incarnation > self.incarnation {
             self.incarnation = incarnation;
@@ -513,7 +535,8 @@ impl Progress {
 }
 
 impl SingleLeader {
-    /// The acknowledgement of a disk that has synced `durable`: the one that a follower would send.
+    /// The message by which a replica's disk reports that it has synced `durable`. It has the same form as a follower's
+    /// acknowledgement.
     pub(crate) fn own_acknowledgement(&self, durable: &Remembered) -> Option<Message> {
         let durable = durable.durable().filter(|_| self.awaits_own_disk())?;
         let (epoch, position) = (durable.epoch, durable.log.last_position());

@@ -1,4 +1,4 @@
-//! Log replication: the path of a write, from the request to the reply.
+//! Log replication: everything that happens to a write between the client's request and the reply.
 
 mod leader;
 mod follower;

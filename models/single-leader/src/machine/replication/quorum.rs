@@ -1,12 +1,14 @@
-//! Quorums: how much of the log enough replicas hold. The commit index, the read index and leases are found by the same count.
+//! Quorum arithmetic: computes how much of the log enough replicas have stored. Read index and leases use the same computation to
+//! count confirmations.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Replica, Safeguard, SingleLeader, Visibility};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, ReplicaSet, majority};
 
 impl SingleLeader {
-    /// The greatest value that a majority of the members has reached, as far as `replica` knows them, and during a joint
-    /// change also a majority of the outgoing members. The replicas in `besides` count although they are no members.
+    /// The greatest `value` that a majority of the members known to `replica` has reached. For example, for the values 5, 3 and 2
+    /// it is 3. During a joint change, a majority of the old members must have reached it too. The replicas in `besides` are
+    /// counted although they are not members.
     pub(crate) fn reached_by_majority<T: Copy + Default + Ord>(
         &self,
         replica: &Replica,
@@ -22,7 +24,8 @@ impl SingleLeader {
     }
 }
 
-/// The greatest value that at least `count` of `replicas` have reached; the default if there are fewer.
+/// The greatest `value` that at least `count` of `replicas` have reached, or the default value if there are fewer than `count`
+/// replicas.
 pub(crate) fn reached_by<T: Copy + Default + Ord>(
     count: usize,
     replicas: ReplicaSet,
@@ -34,18 +37,21 @@ pub(crate) fn reached_by<T: Copy + Default + Ord>(
 }
 
 impl Leading<'_> {
-    /// The last position that the leader may acknowledge.
+    /// The last position that the leader may acknowledge to clients. After a fallback to asynchronous replication, only its own log
+    /// counts.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         if self.leader.degraded { self.held_here() } else { self.held_by_rule() }
     }
 
-    /// The last position that the acknowledgement rule is satisfied for.
+    /// The last position that has the acknowledgements that the `ack` setting requires.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`, `ack all`: p in 3.7 is the leader's last position, synced or not; the last that it and
-    ///   N followers hold; or that all of `in_sync` hold. `in_sync` begins as the members.
-    /// - `ack in-sync=N`: as `all`. While fewer than N are registered as in sync, nothing commits, and 3.1 refuses with
-    ///   `Unavailable`.
+    /// - `ack async`: the position p in 3.7 is the leader's `last_position`, whether or not the leader has synced it.
+    /// - `ack k=N`: the position p in 3.7 is the highest that the leader and at least N followers have stored.
+    /// - `ack all`: the position p in 3.7 is the highest that every replica in `in_sync` has stored. Initially, `in_sync` holds all
+    ///   members.
+    /// - `ack in-sync=N`: like `ack all`, with a minimum size of the set. While the registry lists fewer than N replicas as in
+    ///   sync, nothing is committed, and 3.1 refuses updates with `Unavailable`.
     pub(crate) fn held_by_rule(&self) -> LogPosition {
         match self.policy.ack {
             AckRule::Asynchronous => self.replica.durable.log.last_position(),
@@ -77,13 +83,13 @@ impl Leading<'_> {
         reached_by(count + 1, followers.with(self.me), |id| self.held(id))
     }
 
-    /// How much of this leader's log `replica` holds.
+    /// The position up to which `replica` is known to have this leader's log.
     fn held(&self, replica: ReplicaId) -> LogPosition {
         let last = self.replica.durable.log.last_position();
         if replica == self.me { self.held_here() } else { self.leader.matched(replica).min(last) }
     }
 
-    /// The highest position that followers may show to readers.
+    /// The position up to which followers may apply the log. The leader sends it as the `commit` of its messages.
     pub(crate) fn shared_position(&self) -> LogPosition {
         match self.policy.visibility {
             Visibility::Appended | Visibility::Acknowledged => self.replica.commit_position,
@@ -91,13 +97,13 @@ impl Leading<'_> {
         }
     }
 
-    /// The last position that a majority holds, once it holds an entry of this leader's epoch.
+    /// The last position that a majority has stored, or 0 until a majority has stored an entry of this leader's epoch.
     fn majority_position(&self) -> LogPosition {
         let held = self.held_by_majority();
         if held >= self.leader.epoch_start { held } else { LogPosition::ZERO }
     }
 
-    /// How much of its log this leader counts as acknowledged by itself.
+    /// The position up to which the leader counts its own copy of the log towards a quorum.
     pub(crate) fn held_here(&self) -> LogPosition {
         if self.policy.awaits_own_disk() && self.policy.has(Safeguard::OwnDiskAwaited) {
             self.leader.synced

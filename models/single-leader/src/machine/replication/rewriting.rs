@@ -1,21 +1,25 @@
-//! What a node may make of messages and of the rule of compaction, since it counts bytes and knows what is in flight.
+//! How a node may adapt messages and compaction. Unlike the state machine, a node knows the sizes of messages and which ones are
+//! still in flight.
 //!
-//! A rewritten message is one that its sender could have sent itself, with another `next` and `batch`
-//! (`messages-copy-the-log`). A pace only chooses when rule 5.1 acts (`every-pace-compacts-alike`).
+//! A node may shorten or split a message. The result is always a message that the leader could have sent itself, with other values
+//! of `next` and `batch`; the property `messages-copy-the-log` checks that. A node may also change the *pace* of compaction, which
+//! only decides when rule 5.1 acts; `every-pace-compacts-alike` checks that.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{LogMark, LogPosition};
 
-/// The number of entries that are kept while a follower receives a snapshot. At ten thousand a second, that may take
-/// more than a minute.
+/// How many entries the leader keeps while a follower receives a snapshot. At 10,000 writes a second, this allows more than a
+/// minute for the transfer.
 const KEPT_FOR_FOLLOWERS: u64 = 1 << 20;
 
-/// The number of entries that a lagging follower is sent at once: it syncs its disk for each message.
+/// How many entries one message to a lagging follower carries. The batch is large because the follower syncs its disk once for each
+/// message.
 const TOLD_AT_ONCE: u16 = 1_024;
 
 impl Message {
-    /// The message without its entries. A heartbeat in place of a snapshot continues where that ends: a follower that has
-    /// installed it agrees, and needs no other.
+    /// An `Append` without entries that can be sent in place of this `Append` or `Snapshot`. For a snapshot, the heartbeat
+    /// continues from the snapshot's last entry, so a follower that has already installed the snapshot accepts it and needs no
+    /// second copy.
     #[must_use]
     pub fn heartbeat(&self) -> Option<Self> {
         let (epoch, previous, commit) = if let Self::Append { epoch, previous, commit, .. } = self {
@@ -28,7 +32,8 @@ impl Message {
         Some(Self::Append { epoch, previous, entries: Vec::new(), commit })
     }
 
-    /// Removes the first `count` entries of an `Append`. Without entries it is a heartbeat from where they began.
+    /// Removes the first `count` entries of an `Append`. If no entry is left, the message becomes a heartbeat with its original
+    /// `previous`.
     pub fn leave_out(&mut self, count: usize) {
         let Self::Append { previous, entries, .. } = self else { return };
         if count >= entries.len() {
@@ -38,7 +43,7 @@ impl Message {
         }
     }
 
-    /// Splits an `Append` with several entries in two. The first half stays.
+    /// Splits an `Append` with several entries in two. `self` keeps the first half, and the second half is returned.
     pub fn split(&mut self) -> Option<Self> {
         let Self::Append { epoch, previous, entries, commit } = self else { return None };
         let first = entries.len() / 2;
@@ -49,16 +54,17 @@ impl Message {
     }
 }
 
-/// The paces of compaction.
+/// Variants of a configuration that a node uses for single steps, to change the pace of replication and compaction.
 impl SingleLeader {
-    /// The same with the longest batches.
+    /// This configuration with large batches, for a follower that lags.
     #[must_use]
     pub fn with_long_batches(self) -> Self {
         Self { batch: self.batch.max(TOLD_AT_ONCE), ..self }
     }
 
-    /// The same while a follower catches up. With the usual compaction, it would need the next snapshot of a busy leader as
-    /// soon as it has one.
+    /// This configuration with large batches and delayed compaction, for the time while a follower catches up. With the usual
+    /// compaction, a busy leader would drop the next entries before the follower has installed its snapshot, and the follower would
+    /// need another one.
     #[must_use]
     pub fn keeping_entries(self) -> Self {
         Self {
@@ -67,13 +73,13 @@ impl SingleLeader {
         }
     }
 
-    /// The same for a step that sets `compacts_to` if it can.
+    /// This configuration for a step that should set `compacts_to` as soon as there is any entry to compact.
     #[must_use]
     pub fn marking(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| 1), ..self }
     }
 
-    /// The same for a step that compacts the log to `compacts_to`.
+    /// This configuration for a step that should compact the log up to `compacts_to` at once.
     #[must_use]
     pub fn compacting(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| u64::MAX), compact_keeping: 0, ..self }

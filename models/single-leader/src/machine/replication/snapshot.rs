@@ -1,4 +1,4 @@
-//! Snapshots: compacting the log, and sending the store to a follower that is behind the compaction.
+//! Snapshots: compacting the log, and sending a snapshot to a follower that needs entries which the leader has compacted.
 
 use crate::machine::turn::{Leading, Turn};
 use crate::{Message, Replayed};
@@ -31,19 +31,23 @@ impl Turn<'_> {
         self.reject_entries(leader, None);
     }
 
-    /// Installs a snapshot from the leader, unless this log already holds everything in it.
+    /// Installs a snapshot from the leader, unless this replica's log already has everything in the message.
     ///
-    /// A delayed snapshot may be a prefix of a log that has grown since under the same leader. It must
-    /// not undo the rest.
+    /// That check matters for a delayed message. The follower may since have acknowledged later entries of the same leader, and
+    /// installing the old snapshot would remove them.
     ///
     /// # Rule 5.2: On message `Snapshot`
-    /// 1. A leader sends it instead of `Append` if the mark before `next` is compacted: with `snapshot`, its whole log
-    ///    and `commit_position`. It moves `next` past the log. The receiver *follows* the sender.
-    /// 2. The message's log begins after `m.snapshot`'s `applied`; let p be its last position. If the own log lacks its
-    ///    last mark, or that conflicts before the base (5.6): replace `snapshot`, `exposed` and the log, clear
-    ///    `compacts_to`, bring `commit_position` between the new base and p, and persist.
-    /// 3. If the mark neither matches nor conflicts, and the base is not of `m.epoch`, answer `NotAppended` with the
-    ///    base. Otherwise commit and answer as for an `Append` that ends at p.
+    /// 1. A leader sends this message instead of `Append` if position `next − 1` is before the base of its log. The message carries
+    ///    its `snapshot`, its whole log and its `commit_position`. The leader then sets `next := last_position + 1`. The remaining
+    ///    steps are the receiver's.
+    /// 2. *Follow* the sender. The log in the message has `m.snapshot.applied` as its base. Let L be the last log id of that log,
+    ///    and p the position of L.
+    /// 3. Install the snapshot if L is at or after this replica's base and its log does not contain L, or if L is before the base
+    ///    and conflicts (5.6). To install it, set `snapshot` and `exposed` to `m.snapshot`, replace the log by the message's log,
+    ///    and clear `compacts_to`. Then clamp `commit_position` to the range from the new base to p, and persist.
+    /// 4. If L is before the base and undecided (5.6), and the epoch of the base is not `m.epoch`, answer `NotAppended` with the
+    ///    position of the base as `resume`, and stop.
+    /// 5. Update `commit_position`, apply the log and answer, as 3.4 does for an `Append` that ends at p.
     pub(crate) fn on_snapshot(
         &mut self,
         from: ReplicaId,
@@ -63,7 +67,8 @@ impl Turn<'_> {
         let base = self.replica.durable.log.base();
         match self.replica.durable.log.agrees_with(log.last_mark()) {
             Some(false) => self.replace_log(snapshot, log),
-            // It ends among compacted entries. Our leaders send their whole log, and so never this.
+            // The message ends among the entries compacted here. Holdfast's leaders send their whole log, so they never cause this
+            // case.
             None if base.epoch != epoch => return self.reject_entries(from, Some(base.position)),
             Some(true) | None => {}
         }
@@ -73,8 +78,8 @@ impl Turn<'_> {
         self.confirm_appended(from, epoch, position);
     }
 
-    /// Replaces this replica's log and store by a copy of the leader's. A snapshot holds only
-    /// acknowledged entries.
+    /// Replaces this replica's log and store by the leader's. A snapshot holds only committed entries, so the commit index rises at
+    /// least to the new base.
     pub(crate) fn replace_log(&mut self, snapshot: StateMachine, log: Log) {
         let base = log.base().position;
         let replica = &mut *self.replica;
@@ -90,17 +95,18 @@ impl Turn<'_> {
 }
 
 impl<L> Turn<'_, L> {
-    /// Replaces applied entries by a snapshot, once there are enough of them and enough follow. Only
-    /// what is acknowledged is compacted: the rest may have to be truncated.
+    /// Compacts the log: replaces applied entries by a snapshot, once there are enough of them and enough later entries have been
+    /// applied. Only committed entries are compacted, because the others may still have to be truncated.
     ///
-    /// # Rule 5.1: Compact, after the log was applied to `exposed`; an only member also on `Heartbeat`
-    /// 1. If `compacts_to` is empty and `exposed` is at least `compact-after` entries beyond the log's base, copy
-    ///    `exposed` to `compacts_to`.
-    /// 2. Once `exposed` is at least `compact-keeping` entries beyond `compacts_to`, move `compacts_to` to `snapshot`,
-    ///    drop the entries up to it, and persist. A leader persists lazily.
+    /// # Rule 5.1: Compact the log, each time it has been applied to `exposed`, and also on `Heartbeat` if the leader is the only member
+    /// 1. If `compacts_to` is empty, and `exposed` is at least `compact-after` entries beyond the base of the log, set
+    ///    `compacts_to := exposed`.
+    /// 2. If `exposed` is at least `compact-keeping` entries beyond `compacts_to`, set `snapshot := compacts_to`, clear
+    ///    `compacts_to`, drop the entries that the new snapshot covers, and persist. A leader persists lazily here, because the
+    ///    dropped entries stay on its disk until the snapshot is synced.
     ///
     /// # Other settings
-    /// - `compact-after N`, `compact-keeping N`: the lengths in 5.1.
+    /// - `compact-after N`, `compact-keeping N`: these set the two numbers of entries that 5.1 waits for.
     pub(crate) fn compact(&mut self, sync: SyncPolicy) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;
@@ -123,8 +129,8 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// How safe a compacted log must be before the replica goes on. The entries that it replaces are on disk until it is
-    /// synced, so a leader need not wait.
+    /// Whether the leader waits for its disk after a compaction. A leader that tracks its own disk's progress need not wait,
+    /// because the dropped entries stay on disk until the snapshot is synced.
     pub(crate) const fn sync_of_compaction(&self) -> SyncPolicy {
         if self.policy.awaits_own_disk() { SyncPolicy::Lazy } else { SyncPolicy::BeforeRelease }
     }
