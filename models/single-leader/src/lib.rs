@@ -1,67 +1,74 @@
-//! Single-leader replication: one leader orders every update and copies its log to followers.
+//! Single-leader replication: one leader puts all updates in order in a log, and followers copy that log.
 //!
-//! The promise behind an acknowledgement depends on which followers the leader waits for, what they have done
-//! by then, and how the next leader is elected. Each of these is a policy, so that one state machine covers
-//! asynchronous, semi-synchronous, synchronous and majority replication. Document:
-//! `spec-docs/single-leader.md`.
+//! What an acknowledgement guarantees to a client depends on three things: which followers the leader waits for, what those
+//! followers have done with the entry by then, and how the next leader is elected. Each of these is a setting, so one state machine
+//! covers asynchronous, semi-synchronous, synchronous and majority replication. `spec-docs/single-leader.md` is the guide to
+//! choosing among them.
 //!
-//! The tour follows the settings of nodes, with which this is Raft: majorities acknowledge and elect, after a pre-vote, and the
-//! leader's disk works beside the followers. An *epoch* is Raft's term, and a *position* its log index. Paths are below `machine/`.
+//! This tour follows the default settings of nodes, with which the protocol is Raft with pre-vote. A majority commits entries and
+//! elects the leader, and the leader syncs its own disk in parallel with the followers. An *epoch* is Raft's term, and a *position*
+//! is a log index. Paths are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `step.rs` gives the request to the leader; a follower redirects the client.
-//! 2. `replication/leader.rs`: `on_update` answers a repeated request from the client table. Otherwise `append` adds an entry and
-//!    persists it without waiting, and `replicate` sends it.
-//! 3. `replication/follower.rs`: `on_append` checks the entry before it, `append_entries` truncates what conflicts and syncs, and
-//!    `confirm_appended` acknowledges.
-//! 4. `replication/leader.rs`: `on_appended` counts the follower, and `on_synced` the leader's own disk. `advance_commit_index` asks
-//!    `replication/quorum.rs` what a majority holds, applies that, and `answer_committed` replies.
+//! 1. `step.rs` passes the request to the leader's handler. A follower redirects the client to the leader instead.
+//! 2. In `replication/leader.rs`, `on_update` first checks whether the request is a retry, and answers a retry from the client
+//!    table. For a new request, `append` adds an entry to the log and saves it without waiting for the disk, and `replicate` sends
+//!    it to the followers.
+//! 3. In `replication/follower.rs`, `on_append` checks that the follower has the preceding entry. Then `append_entries` truncates
+//!    conflicting entries, appends the new ones and syncs them, and `confirm_appended` sends the acknowledgement.
+//! 4. Back in `replication/leader.rs`, `on_appended` records the follower's acknowledgement, and `on_synced` records that the
+//!    leader's own disk has synced. `advance_commit_index` asks `replication/quorum.rs` which position a majority has stored, and
+//!    applies the log up to there. Finally `answer_committed` replies to the client.
 //!
 //! # A failure
 //!
-//! 1. A follower's election timeout fires: `on_suspect` in `election/vote.rs`.
-//! 2. `election/pre_vote.rs`: it asks whether a majority misses the leader, too. A leader that hears no majority steps down.
-//! 3. `election/vote.rs`: `become_candidate` begins an epoch, and `on_request_vote` grants one vote in it, to a log that is
-//!    `is_up_to_date`. `become_leader` appends an empty entry, which commits all earlier ones.
-//! 4. A follower whose log differs rejects entries, and `on_not_appended` goes back. Behind the compaction it gets
-//!    `replication/snapshot.rs`.
-//! 5. The old leader returns as a follower (`recovery/start.rs`), in doubt if its disk has forgotten something (`recovery/doubt.rs`).
+//! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in `election/vote.rs` handles it.
+//! 2. In `election/pre_vote.rs`, the follower asks whether a majority has also lost contact with the leader. The same file makes a
+//!    leader step down if no majority answers it.
+//! 3. In `election/vote.rs`, `become_candidate` starts a new epoch. `on_request_vote` grants at most one vote in each epoch, and
+//!    only to a candidate whose log passes `is_up_to_date`. The winner runs `become_leader`, which appends a no-op entry.
+//!    Committing that entry also commits all earlier entries.
+//! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended` retries from an earlier
+//!    position. If the leader has already compacted that position, `replication/snapshot.rs` sends a snapshot instead.
+//! 5. The old leader restarts as a follower (`recovery/start.rs`). If its disk has lost synced data, it first has to recover, which
+//!    the code calls being in doubt (`recovery/doubt.rs`).
 //!
 //! # A read
 //!
-//! `read.rs`: the leader's `on_read` waits until a majority has confirmed, after the request, that it still leads, and until an entry
-//! of its own epoch is committed. Then `serve_reads` answers from the applied store.
+//! In `read.rs`, the leader's `on_read` queues the read. The read waits until a majority has confirmed, after the read arrived,
+//! that this replica is still the leader, and until the leader has committed an entry of its own epoch. Then `serve_reads` answers
+//! it from the applied state.
 //!
 //! # Raft's rules
 //!
 //! | Ongaro and Ousterhout 2014 | Function |
 //! |---|---|
-//! | All servers: a higher term makes a follower | `observe_epoch` |
+//! | All servers: become a follower on seeing a higher term | `observe_epoch` |
 //! | AppendEntries 1 and 2: reject an old term, or a missing previous entry | `on_append` |
 //! | AppendEntries 3 and 4: truncate conflicts, append new entries | `append_entries` |
 //! | AppendEntries 5: take the leader's commit index | `on_append` |
 //! | RequestVote: one vote in a term, for an up-to-date log | `grant_vote`, `is_up_to_date` |
 //! | Candidates: vote for oneself, win by a majority | `become_candidate`, `count_votes` |
 //! | Leaders: heartbeats; next and match index | `on_heartbeat`, `on_appended`, `on_not_appended` |
-//! | Leaders: commit only entries of the own term by counting (§5.4.2) | `advance_commit_index` |
+//! | Leaders: count replicas only for entries of the current term (§5.4.2) | `advance_commit_index` |
 //! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |
 //! | Client sessions and read-only requests (§8) | `on_duplicate`, `on_read` |
 //!
-//! Other settings branch off in the same functions, or have folders: `membership/` for changes of members, `in_sync/` for Kafka's
-//! in-sync sets.
+//! Most other settings are branches in these same functions. Two larger topics have their own folders: `membership/` for membership
+//! changes, and `in_sync/` for Kafka's in-sync sets.
 //!
 //! # Rooms
 //!
 //! | Folder | Holds |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
-//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `config/` | the settings, the safeguards that the checker can switch off, and the defaults of nodes |
+//! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
+//! | `check/` | the properties to check, the events that scenarios must reach, and the text of counterexamples |
+//! | `promises.rs` | which property is guaranteed under which settings and faults |
+//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping from the code to them |
+//! | `alone/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
+//! | `scenarios/` | the scenarios, each with its expected results |
 
 mod config;
 mod machine;

@@ -1,4 +1,4 @@
-//! Under which settings and faults each property is promised.
+//! Lists which properties are guaranteed under which settings and faults.
 
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::properties::*;

@@ -1,7 +1,8 @@
-//! One replica of the log alone, against all that its peers may say.
+//! The single-replica check: runs one replica in isolation, against every message that correct peers could send it.
 //!
-//! `past` has what earlier leaders did, `peers` what follows from that for a replica to hear, and `worlds` the combinations that
-//! are explored. A step is right if the theorem allows it, and if it omits no obliged action and none of its `duties`.
+//! `past` defines the cluster histories that the simulated peers assume, `peers` derives from a history the inputs that the replica
+//! may receive, and `worlds` lists the combinations that are explored. A step passes if the theorem allows it, if it omits no
+//! required action, and if it satisfies the postconditions in `duties`.
 
 mod duties;
 mod past;

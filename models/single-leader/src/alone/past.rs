@@ -1,4 +1,5 @@
-//! Pasts: who has led, with which log, and what is committed. Each is a small state of the theorems about logs.
+//! The cluster histories (*pasts*) that the simulated peers assume. A history says which replicas have been leader, with which
+//! logs, and which entries are committed. Each history is a small state of the abstract model that the theorems are about.
 
 use std::fmt;
 

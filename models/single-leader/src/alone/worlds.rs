@@ -1,4 +1,5 @@
-//! The worlds in which a replica is alone: each role in the pasts that matter to it, with each size and each setting.
+//! The scenarios (*worlds*) of the single-replica check. They combine each role with the cluster histories that matter to that
+//! role, and with each cluster size and setting.
 
 mod generated;
 

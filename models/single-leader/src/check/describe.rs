@@ -1,4 +1,4 @@
-//! The state of a participant as data, for tables and pictures.
+//! Converts the state of a participant into structured data, for tables and diagrams.
 
 use crate::{AckRule, Durable, Participant, Registry, Remembered, Replica, Role, SingleLeader};
 use holdfast_cluster::{Description, Item};

@@ -1,5 +1,5 @@
-//! Properties of epochs, votes and leases. Each tries inputs on a copy of a replica, so it judges a rule also in a
-//! scenario that is too small for the harm.
+//! Properties of epochs, votes and leases. Each property tries inputs on a copy of a replica. So it detects a broken rule even in a
+//! scenario that is too small for the bug to lose data.
 
 use super::predicates::replica;
 use super::probe::changes_nothing;

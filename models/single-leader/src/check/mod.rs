@@ -1,4 +1,5 @@
-//! What the checker asks of the machine: properties, witnesses, and the words for its traces.
+//! What the model checker needs from this protocol: the properties to check, the events that scenarios must reach (*witnesses*),
+//! and the text that describes a trace.
 
 pub mod properties;
 mod rewriting;

@@ -1,4 +1,4 @@
-//! Predicates about replicas and their logs, for the properties.
+//! Predicates about replicas and their logs, from which the properties are built.
 
 use crate::machine::recovery::replay::apply_to;
 use crate::{

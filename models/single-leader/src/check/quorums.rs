@@ -1,5 +1,6 @@
-//! Properties of every use of a quorum: commit, election, read and lease. They count replicas by themselves, not by the
-//! handlers' arithmetic, and judge the step that decides. So a world need not be large enough for the harm that follows.
+//! Properties that check every use of a quorum: commits, elections, reads and leases. They count the replicas independently of the
+//! handlers' own arithmetic, in the step that makes the decision. So they detect a wrong quorum even in a scenario that is too
+//! small for it to lose data.
 
 use super::predicates::{Moment, leaders, leads, replica_of, written};
 use crate::{

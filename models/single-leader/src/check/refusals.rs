@@ -1,4 +1,4 @@
-//! Why a replica refuses a vote or entries, in words.
+//! Explains in words why a replica refuses a vote or rejects entries.
 
 use super::describe::marked;
 use crate::{Message, Replica};

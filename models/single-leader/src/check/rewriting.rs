@@ -1,4 +1,5 @@
-//! Properties of what nodes make of messages and compaction: each rewriting is tried in every state.
+//! Properties that check how nodes split and merge messages, and change the pace of compaction. Each such change is tried in every
+//! state.
 
 use super::predicates::{replica, state_at};
 use crate::machine::turn::Turn;

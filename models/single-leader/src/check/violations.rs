@@ -1,4 +1,4 @@
-//! Violations in words: what was lost or undone, and why.
+//! Explains a violated property in words: which update was lost or undone, and why.
 
 use super::describe::content;
 use super::predicates::{

@@ -1,4 +1,5 @@
-//! What single-leader nodes run: their defaults, and the settings that they refuse.
+//! The settings of single-leader nodes: their defaults, the combinations that nodes refuse, and the guarantees that weaker settings
+//! give up.
 
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
@@ -7,15 +8,16 @@ use crate::{
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
-/// The default length of the log before compaction: a log on disk must not grow for ever.
+/// The default number of applied entries after which a node takes a snapshot. Nodes always compact, because a log on disk must not
+/// grow for ever.
 const COMPACT_AFTER: u64 = 16_384;
 
-/// The default number of entries that compaction keeps: a follower that lags less needs no snapshot.
+/// The default number of entries that compaction leaves in the log. A follower that lags by less than this needs no snapshot.
 const COMPACT_KEEPING: u64 = 8_192;
 
 impl Deployed for SingleLeader {
     const PROTOCOL: &'static str = "single-leader";
-    // The file lists the replicas, and nodes have one value of the others.
+    // A cluster file cannot set these. It lists the replicas itself, and nodes support only one value of each other setting here.
     const ABSENT: &'static [&'static str] =
         &["replicas", "notice", "changing", "monitors", "accepting"];
 
@@ -43,16 +45,17 @@ impl Deployed for SingleLeader {
         if self.compact_after.is_none() {
             return unfit("compact-after", "a log on disk must not grow for ever");
         }
-        // A leader that needs a majority and hears none can do nothing but keep the others from electing.
+        // Use pre-vote and check-quorum by default. A leader that cannot reach a majority commits nothing, and would only block an
+        // election.
         let needs_majority = self.election == Election::Majority && self.ack == AckRule::Majority;
         if needs_majority && !chosen.contains(&"election") {
             self.election = Election::PreVote;
         }
-        // A leader sends entries while its disk syncs them, if that is safe.
+        // By default, a leader sends entries while its disk syncs them, if the other settings make that safe.
         if self.can_send_first() && !chosen.contains(&"persistence") {
             self.persistence = Persistence::InParallel;
         }
-        // A node doubts a disk that may have lost writes, if the others can go on without it.
+        // By default, a node whose disk has lost data recovers first, if the other replicas can commit without it.
         if self.can_doubt() && !chosen.contains(&"rejoin") {
             self.rejoin = Rejoin::InDoubt;
         }
@@ -71,7 +74,7 @@ impl Deployed for SingleLeader {
             batch: self.batch.min(2),
             lag_limit: self.lag_limit.map(|entries| entries.min(2)),
             read: match self.read {
-                // What matters is whether the promise outlasts the lease.
+                // Shrink both times, but keep which one is longer: safety depends on whether the promise outlasts the lease.
                 ReadRule::Lease { duration, promise } => {
                     let shorter = duration.min(promise);
                     let scaled = |ticks: u64| shorter.min(1) + u64::from(ticks > shorter);
@@ -94,7 +97,8 @@ impl Deployed for SingleLeader {
 }
 
 impl SingleLeader {
-    /// Why a failover, a power failure, or the loss of one replica or disk can take an acknowledged update.
+    /// The setting, if any, because of which an acknowledged update can be lost in a failover, in a power failure, or with one
+    /// replica or disk.
     #[must_use]
     pub fn loses_updates(&self) -> Option<GivenUp> {
         let members = self.members.len();
@@ -149,7 +153,7 @@ impl SingleLeader {
         GivenUp::first("no-acknowledged-update-is-lost", &causes)
     }
 
-    /// Why readers can see an entry that the next leader lacks.
+    /// The setting, if any, because of which a read can see an entry that the next leader lacks.
     #[must_use]
     pub fn shows_too_much(&self) -> Option<GivenUp> {
         let causes = [

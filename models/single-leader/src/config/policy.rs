@@ -1,69 +1,69 @@
-//! The configuration: one policy for each decision. Policies are values, so that two configurations can
-//! differ in a single policy.
+//! The configuration, with one setting (a *policy*) for each design decision. Policies are plain values, so that two configurations
+//! can be compared that differ in a single decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use serde::Serialize;
 
-/// A replicated log with one leader at a time.
+/// The configuration of a replicated log with one leader at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct SingleLeader {
-    /// How many replicas there are, members or not. The controller, if there is one, comes on top.
+    /// The number of replicas, including those that are not members yet. The controller, if there is one, is not counted.
     pub replicas: u8,
     /// The initial members.
     pub members: ReplicaSet,
-    /// Acknowledgement rule: which acknowledgements an update waits for.
+    /// Which replicas must acknowledge an update before it is committed.
     pub ack: AckRule,
-    /// Meaning of a follower's acknowledgement.
+    /// What a follower has done with an entry when it acknowledges the entry.
     pub ack_means: AckMeans,
     /// What the leader does when acknowledgements time out.
     pub ack_timeout: AckTimeout,
-    /// When followers learn that an entry is acknowledged.
+    /// When followers learn that an entry is committed.
     pub notice: Notice,
     /// Which updates a read may see.
     pub visibility: Visibility,
-    /// Read rule: which replica answers a read, and what it checks first.
+    /// Which replicas answer reads, and what they check first.
     pub read: ReadRule,
     /// How a new leader is elected.
     pub election: Election,
-    /// How a silent follower leaves the set that acknowledgements wait for.
+    /// How a follower that stops answering is removed from the in-sync set.
     pub eviction: Eviction,
     /// What a follower does with entries that the leader does not have.
     pub truncation: Truncation,
-    /// Durability: what is persisted, and whether it is synced.
+    /// Which state a replica saves to disk, and when it syncs that state.
     pub persistence: Persistence,
-    /// How far a restarted replica trusts its disk.
+    /// When a restarted replica assumes that its disk has lost data, and recovers before it takes part.
     pub rejoin: Rejoin,
-    /// How many members change at once.
+    /// Whether members change one at a time, or by joint consensus.
     pub changing: Changing,
-    /// How a replica joins the members.
+    /// Whether a new replica catches up as a learner before it becomes a member.
     pub joining: Joining,
-    /// What a leader does before it stops.
+    /// Whether a leader transfers leadership before it shuts down.
     pub leaving: Leaving,
-    /// Members that vote and acknowledge by epoch and position, and keep no data.
+    /// The members that vote and acknowledge, but store only the epoch and position of the latest entry, and no data.
     pub witnesses: ReplicaSet,
-    /// Members that vote for any candidate, and neither acknowledge nor keep data.
+    /// The members that only vote. They store no data and acknowledge nothing, so they vote for a candidate whatever its log is.
     pub arbiters: ReplicaSet,
-    /// How many participants appoint leaders.
+    /// How many participants watch the leader and can appoint a new one.
     pub monitors: Monitors,
-    /// When a leader accepts updates.
+    /// Whether a leader needs a valid lease to accept updates.
     pub accepting: Accepting,
-    /// How many entries a follower may lag before updates are refused.
+    /// The lag of a follower, in entries, at which the leader starts to refuse updates. `None` sets no limit.
     pub lag_limit: Option<u64>,
-    /// How many entries one message carries at most.
+    /// The largest number of entries in one message.
     pub batch: u16,
-    /// After how many applied entries the log is compacted into a snapshot.
+    /// The number of applied entries after which a replica takes a snapshot to compact its log. `None` means never.
     pub compact_after: Option<u64>,
-    /// How many applied entries the log keeps all the same, for followers that are a little behind.
+    /// The number of applied entries that compaction leaves in the log, so that a follower that lags a little needs no snapshot.
     pub compact_keeping: u64,
-    /// The safeguards that are on. A node has all of them.
+    /// The safeguards that are switched on. Nodes always run with all of them.
     pub safeguards: Safeguards,
 }
 
 impl SingleLeader {
-    /// Majority acknowledgement and election, reads confirmed by a majority, everything synced first:
-    /// linearizable. Scenarios say how they differ from it.
+    /// Basic Raft, which is linearizable: a majority commits entries, elects the leader and confirms reads, and all state is synced
+    /// before any message is sent. Scenarios are described by how they differ from this configuration.
     #[must_use]
     pub const fn majority(replicas: u8) -> Self {
         Self {
@@ -95,7 +95,7 @@ impl SingleLeader {
         }
     }
 
-    /// The participant that keeps the registry, where leaders are appointed.
+    /// The id of the controller, if leaders are appointed rather than elected.
     #[must_use]
     pub const fn controller(&self) -> Option<ReplicaId> {
         match self.election {
@@ -109,19 +109,19 @@ impl SingleLeader {
         }
     }
 
-    /// Whether a majority of votes elects, in a newer epoch each time.
+    /// Whether a candidate needs the votes of a majority, in a new epoch for each election.
     #[must_use]
     pub const fn elects_by_majority(&self) -> bool {
         matches!(self.election, Election::Majority | Election::PreVote)
     }
 
-    /// Whether a leader that stops asks a follower to take over.
+    /// Whether a leader that shuts down asks a follower to take over.
     #[must_use]
     pub const fn hands_over(&self) -> bool {
         matches!(self.leaving, Leaving::HandsOver) && self.elects_by_majority()
     }
 
-    /// Whether members change by joint consensus, which is made of majorities.
+    /// Whether members change by joint consensus. That setting takes effect only if both commits and elections use majorities.
     #[must_use]
     pub const fn changes_jointly(&self) -> bool {
         !matches!(self.changing, Changing::OneByOne)
@@ -129,8 +129,9 @@ impl SingleLeader {
             && self.elects_by_majority()
     }
 
-    /// Whether a leader may safely send entries before they are on its own disk. If a crash takes them from it, only a
-    /// leader of a newer epoch may fill their positions.
+    /// Whether a leader may safely send entries before its own disk has synced them. A crash can then remove entries from the
+    /// leader that followers already have. That is safe only if the leader cannot resume its epoch, and write different entries at
+    /// the same positions.
     #[must_use]
     pub const fn can_send_first(&self) -> bool {
         matches!(self.ack, AckRule::Majority) && self.elects_by_majority()
@@ -142,7 +143,8 @@ impl SingleLeader {
         matches!(self.persistence, Persistence::WhileSending | Persistence::InParallel)
     }
 
-    /// Whether a leader waits for its own disk as for a follower.
+    /// Whether a leader counts its own copy of an entry only after its disk has reported the sync, as it does for a follower's
+    /// copy.
     #[must_use]
     pub const fn awaits_own_disk(&self) -> bool {
         matches!(self.persistence, Persistence::InParallel)
@@ -157,12 +159,12 @@ impl SingleLeader {
         }
     }
 
-    /// The replicas of the log, without the controller.
+    /// The ids of the replicas, without the controller.
     pub fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {
         (0..self.replicas).map(ReplicaId)
     }
 
-    /// Whether a replica that restarts may have lost what it had acknowledged.
+    /// Whether these settings allow a restart to lose entries that the replica has acknowledged.
     #[must_use]
     pub const fn may_forget(&self) -> bool {
         matches!(self.persistence, Persistence::Lazy | Persistence::EpochOnly)
@@ -177,220 +179,226 @@ impl SingleLeader {
     }
 }
 
-/// Acknowledgement rule: which acknowledgements an update waits for.
+/// The acknowledgement rule: which replicas must acknowledge an update before it is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum AckRule {
-    /// The leader's alone.
+    /// The leader waits for no follower.
     Asynchronous,
-    /// That of any so many followers (semi-synchronous).
+    /// The leader waits for any this many followers (semi-synchronous replication).
     Followers(u8),
-    /// That of every member that has not been evicted.
+    /// The leader waits for every member that has not been evicted.
     All,
-    /// That of every replica in sync, and of no fewer replicas than `at_least`, the leader included.
+    /// The leader waits for every replica in the in-sync set, and that set must have at least `at_least` replicas, the leader
+    /// included.
     InSync {
-        /// Below this many, updates are refused.
+        /// The minimum size of the in-sync set. While the set is smaller, the leader refuses updates.
         at_least: u8,
     },
-    /// That of a majority of the members, the leader included.
+    /// The leader waits until a majority of the members, itself included, has the update.
     Majority,
 }
 
-/// Meaning of a follower's acknowledgement.
+/// What a follower has done with an entry when it acknowledges the entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum AckMeans {
-    /// It has the entry, and its operating system has been told to keep it.
+    /// The follower has passed the entry to its operating system, but may not have synced it.
     Received,
-    /// The entry is on stable storage.
+    /// The follower has synced the entry to disk.
     Flushed,
-    /// The entry is on stable storage, and the follower's own readers see it.
+    /// The follower has synced the entry to disk and applied it, so reads at that follower see it.
     Applied,
 }
 
-/// Reaction of the leader when acknowledgements time out.
+/// What the leader does when acknowledgements do not arrive in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum AckTimeout {
-    /// It waits.
+    /// The leader keeps waiting.
     Block,
-    /// It goes on alone, as if the rule were [`AckRule::Asynchronous`], until its followers have
-    /// caught up.
+    /// The leader falls back to [`AckRule::Asynchronous`] until its followers have caught up.
     Degrade,
-    /// It tells the client that the outcome is indeterminate, and does not show the update to readers
-    /// yet.
+    /// The leader replies that the outcome is unknown. Reads do not see the update until it is committed.
     Indeterminate,
-    /// It tells the client that the outcome is indeterminate, and shows the update to readers. A leader that restarts
-    /// shows its whole log.
+    /// The leader replies that the outcome is unknown, and lets reads see the update. A leader that restarts lets reads see its
+    /// whole log.
     Expose,
 }
 
-/// When followers learn that an entry is acknowledged. Reads at followers wait for that.
+/// When followers learn that an entry is committed. Reads at a follower see the entry only after that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Notice {
-    /// With the next entries, or the next heartbeat.
+    /// The leader sends its commit index with the next entries, or with the next heartbeat.
     WithNextEntries,
-    /// At once, in a message of its own.
+    /// The leader sends its commit index at once, in an extra message.
     AtOnce,
 }
 
 /// Which updates a read may see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Visibility {
-    /// The updates in the log.
+    /// Reads see every update in the replica's log, committed or not.
     Appended,
-    /// The updates that satisfy the acknowledgement rule.
+    /// Reads see the updates that have the acknowledgements that the acknowledgement rule requires.
     Acknowledged,
-    /// The updates that a majority of the members holds, independent of the acknowledgement rule.
+    /// Reads see the updates that a majority of the members has stored, whatever the acknowledgement rule is.
     Committed,
 }
 
-/// Read rule: which replica answers a read, and what it checks first.
+/// The read rule: which replicas answer reads, and what they check first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ReadRule {
-    /// The leader, without asking whether it still leads.
+    /// The leader answers without checking that it is still the leader.
     LeaderLocal,
-    /// The leader, while a majority has promised to elect no other leader. Both in ticks.
+    /// The leader answers while it holds a lease, which means that a majority has promised not to elect another leader.
     Lease {
-        /// How long the leader relies on a promise, from when it asked for it.
+        /// How long the lease lasts, in ticks from the moment when the leader asked for it.
         duration: u64,
-        /// How long a follower keeps its promise, from when it gave it.
+        /// How long a follower refuses to vote, in ticks from the moment when it granted the lease.
         promise: u64,
     },
-    /// The leader, once a majority has confirmed after the read arrived that it still leads
-    /// (Ongaro, *Consensus*, 2014, §6.4).
+    /// The leader answers once a majority has confirmed, after the read arrived, that it is still the leader (Ongaro, *Consensus*,
+    /// 2014, §6.4).
     ReadIndex,
-    /// Any replica, at once.
+    /// Any replica answers at once, from its own applied state.
     FollowerLocal,
-    /// Any replica that has applied what the session has seen.
+    /// Any replica answers if it has applied everything that the client's session has already seen.
     FollowerWithToken,
 }
 
 /// How a new leader is elected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Election {
-    /// Never: the first leader stays.
+    /// There is no failover: the first leader is never replaced.
     Never,
     /// A follower that times out becomes leader without an election.
     Anyone,
-    /// The candidate asks all members, and becomes leader unless a member that answers has a longer log.
-    /// Its request binds no voter.
+    /// The candidate asks the other members, and becomes leader unless one that answers has a more up-to-date log. Answering does
+    /// not stop a member from following the old leader or supporting another candidate.
     BestReachable,
-    /// The candidate needs a promise from every member but the leader it suspects. A member that promises
-    /// follows no older leader.
+    /// The candidate needs the vote of every member except the leader that it has timed out on. A member that has voted no longer
+    /// follows an earlier leader.
     Fenced,
-    /// The candidate needs a promise from a majority.
+    /// The candidate needs the votes of a majority, as in Raft.
     Majority,
-    /// A controller appoints one of the replicas that its registry knows to be in sync.
+    /// A controller appoints one of the replicas that its registry lists as in sync, as in Kafka.
     Appointed {
-        /// Whether it may appoint one that is not.
+        /// Whether the controller may also appoint a replica that is not in sync, which can lose committed entries.
         unclean: bool,
     },
-    /// As [`Self::Majority`], with pre-vote and check-quorum: a replica stands once a majority misses the leader,
-    /// and a leader that no majority answers steps down.
+    /// Like [`Self::Majority`], with pre-vote and check-quorum. A replica starts an election only if a majority has lost contact
+    /// with the leader, and a leader steps down if no majority answers it.
     PreVote,
 }
 
-/// How a silent follower leaves the set that [`AckRule::All`] and [`AckRule::InSync`] wait for.
+/// How a follower that stops answering is removed from the in-sync set, which [`AckRule::All`] and [`AckRule::InSync`] wait for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Eviction {
-    /// It does not.
+    /// No follower is ever removed from the set.
     Never,
-    /// A new leader does not wait for the one it replaced. It does not persist which one that was: after
-    /// a restart it waits for every member until one is removed.
+    /// A new leader does not wait for its predecessor. It does not save which replica that was, so after a restart it waits for
+    /// every member again, until one is removed from the members.
     Deposed,
-    /// The leader drops a silent follower, without telling any other replica.
+    /// The leader removes the follower by itself, without informing any other replica.
     Local,
-    /// The leader proposes to drop a silent follower. This takes effect in the controller's registry.
+    /// The leader proposes the removal to the controller. It takes effect once the controller has recorded it in the registry.
     Registered,
 }
 
-/// Truncation: the treatment of entries that the leader does not have.
+/// What a follower does with entries that the leader does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Truncation {
-    /// It keeps them.
+    /// The follower keeps those entries.
     Never,
-    /// After a restart it drops all that it does not know to be committed (Kafka before KIP-101).
+    /// After a restart, the follower removes all entries that it does not know to be committed (Kafka before KIP-101).
     HighWatermark,
-    /// It drops what follows the first entry whose epoch differs from the leader's at that position.
+    /// The follower removes its entries from the first position at which its epoch differs from the leader's, as in Raft.
     #[choice("epoch")]
     EpochAndPosition,
-    /// It drops its whole log for a copy of the leader's.
+    /// The follower replaces its whole log by a copy of the leader's.
     Snapshot,
 }
 
-/// How far a restarted replica trusts its disk. In doubt it neither votes nor acknowledges, until an entry
-/// that was appended after its return is committed without it.
+/// When a restarted replica assumes that its disk has lost data. It is then recovering (`doubt` in the code): it neither votes nor
+/// acknowledges until the other replicas have committed an entry that was appended after the restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Rejoin {
-    /// It trusts the disk to hold all that was ever synced.
+    /// The replica never recovers. It assumes that its disk holds everything that was ever synced.
     Trusted,
-    /// It trusts the disk, unless something is found to be missing.
+    /// The replica recovers if synced data is found to be missing.
     InDoubt,
-    /// It is in doubt after every restart, even if nothing is found to be missing.
+    /// The replica recovers after every restart, even if no data is found to be missing.
     AlwaysInDoubt,
 }
 
-/// Durability: what is persisted, and whether it is synced.
+/// Which state a replica saves to disk, and when it syncs that state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Persistence {
-    /// Everything, on stable storage, before any message or reply is sent.
+    /// All durable state is synced before any message or reply is sent.
     BeforeAck,
-    /// The same, except that a leader syncs its own entries while it sends them (Ongaro, *Consensus*, 2014, §10.2.1).
+    /// All durable state is synced first, except that a leader sends its new entries while it syncs them (Ongaro, *Consensus*,
+    /// 2014, §10.2.1).
     WhileSending,
-    /// The same, and the leader counts its own disk as that of a follower: a majority of other disks is enough.
+    /// A leader sends its new entries while it syncs them, and counts its own disk like a follower's. A majority of followers can
+    /// therefore commit an entry before the leader has synced it.
     InParallel,
-    /// Everything, but the operating system decides when.
+    /// All durable state is written, but the operating system decides when to sync it.
     Lazy,
-    /// The epoch, the vote and the number of restarts, on stable storage. The log is lost.
+    /// Only the epoch, the vote and the number of restarts are synced. A crash loses the log.
     EpochOnly,
-    /// The log, on stable storage. The epoch and the vote are lost.
+    /// The log is synced, but a crash loses the epoch and the vote.
     LogOnly,
-    /// Nothing.
+    /// Nothing is saved, so a crash loses all state.
     Nothing,
 }
 
-/// How many members change at once. Joint consensus needs majorities that acknowledge and elect.
+/// Whether members change one at a time, or by joint consensus. Joint consensus requires that both commits and elections use
+/// majorities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Changing {
-    /// One: the next change waits until the last one is committed.
+    /// One member changes at a time. The next change waits until the previous one is committed.
     OneByOne,
-    /// Any number, by joint consensus: until a change is committed, a majority of the members before it agrees, too.
+    /// Any number of members change by joint consensus. Until the change is committed, every decision also needs a majority of the
+    /// old members.
     Jointly,
-    /// Jointly, but a change counts only at replicas that know that it is committed.
+    /// Members change by joint consensus, but a replica uses a change only once it knows that the change is committed.
     JointlyOnceCommitted,
 }
 
-/// How a replica joins the members.
+/// How a new replica becomes a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Joining {
-    /// It counts from the moment its addition is appended, even with an empty log.
+    /// The replica counts towards quorums as soon as the entry that adds it is appended, even if its log is empty.
     AtOnce,
-    /// It copies the log as a learner, which counts for nothing. Its addition is refused until it has caught up. Any
-    /// change is refused unless a majority of the new members has answered lately.
+    /// The replica first copies the log as a learner, which does not count towards quorums, and the leader refuses to add it until
+    /// it has caught up. The leader also refuses any membership change unless a majority of the resulting members has answered
+    /// recently.
     AsLearner,
 }
 
-/// What a leader does before it stops.
+/// What a leader does before it shuts down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Leaving {
-    /// Nothing: the others miss it after an election timeout.
+    /// The leader just stops, and the other replicas detect that after an election timeout.
     Silently,
-    /// It steps down, and asks the follower with the longest log to stand at once, where majorities elect.
+    /// The leader steps down, and asks the follower with the longest log to start an election at once. This needs elections by a
+    /// majority.
     HandsOver,
 }
 
-/// How many participants appoint leaders, where a registry names them.
+/// How many participants watch the leader and can appoint a new one, if leaders are appointed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Monitors {
-    /// The controller, which keeps the registry.
+    /// Only the controller, which keeps the registry, appoints leaders.
     One,
-    /// The controller, and a monitor that may have seen an older registry.
+    /// A second monitor also appoints leaders, based on a copy of the registry that may be out of date.
     Two,
 }
 
 /// When a leader accepts updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Accepting {
-    /// Always.
+    /// The leader accepts updates whether or not it holds a lease.
     Always,
-    /// While its lease runs: a key with an end, as in Patroni. Needs [`crate::ReadRule::Lease`].
+    /// The leader accepts updates only while its lease is valid, like Patroni's leader key with a TTL. This needs
+    /// [`crate::ReadRule::Lease`].
     WhileLeased,
 }

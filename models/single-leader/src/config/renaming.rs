@@ -1,4 +1,5 @@
-//! The configuration under other replica names. States and messages derive their renaming.
+//! Renames the replicas in a configuration, for the model checker's symmetry reduction. States and messages derive their renaming
+//! instead.
 
 use crate::SingleLeader;
 use holdfast_contract::renaming::{Rename, Renaming};

@@ -1,91 +1,93 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards: the mechanisms of the protocol that a scenario can switch off, to show why each one is needed.
 
 holdfast_contract::safeguards! {
-    /// Messages of an older epoch are rejected.
+    /// A replica rejects messages of an earlier epoch.
     StaleEpochsRejected,
-    /// A replica votes for one candidate in an epoch.
+    /// A replica votes for at most one candidate in each epoch.
     OneVoteAnEpoch,
-    /// A voter refuses a candidate whose log is behind its own.
+    /// A voter refuses a candidate whose log is less up to date than its own.
     BehindLogsRefused,
-    /// Logs compare by the epoch of their last entry before their length.
+    /// A voter compares two logs first by the epoch of their last entry, and only then by their length.
     EpochsComparedFirst,
-    /// Entries of older epochs count as acknowledged only with one of the leader's own epoch after
-    /// them (Ongaro & Ousterhout 2014, §5.4.2).
+    /// A leader commits entries of earlier epochs only together with a later entry of its own epoch (Ongaro & Ousterhout 2014,
+    /// §5.4.2).
     OwnEpochCommits,
-    /// A follower takes entries only where they continue its log.
+    /// A follower accepts entries only if its log contains the entry that precedes them.
     PrefixChecked,
-    /// A repeated request is answered and not repeated.
+    /// A retried request gets the recorded reply, and is not executed a second time.
     DuplicatesRecognised,
-    /// A new leader knows which requests the log already holds.
+    /// A new leader rebuilds the client table from its log, so it recognises retries of requests that earlier leaders appended.
     ClientTableInherited,
-    /// A follower that needs purged entries gets a snapshot.
+    /// A follower that needs entries which the leader has compacted gets a snapshot.
     SnapshotForPurged,
-    /// Members change one at a time.
+    /// A leader accepts a membership change only after the previous change is committed.
     OneChangeAtATime,
     /// A new leader changes members, or ends a joint change, only after it has committed an entry of its own epoch.
     ChangesAfterOwnCommit,
-    /// Joint consensus: the outgoing members count until the change is committed.
+    /// In joint consensus, a majority of the old members is needed until the change is committed.
     JointUntilCommitted,
-    /// Joint consensus: the new members count as soon as the change is in the log.
+    /// In joint consensus, a majority of the new members is needed as soon as the change is in the log.
     IncomingMembersCount,
-    /// Joint consensus: the old and the new members need a majority each, not one together.
+    /// In joint consensus, a quorum is a majority of the old members and a majority of the new members, not one majority of both
+    /// together.
     MajoritiesCountedApart,
     /// A new leader answers reads only after it has committed an entry of its own epoch.
     ReadsAfterOwnCommit,
-    /// A read waits for a round of confirmations that begins after it has arrived.
+    /// A read waits for a round of confirmations that begins after the read has arrived.
     ReadsAwaitNextRound,
-    /// A follower that promised a lease votes for no candidate until it has run out.
+    /// A follower that has granted a lease votes for no candidate until its promise has expired.
     LeaseHonoured,
-    /// The registry takes proposals only from the leader it appointed, against the version it holds.
+    /// The controller accepts a new in-sync set only from the leader that it appointed, and only if the proposal is based on the
+    /// current version of the registry.
     ProposalsFenced,
-    /// A replica that may have lost what it had not synced leaves the in-sync set.
+    /// A replica that may have lost unsynced entries in a restart is removed from the in-sync set.
     UncleanLeavesInSync,
-    /// An acknowledgement from before a follower's restart counts for nothing (KIP-903).
+    /// The leader ignores an acknowledgement that a follower sent before its last restart (KIP-903).
     StaleAcksRejected,
-    /// Replicas are eligible without being in sync only while nothing can be acknowledged
-    /// without them (KIP-966).
+    /// A replica outside the in-sync set stays eligible to become leader only while that set is too small to commit anything
+    /// (KIP-966).
     EligibleCleared,
-    /// A follower is in sync only once it holds everything up to the start of the leader's epoch.
+    /// A follower joins the in-sync set only once it has all entries up to the start of the leader's epoch.
     CaughtUpBeforeInSync,
-    /// A replica in doubt neither votes nor stands for election.
+    /// A recovering replica neither votes nor starts an election.
     NoVoteInDoubt,
-    /// A replica in doubt acknowledges nothing.
+    /// A recovering replica acknowledges no entries.
     NoAckInDoubt,
-    /// A replica in doubt does not confirm that a leader still leads.
+    /// A recovering replica does not confirm a leader for reads.
     NoConfirmationInDoubt,
-    /// Doubt ends only with an entry that was appended after the replica's return.
+    /// A recovery ends only when an entry is committed that was appended after the recovery began.
     FreshEntryAwaited,
-    /// The log is dropped after the snapshot that replaces it is saved.
+    /// Log entries are dropped only after the snapshot that replaces them is saved.
     SnapshotBeforeLog,
-    /// The applied position is not saved before the data.
+    /// A snapshot's applied position is not saved before its data, or a crash could make the replica skip entries.
     PositionNotAhead,
-    /// The applied position is not saved after the data.
+    /// A snapshot's applied position is not saved after its data, or a crash could make the replica apply entries twice.
     PositionNotBehind,
-    /// Pre-vote: a replica that hears the leader supports no other candidate. No replica hears one that has left.
+    /// A replica that still hears from the leader grants no pre-vote. Replicas also ignore vote requests from a removed member.
     HeardLeaderKept,
-    /// Check-quorum: a leader that no majority answers steps down.
+    /// A leader steps down if no majority answers it (check-quorum).
     UnheardLeaderLeaves,
-    /// The acknowledgement of a learner counts for nothing.
+    /// A learner's acknowledgement does not count towards a commit.
     LearnersUncounted,
-    /// A leader that hands over steps down first.
+    /// A leader that transfers leadership steps down before its successor is elected.
     HandOverEndsLeadership,
-    /// Expiry follows the log, and not each replica's own clock: a leader logs the cluster time with each TTL, and the deletion of an
-    /// expired key before it answers.
+    /// Keys expire through the log, and not by each replica's own clock. The leader logs the cluster time with each TTL, and logs
+    /// the deletion of an expired key before it answers.
     ExpiryLogged,
-    /// A leader decides by the latest deadline in its log, committed or not.
+    /// A leader decides whether a key has expired by the latest TTL in its log, even if that entry is not yet committed.
     LatestDeadlineCounts,
-    /// After a crash, the log is kept only if it has the last entry of the snapshot.
+    /// After a crash, a replica keeps its log only if the log contains the last entry of its snapshot.
     SnapshotContinued,
-    /// The epoch is not saved after the log.
+    /// A replica saves a new epoch no later than the log entries of that epoch.
     EpochNotBehind,
-    /// A witness keeps the mark of the latest entry that it acknowledged, and votes by it.
+    /// A witness saves the log id of the latest entry that it acknowledged, and refuses candidates whose logs end before it.
     WitnessRemembers,
-    /// A member that is to leave may stand for election until its removal is committed.
+    /// A member that is being removed may start an election until its removal is committed.
     LeavingMembersStand,
-    /// Joint consensus once committed: a change counts at each replica that holds its end.
+    /// With `changing jointly-once-committed`, a replica that has the entry which ends a change treats that change as committed.
     EndProvesCommit,
-    /// The registry takes an appointment only from a monitor that has seen the version it holds.
+    /// The controller accepts a monitor's appointment only if it is based on the current version of the registry.
     MonitorsFenced,
-    /// A leader acknowledges its own entries only once they are on its disk.
+    /// A leader counts its own copy of an entry towards a commit only after its disk has synced the entry.
     OwnDiskAwaited,
 }

@@ -1,4 +1,4 @@
-//! The settings of single-leader replication by name: on command lines, in cluster files and in reports.
+//! The names and help texts of the single-leader settings, as used on command lines, in cluster files and in reports.
 
 use super::spelling::{ELECTIONS, ack_rule, ack_rule_spelt, read_rule, read_rule_spelt};
 use crate::{
@@ -21,70 +21,73 @@ impl Configured for SingleLeader {
 }
 
 impl SingleLeader {
-    /// The policies that apply to every log, also to one below another protocol.
+    /// The settings of the log itself. They also apply when another protocol, such as certification, is built on this log.
     #[must_use]
     pub fn policies_of_a_log() -> Vec<Setting<Self>> {
         settings![
-            /// Initial members, such as 0,1,2: all replicas if not given.
+            /// The initial members, such as 0,1,2. By default, all replicas are members.
             members: "members <REPLICAS>",
-            /// Acknowledgements that an update waits for: async, k=N followers, all, in-sync=N or majority.
+            /// Which replicas must acknowledge an update: async (no follower), k=N (any N followers), all, in-sync=N (the in-sync
+            /// set, of at least N replicas) or majority.
             ack: "ack <RULE>",
-            /// Meaning of an acknowledgement: received, flushed or applied.
+            /// What a follower has done with an entry when it acknowledges it: received, flushed or applied.
             ack_means: "ack-means <WHAT>",
             /// What the leader does when acknowledgements time out.
             ack_timeout: "ack-timeout <WHAT>",
             /// Which updates a read may see.
             visibility: "visibility <WHICH>",
-            /// Who may answer a read: leader, lease=DURATION/PROMISE in ticks, read-index, follower or
-            /// token.
+            /// How reads are answered: leader (without a check), lease=DURATION/PROMISE (both in ticks), read-index, follower (by
+            /// any replica) or token (by any replica that has caught up with the client).
             read: "read <RULE>",
             /// How a new leader is elected.
             election: "election <HOW>",
-            /// How a follower leaves the set that acknowledgements wait for.
+            /// How a follower that stops answering is removed from the in-sync set.
             eviction: "eviction <HOW>",
             /// What a follower does with entries that the leader does not have.
             truncation: "truncation <HOW>",
-            /// What is persisted, and whether it is synced.
+            /// Which state a replica saves to disk, and when it syncs that state.
             persistence: "persistence <WHAT>",
-            /// How far a restarted replica trusts its disk. In doubt it neither votes nor acknowledges until an
-            /// entry appended after its return is acknowledged without it.
+            /// When a restarted replica assumes that its disk has lost data. It then recovers ("in doubt"): it neither votes nor
+            /// acknowledges until the others have committed a new entry without it.
             rejoin: "rejoin <HOW>",
-            /// How many members change at once: one, or any number by joint consensus.
+            /// Whether members change one at a time, or any number at once by joint consensus.
             changing: "changing <HOW>",
-            /// How a replica joins: as a learner, it copies the log before it counts.
+            /// Whether a new replica counts as a member at once, or first copies the log as a learner.
             joining: "joining <HOW>",
-            /// What a leader does before it stops.
+            /// Whether a leader transfers leadership before it shuts down.
             leaving: "leaving <WHAT>",
-            /// How many entries a follower may lag before updates are refused: any number if not said.
+            /// The lag of a follower, in entries, at which the leader refuses updates. By default there is no limit.
             lag_limit: "lag-limit <N>",
-            /// How many entries one message carries at most.
+            /// The largest number of entries in one message.
             batch: "batch <N>" in 1..=65_535,
-            /// After how many applied entries the log is compacted: never if not said.
+            /// The number of applied entries after which the log is compacted. Without this setting, a model never compacts its
+            /// log.
             compact_after: "compact-after <N>" in 1..=i64::MAX,
-            /// How many applied entries the log keeps all the same.
+            /// The number of applied entries that compaction leaves in the log, for followers that lag a little.
             compact_keeping: "compact-keeping <N>",
         ]
     }
 
     fn policies_of_its_own() -> Vec<Setting<Self>> {
         settings![
-            /// When followers hear what is committed.
+            /// When followers learn that an entry is committed.
             notice: "notice <WHEN>",
-            /// Members that acknowledge and vote by epoch and position, and keep no data, such as 2.
+            /// The ids of members that vote and acknowledge, but store only the epoch and position of the latest entry, such as 2.
             witnesses: "witnesses <REPLICAS>",
-            /// Members that vote, and neither acknowledge nor keep data, such as 2.
+            /// The ids of members that only vote, and neither acknowledge nor store data, such as 2.
             arbiters: "arbiters <REPLICAS>",
-            /// How many participants appoint leaders, where a registry names them.
+            /// How many participants can appoint a leader, if leaders are appointed.
             monitors: "monitors <HOW-MANY>",
-            /// When a leader accepts updates: while its lease runs, it stops before others may lead.
+            /// Whether a leader accepts updates only while its lease is valid, so that it stops before another replica can become
+            /// leader.
             accepting: "accepting <WHEN>",
         ]
     }
 
-    /// Whether the policies fit each other.
+    /// Checks that the settings are compatible with each other.
     ///
     /// # Errors
-    /// With one that does not, and the reason.
+    /// Returns the name of an incompatible setting, and the reason.
     pub fn fits(&self) -> Result<(), Unfit> {
         let Self { members, witnesses, arbiters, rejoin, accepting, read, .. } = *self;
         let unfit = |name, problem: &str| Err((name, problem.to_owned()));

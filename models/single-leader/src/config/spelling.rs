@@ -1,4 +1,4 @@
-//! Text form of the policies, on command lines and in cluster files.
+//! How the values of settings are written on command lines and in cluster files.
 
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Leaving,
@@ -6,16 +6,16 @@ use crate::{
 };
 use holdfast_contract::protocol::Choices;
 
-/// Meaning of an acknowledgement: received, flushed or applied.
+/// The names of the values of `ack-means`, which says what a follower has done with an entry when it acknowledges it.
 pub const ACK_MEANS: &[(&str, AckMeans)] = AckMeans::CHOICES;
 
-/// Reaction of the leader when acknowledgements time out.
+/// The names of the values of `ack-timeout`, which says what the leader does when acknowledgements time out.
 pub const ACK_TIMEOUTS: &[(&str, AckTimeout)] = AckTimeout::CHOICES;
 
-/// Which updates a read may see.
+/// The names of the values of `visibility`, which says which updates a read may see.
 pub const VISIBILITIES: &[(&str, Visibility)] = Visibility::CHOICES;
 
-/// How a new leader is elected.
+/// The names of the values of `election`, which says how a new leader is chosen.
 pub const ELECTIONS: &[(&str, Election)] = &[
     ("never", Election::Never),
     ("anyone", Election::Anyone),
@@ -27,40 +27,40 @@ pub const ELECTIONS: &[(&str, Election)] = &[
     ("appointed-unclean", Election::Appointed { unclean: true }),
 ];
 
-/// How a follower leaves the set that acknowledgements wait for.
+/// The names of the values of `eviction`, which says how a follower is removed from the in-sync set.
 pub const EVICTIONS: &[(&str, Eviction)] = Eviction::CHOICES;
 
-/// Treatment of entries that the leader does not have.
+/// The names of the values of `truncation`, which says what a follower does with entries that the leader does not have.
 pub const TRUNCATIONS: &[(&str, Truncation)] = Truncation::CHOICES;
 
-/// Durability: what is persisted, and whether it is synced.
+/// The names of the values of `persistence`, which says what is saved to disk, and when it is synced.
 pub const PERSISTENCES: &[(&str, Persistence)] = Persistence::CHOICES;
 
-/// How far a restarted replica trusts its disk.
+/// The names of the values of `rejoin`, which says when a restarted replica assumes that its disk has lost data.
 pub const REJOINS: &[(&str, Rejoin)] = Rejoin::CHOICES;
 
-/// How many members change at once.
+/// The names of the values of `changing`, which says whether members change one at a time or by joint consensus.
 pub const CHANGINGS: &[(&str, Changing)] = Changing::CHOICES;
 
-/// How a replica joins the members.
+/// The names of the values of `joining`, which says whether a new replica first catches up as a learner.
 pub const JOININGS: &[(&str, Joining)] = Joining::CHOICES;
 
-/// What a leader does before it stops.
+/// The names of the values of `leaving`, which says whether a leader transfers leadership before it shuts down.
 pub const LEAVINGS: &[(&str, Leaving)] = Leaving::CHOICES;
 
-/// How many participants appoint leaders.
+/// The names of the values of `monitors`, which says how many participants can appoint a leader.
 pub const MONITORS: &[(&str, Monitors)] = Monitors::CHOICES;
 
-/// When a leader accepts updates.
+/// The names of the values of `accepting`, which says whether a leader needs a lease to accept updates.
 pub const ACCEPTINGS: &[(&str, Accepting)] = Accepting::CHOICES;
 
-/// When followers hear what is committed.
+/// The names of the values of `notice`, which says when followers learn that an entry is committed.
 pub const NOTICES: &[(&str, Notice)] = Notice::CHOICES;
 
-/// The acknowledgement rule written as `text`.
+/// Parses an acknowledgement rule, such as `majority` or `k=1`.
 ///
 /// # Errors
-/// With what could have been written, if nothing is written so.
+/// If `text` is not a valid rule. The message says what is wrong, or lists the valid forms.
 pub fn ack_rule(text: &str) -> Result<AckRule, String> {
     match text.split_once('=') {
         None if text == "async" => Ok(AckRule::Asynchronous),
@@ -78,7 +78,7 @@ pub fn ack_rule(text: &str) -> Result<AckRule, String> {
     }
 }
 
-/// How `rule` is written.
+/// The text form of an acknowledgement rule, which `ack_rule` parses.
 #[must_use]
 pub fn ack_rule_spelt(rule: AckRule) -> String {
     match rule {
@@ -90,10 +90,10 @@ pub fn ack_rule_spelt(rule: AckRule) -> String {
     }
 }
 
-/// The read rule written as `text`.
+/// Parses a read rule, such as `read-index` or `lease=500/600`.
 ///
 /// # Errors
-/// With what could have been written, if nothing is written so.
+/// If `text` is not a valid rule. The message says what is wrong, or lists the valid forms.
 pub fn read_rule(text: &str) -> Result<ReadRule, String> {
     let choices = "one of leader, lease=DURATION/PROMISE, read-index, follower, token";
     match text.split_once('=') {
@@ -109,7 +109,7 @@ pub fn read_rule(text: &str) -> Result<ReadRule, String> {
     }
 }
 
-/// How `rule` is written.
+/// The text form of a read rule, which `read_rule` parses.
 #[must_use]
 pub fn read_rule_spelt(rule: ReadRule) -> String {
     match rule {

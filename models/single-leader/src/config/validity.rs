@@ -1,40 +1,42 @@
-//! Validation of configurations, for callers that read them from outside.
+//! Checks that a configuration can commit updates at all. Callers use it for configurations that come from users.
 
 use std::fmt;
 
 use crate::{AckRule, SingleLeader};
 use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
-/// No update would ever be acknowledged: the rule waits for more replicas than there are.
+/// The error for a configuration that could never commit an update, because its acknowledgement rule needs more replicas than it
+/// has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NeverAcknowledged {
-    /// It waits for more followers than there are among so many members.
+    /// The rule waits for more followers than the cluster has.
     TooFewFollowers {
-        /// How many members there are, the leader included.
+        /// The number of members, the leader included.
         members: usize,
     },
-    /// It waits for more members than there are.
+    /// The minimum size of the in-sync set is greater than the number of members.
     TooFewMembers {
-        /// How many there are, the leader included.
+        /// The number of members, the leader included.
         members: usize,
     },
-    /// Too few members keep data: none to lead, or no majority to acknowledge.
+    /// Too many members are witnesses or arbiters: either no member can be the leader, or too few can acknowledge to form a
+    /// majority.
     TooFewWithData {
-        /// How many members there are.
+        /// The number of members.
         members: usize,
     },
 }
 
 impl SingleLeader {
-    /// Whether there are as many members as an acknowledgement needs.
+    /// Checks that there are enough initial members to satisfy the acknowledgement rule.
     ///
     /// # Errors
-    /// If there are too few.
+    /// If there are too few members.
     pub fn validate(&self) -> Result<(), NeverAcknowledged> {
         self.validate_with(self.members)
     }
 
-    /// The same with these members.
+    /// Checks that the members in `all` are enough to satisfy the acknowledgement rule.
     pub(crate) fn validate_with(&self, all: ReplicaSet) -> Result<(), NeverAcknowledged> {
         let members = all.len();
         match self.ack {

@@ -1,4 +1,4 @@
-//! What the generated worlds of a log are made of.
+//! The building blocks from which the checker generates scenarios for this protocol.
 
 use crate::{Election, ReadRule, SingleLeader};
 use holdfast_contract::vocabulary::ReplicaSet;

@@ -1,4 +1,4 @@
-//! Asynchronous replication: the leader waits for no follower.
+//! Scenarios of asynchronous replication, in which the leader waits for no follower.
 
 use super::*;
 use crate::Persistence;

@@ -1,4 +1,4 @@
-//! Availability: which operation still completes with how many replicas down or out of reach.
+//! Scenarios of availability: which operations still complete when some replicas are down or unreachable.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Log compaction: logs that begin after a snapshot.
+//! Scenarios of log compaction, in which a snapshot has replaced the beginning of a log.
 
 use super::*;
 use crate::Visibility;

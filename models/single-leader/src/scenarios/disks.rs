@@ -1,4 +1,4 @@
-//! Disks that forget part of what was synced: the end of a log is missing, or an older copy is in its place.
+//! Scenarios in which a disk loses synced data: the end of its log is missing, or it was restored from an older copy.
 
 use super::*;
 use crate::{Notice, Rejoin};

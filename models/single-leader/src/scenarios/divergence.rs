@@ -1,4 +1,4 @@
-//! Diverged logs, and how they are repaired.
+//! Scenarios in which the replicas' logs diverge, and have to be repaired.
 
 use super::*;
 use crate::Truncation;

@@ -1,4 +1,4 @@
-//! Retries: requests that are sent again.
+//! Scenarios in which a request is sent more than once, and must take effect only once.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Keys with deadlines.
+//! Scenarios with keys that expire after a TTL.
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};

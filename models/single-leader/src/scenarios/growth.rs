@@ -1,4 +1,4 @@
-//! Growing clusters: more members than at first.
+//! Scenarios in which a cluster grows beyond its initial members.
 
 use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;

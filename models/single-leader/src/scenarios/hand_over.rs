@@ -1,4 +1,4 @@
-//! Leadership transfer: a leader that is about to stop asks a follower to take over.
+//! Scenarios of leadership transfer, in which a leader that is about to shut down asks a follower to take over.
 
 use super::*;
 use crate::Leaving;

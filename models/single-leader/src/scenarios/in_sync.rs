@@ -1,4 +1,5 @@
-//! In-sync sets: the leader waits for a set that a registry keeps, and a controller appoints leaders from it.
+//! Scenarios with an in-sync set, as in Kafka. The leader waits for every replica in the set, and a controller records the set and
+//! appoints leaders from it.
 
 use super::*;
 use crate::{Eviction, Persistence};

@@ -1,4 +1,4 @@
-//! Learners: replicas that copy the log before they become members.
+//! Scenarios with learners, which are replicas that copy the log before they become members.
 
 use super::membership::add_replica;
 use super::*;

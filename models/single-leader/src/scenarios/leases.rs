@@ -1,4 +1,4 @@
-//! Leases where a clock is set, or stands still while its machine is suspended.
+//! Scenarios of leases with faulty clocks: a clock jumps, or stops while its machine is suspended.
 
 use super::reads::{lease, reading, skewed};
 use super::*;

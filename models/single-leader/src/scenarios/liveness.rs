@@ -1,4 +1,4 @@
-//! Liveness: what holds in the end, once no more faults happen and every due step is taken.
+//! Scenarios of liveness: what eventually holds once faults have stopped, if every enabled step is eventually taken.
 
 use super::in_sync::{controlled, in_sync};
 use super::*;

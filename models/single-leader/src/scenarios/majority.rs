@@ -1,4 +1,4 @@
-//! Majority replication: a majority acknowledges, a majority elects.
+//! Scenarios of majority replication, as in Raft: a majority commits entries and elects the leader.
 
 use super::*;
 use crate::Persistence;

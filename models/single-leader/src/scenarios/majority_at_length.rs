@@ -1,4 +1,4 @@
-//! Majority replication with the largest bounds that still finish in acceptable time.
+//! Scenarios of majority replication with the largest bounds that can still be explored in acceptable time.
 
 use super::majority::MAJORITY_HOLDS;
 use super::*;

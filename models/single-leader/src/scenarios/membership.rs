@@ -1,4 +1,4 @@
-//! Membership changes.
+//! Scenarios in which members are added or removed.
 
 use super::*;
 use crate::{Eviction, Visibility};

@@ -1,8 +1,8 @@
-//! The table that `check` runs and that `spec-docs/single-leader.md` prints: configuration × faults
-//! × property × verdict.
+//! The scenarios that `check` runs and that `spec-docs/single-leader.md` cites. Each scenario has a configuration, the faults that
+//! may happen, and the expected result for each of its properties.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the
-//! smallest world that shows the answer.
+//! A scenario asks one question. It differs from a named configuration only in the settings that the question is about, and uses
+//! the smallest bounds that show the answer.
 
 mod asynchronous;
 mod availability;

@@ -1,4 +1,5 @@
-//! Monitors of the leader: two of them, one that lags, and none.
+//! Scenarios about the monitors that detect a failed leader and appoint the next one: there are two monitors, one of them is out of
+//! date, or none is running.
 
 use super::availability::{WRITES, down};
 use super::in_sync::in_sync;

@@ -1,4 +1,4 @@
-//! Crashes for good: who can do without the lost replica.
+//! Scenarios in which a replica crashes and never returns. They show which configurations can continue without it.
 
 use super::*;
 

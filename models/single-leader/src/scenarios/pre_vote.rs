@@ -1,4 +1,4 @@
-//! Pre-vote and check-quorum: which leaders stay, and which make way.
+//! Scenarios of pre-vote and check-quorum: when a leader stays in place, and when it steps down.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Reads at the leader of a majority.
+//! Scenarios of reads at the leader, under majority replication.
 
 use super::*;
 use crate::Visibility;

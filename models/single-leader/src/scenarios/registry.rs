@@ -1,4 +1,4 @@
-//! Messages to and from the registry, delayed or lost.
+//! Scenarios in which messages to and from the controller are delayed or lost.
 
 use super::in_sync::{controlled, in_sync, lazy};
 use super::*;

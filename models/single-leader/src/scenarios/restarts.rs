@@ -1,4 +1,4 @@
-//! Restarts: how a replica continues from its durable state.
+//! Scenarios in which a replica restarts and continues from its durable state.
 
 use super::*;
 use crate::{AckMeans, Persistence};

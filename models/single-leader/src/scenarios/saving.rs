@@ -1,4 +1,4 @@
-//! Saving in parts: a crash between the snapshot, its position and the log that it replaces.
+//! Scenarios in which a replica crashes in the middle of a save, between writing the snapshot, its applied position and the log.
 
 use super::*;
 use crate::Notice;

@@ -1,4 +1,4 @@
-//! Semi-synchronous replication: the leader waits for some followers.
+//! Scenarios of semi-synchronous replication, in which the leader waits for some of the followers.
 
 use super::*;
 use crate::AckMeans;

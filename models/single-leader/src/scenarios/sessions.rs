@@ -1,4 +1,5 @@
-//! Session guarantees, and causality between two clients that talk to each other: the red packet.
+//! Scenarios of session guarantees, and of causality between two clients. In the *red packet* scenarios, one client writes and then
+//! notifies another client, which expects to read that write.
 
 use super::*;
 use crate::{AckMeans, AckTimeout, Visibility};

@@ -1,4 +1,4 @@
-//! Synchronous replication: the leader waits for every follower.
+//! Scenarios of synchronous replication, in which the leader waits for every follower.
 
 use super::*;
 use crate::{AckMeans, Eviction};

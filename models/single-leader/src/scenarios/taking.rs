@@ -1,4 +1,4 @@
-//! Taking what is there, and clearing the store.
+//! Scenarios of the operations `Take`, which reads and deletes a key, and `Clear`, which deletes all keys.
 
 use super::*;
 

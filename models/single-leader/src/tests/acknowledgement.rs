@@ -1,4 +1,4 @@
-//! When an update counts as acknowledged: each rule's exact threshold.
+//! Tests the exact number of acknowledgements at which each acknowledgement rule commits an update.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{appended, at, done};

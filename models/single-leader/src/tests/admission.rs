@@ -1,4 +1,4 @@
-//! Which requests nodes accept.
+//! Tests which requests nodes accept from clients.
 
 use crate::SingleLeader;
 use holdfast_contract::vocabulary::{Dot, Operation, ReplicaId, Request, RequestId, Terms};

@@ -1,4 +1,4 @@
-//! The test bench of a participant, in the states that tests begin with.
+//! A test bench that runs one participant in isolation, and the initial states that the tests use.
 
 use super::messages::{opened, write, written};
 use super::well_formed::assert_well_formed;

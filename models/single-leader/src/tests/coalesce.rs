@@ -1,4 +1,4 @@
-//! Message coalescing: one message in place of two.
+//! Tests of message coalescing, which merges two consecutive messages into one.
 
 use holdfast_laws::Generate;
 use proptest::collection::vec;

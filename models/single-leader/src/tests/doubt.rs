@@ -1,4 +1,5 @@
-//! Replicas in doubt: they copy the log and promise nothing, until their return is committed.
+//! Tests of recovering replicas (`doubt` in the code). They copy the log, but neither vote nor acknowledge until their recovery
+//! entry is committed.
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};

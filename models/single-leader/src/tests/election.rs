@@ -1,4 +1,4 @@
-//! Elections: which members a candidate asks, which candidate may lead, and what is persisted before it is
+//! Tests of elections: which members a candidate asks, which candidate may win, and which state is persisted before a message is
 //! sent.
 
 use super::bench::{Bench, Effects, Roles, compacted, log, remembered};

@@ -1,4 +1,4 @@
-//! Reductions change no verdict: every small scenario is explored in full as well.
+//! Tests that the model checker's state reductions change no result, by also exploring every small scenario without them.
 
 use crate::SingleLeader;
 use crate::scenarios::SECTIONS;

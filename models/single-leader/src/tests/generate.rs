@@ -1,4 +1,4 @@
-//! Configurations and inputs of every kind, sensible or not.
+//! Generates arbitrary configurations and inputs for property-based tests, including ones that make no sense.
 
 use holdfast_laws::Generate;
 use holdfast_laws::generate::{choice, numbers, operations, replicas};

@@ -1,4 +1,5 @@
-//! Clusters whose members have changed: restarts of replicas that have joined, changes that would leave too few, and doubt.
+//! Tests of clusters whose members have changed: restarts of added replicas, changes that would leave too few members, and recovery
+//! from lost data.
 
 use super::bench::{Bench, Roles, remembered};
 use super::messages::{append, appended, asked, at, mark, refused, request_vote, to, vote};

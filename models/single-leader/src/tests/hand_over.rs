@@ -1,4 +1,4 @@
-//! Leadership transfer, rule by rule.
+//! Tests each rule of leadership transfer.
 
 use super::bench::{Bench, Effects};
 use super::messages::mark;

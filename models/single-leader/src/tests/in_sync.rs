@@ -1,4 +1,4 @@
-//! The in-sync set at the leader: which replicas leave and join it, and the part of the registry in that.
+//! Tests of the in-sync set at the leader: when replicas leave and join the set, and how the controller's registry is involved.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Joint consensus.
+//! Tests of joint consensus.
 
 use super::bench::{Bench, Roles};
 use super::messages::{append, appended, asked, at, mark, opened};

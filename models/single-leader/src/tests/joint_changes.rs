@@ -1,4 +1,4 @@
-//! Joint consensus across several leaders.
+//! Tests of joint changes during which the leader is replaced.
 
 use super::messages::{at, write};
 use crate::{Changing, Safeguard, Safeguards, SingleLeader, Timer};

@@ -1,4 +1,4 @@
-//! Learners: replicas that copy the log before they become members.
+//! Tests of learners, which are replicas that copy the log before they become members.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, done, mark, refused, to};

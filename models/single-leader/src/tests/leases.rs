@@ -1,4 +1,4 @@
-//! Leases: what the leader relies on, and what the followers promise.
+//! Tests of leases: how long the leader relies on a lease, and how long the followers refuse to vote.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! Membership changes.
+//! Tests of adding and removing members.
 
 use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! Short constructors of messages and replies.
+//! Short constructors of messages and replies, for use in tests.
 
 use crate::Message;
 use holdfast_contract::vocabulary::{

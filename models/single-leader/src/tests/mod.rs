@@ -1,8 +1,8 @@
-//! What any correct variant of the protocol has to satisfy, and what the test vectors do not reach. The vectors
-//! record the exact outputs of steps.
+//! Unit tests. They check what any correct variant of the protocol has to satisfy, and the cases that the test vectors do not
+//! reach. The exact outputs of steps are recorded in the test vectors instead.
 //!
-//! One file for each section of the protocol. `bench` runs a participant alone, `messages`
-//! has short constructors, `well_formed` is what holds after any step.
+//! There is one file for each part of the protocol. Three files are helpers: `bench` runs one participant in isolation, `messages`
+//! has short constructors, and `well_formed` has the invariants that must hold after every step.
 
 mod bench;
 mod generate;

@@ -1,4 +1,4 @@
-//! The second monitor.
+//! Tests of the second monitor, which appoints leaders from its own copy of the registry.
 
 use super::bench::Bench;
 use super::messages::{read, refused};

@@ -1,4 +1,4 @@
-//! Obsolete messages, which their receiver will never act on, and messages that only look obsolete.
+//! Tests of obsolete messages, which can never again affect their receiver, and of messages that only look obsolete.
 
 use super::bench::{Bench, Roles};
 use super::messages::{

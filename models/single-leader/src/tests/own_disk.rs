@@ -1,4 +1,4 @@
-//! A leader that counts its own disk as it counts a follower.
+//! Tests of a leader that waits for its own disk as it waits for a follower.
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{appended, done};

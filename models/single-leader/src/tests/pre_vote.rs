@@ -1,4 +1,4 @@
-//! Pre-vote and check-quorum, rule by rule.
+//! Tests each rule of pre-vote and check-quorum.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, mark, to};

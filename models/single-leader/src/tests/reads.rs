@@ -1,4 +1,4 @@
-//! Reads: which replica answers, and what it checks first.
+//! Tests of reads: which replicas answer them, and what those replicas check first.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! The controller: proposals, registrations, appointments, and how they change the registry.
+//! Tests how proposals, reported restarts and appointments change the controller's registry.
 
 use super::bench::{Bench, Effects};
 use super::messages::{propose, to};

@@ -1,4 +1,5 @@
-//! Log replication at the leader: what it sends, repeats, and sends from further back.
+//! Tests of log replication at the leader: which entries it sends, when it resends them, and when it goes back to an earlier
+//! position.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, mark, not_appended, to, written};

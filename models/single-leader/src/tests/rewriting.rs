@@ -1,4 +1,4 @@
-//! What nodes make of messages, and of the rule of compaction.
+//! Tests how nodes shorten and split messages, and change the pace of compaction.
 
 use super::bench::{Bench, Roles};
 use super::messages::{append, appended, mark, not_appended, opened};

@@ -1,5 +1,5 @@
-//! Each safeguard switched off: what goes wrong without it, so that a model switches off the mechanism that
-//! it names.
+//! Switches off each safeguard and tests what goes wrong. This confirms that each switch disables the mechanism that its name
+//! describes.
 
 use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{append, appended, asked, at, confirmed, mark, read, vote, written};

@@ -1,4 +1,4 @@
-//! Whether a leader can serve: what it says of itself is what its clients find.
+//! Tests that a leader reports that it can serve clients exactly when their requests succeed.
 
 use super::bench::{Bench, Roles};
 use super::messages::read;

@@ -1,4 +1,4 @@
-//! Start of a replica: for the first time, and after a crash.
+//! Tests how a replica starts, both for the first time and after a crash.
 
 use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{append, at, mark, opened, request_vote, to, written};

@@ -1,4 +1,4 @@
-//! Stateright's own idiom passes and fails as its users expect.
+//! Tests that the model can be checked through Stateright's usual API, and passes or fails as a Stateright user expects.
 
 use holdfast_cluster::{Cluster, Scenario, Verdict};
 use stateright::{Checker, Model};

@@ -1,4 +1,4 @@
-//! Takeover, and elections in which no majority votes.
+//! Tests how a replica becomes leader, including the kinds of election that need no majority.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, done, mark, opened, request_vote, to, vote, written};

@@ -1,4 +1,4 @@
-//! Acknowledgement timeouts: what a leader does when acknowledgements do not come.
+//! Tests what a leader does when acknowledgements do not arrive in time.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{answer, appended, done};

@@ -1,4 +1,4 @@
-//! The laws of the contract, for any configuration and any inputs.
+//! Tests that the state machine obeys the laws that every protocol must obey, for any configuration and any inputs.
 
 use holdfast_laws::{Event, Life, happen, lives};
 use proptest::prelude::*;

@@ -1,4 +1,4 @@
-//! Truncation: what a follower does with entries that the leader does not have.
+//! Tests what a follower does with entries that the leader does not have.
 
 use super::bench::{Bench, Effects, compacted, remembered};
 use super::messages::{

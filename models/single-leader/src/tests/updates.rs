@@ -1,4 +1,4 @@
-//! Updates at the leader: appending, answering, recognising duplicates, refusing.
+//! Tests how the leader handles updates: appending them, replying, recognising retries, and refusing them.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! Acknowledgement rules that there are too few replicas for.
+//! Tests that a configuration is refused if it has too few replicas for its acknowledgement rule.
 
 use crate::{AckRule, SingleLeader};
 use holdfast_contract::vocabulary::ReplicaSet;

@@ -1,4 +1,4 @@
-//! Visibility: what readers see at the leader and at followers, and the token they get.
+//! Tests which updates a read sees at the leader and at followers, and which token it returns.
 
 use super::bench::{Bench, Roles};
 use super::messages::{append, appended, mark, to, written};

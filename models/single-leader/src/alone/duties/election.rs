@@ -1,4 +1,4 @@
-//! Duties in elections by a majority.
+//! The postconditions (`duties` in the code) of a replica's steps during an election by majority.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

@@ -1,4 +1,4 @@
-//! Duties of a follower.
+//! The postconditions (`duties` in the code) of a follower's steps.
 
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{LogEntry, LogMark, LogPosition, ReplicaId};

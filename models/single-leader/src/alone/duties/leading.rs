@@ -1,4 +1,4 @@
-//! Duties of a leader.
+//! The postconditions (`duties` in the code) of a leader's steps.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
