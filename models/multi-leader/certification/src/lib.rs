@@ -1,46 +1,49 @@
-//! Certification: replicas execute transactions optimistically, and one log decides which of them commit.
+//! Certification: replicas execute transactions optimistically, and one replicated log decides which transactions commit.
 //!
-//! The replica that a client asks executes the transaction on its own snapshot, and submits the write set
-//! with that snapshot's position. All write sets go into one log, and every replica applies that log and
-//! decides alike. A transaction is aborted if an earlier one in the log, which it did not see, has written a
-//! key that it writes; or also one that it reads (Kemme & Alonso 2000; Pedone, Guerraoui & Schiper 2003). So
-//! no transaction waits for a lock, conflicts are found afterwards, and the later transaction is aborted.
-//! Document: `spec-docs/multi-leader-certification.md`.
+//! The replica that receives a client's transaction executes it on its own snapshot of the store. It then submits the
+//! transaction's write set to the log, together with the log position of that snapshot. Every replica applies the same log, and
+//! therefore reaches the same decision about each transaction. A transaction aborts if it writes a key that another transaction
+//! has written since its snapshot. With a stricter setting, it also aborts if it has read such a key (Kemme & Alonso 2000;
+//! Pedone, Guerraoui & Schiper 2003). No transaction ever waits for a lock. Instead, conflicts are detected after execution, and
+//! the transaction that comes later in the log aborts. The guide for users is `spec-docs/multi-leader-certification.md`.
 //!
-//! The log is that of [`holdfast_single_leader`], as a part of every replica. Its order, failover and
-//! durability are explored there. The log's store certifies transactions
-//! ([`holdfast_contract::vocabulary::Executed`]). This package executes them, submits them, and answers
-//! clients.
+//! Every replica contains a replica of [`holdfast_single_leader`], which replicates the log. The log's ordering, failover and
+//! durability are checked in that package. The conflict check itself is part of the log's store
+//! ([`holdfast_contract::vocabulary::Executed`]). This package executes transactions, submits them, and answers clients.
 //!
-//! The tour follows the settings of nodes: snapshot isolation over a log by majorities. Paths are below `machine/`.
+//! The following tour of the code assumes the default settings of nodes: snapshot isolation, and a log that commits an entry once
+//! a majority has stored it. File names are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `request.rs`: `on_request` waits until this replica has applied what the client has seen.
-//! 2. `execute.rs`: `execute` runs the transaction on the applied store, and `submit` sends its write set to the log's leader.
-//! 3. `order.rs`: `on_submit` appends it. Every replica certifies it when it applies the log: the first committer wins.
-//! 4. `request.rs`: `answer` replies once the asked replica has applied the entry.
+//! 1. In `request.rs`, `on_request` queues the request until this replica has applied everything that the client has already
+//!    seen.
+//! 2. In `execute.rs`, `execute` runs the transaction on the applied state, and `submit` sends its write set to the log's leader.
+//! 3. In `order.rs`, `on_submit` makes the leader append the transaction. Every replica checks it for conflicts when it applies
+//!    the entry. Of two conflicting transactions, the first one in the log commits.
+//! 4. In `request.rs`, `answer` replies to the client once the replica that received the request has applied the entry.
 //!
 //! # A failure
 //!
-//! The log elects another leader by itself (`step_log` in `step.rs`). `on_repeat` submits pending transactions again, and the log's
-//! client table counts each once.
+//! If the leader fails, the log elects a new one (`step_log` in `step.rs`). `on_repeat` then submits the pending transactions
+//! again. The log remembers each client's last request, so a transaction that is submitted twice takes effect only once.
 //!
 //! # A read
 //!
-//! `execute` answers from the applied store, which may be stale. With a barrier, `ask_for_end` first asks the leader where the log ends.
+//! `execute` answers a read from this replica's applied state, which may be stale. If a read barrier is configured, `ask_for_end`
+//! first asks the leader how far the log is acknowledged, and the read waits until this replica has applied that much.
 //!
 //! # Rooms
 //!
 //! | Folder | Holds |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
-//! | `proof/` | the theorem, and the refinement mapping |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `config/` | the policies, their names as settings, the safeguards, and the defaults of nodes |
+//! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
+//! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
+//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `proof/` | the theorem, and the refinement mapping from the handlers' steps to the theorem's actions |
+//! | `alone/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
+//! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
 
 mod config;
 mod machine;

@@ -1,4 +1,5 @@
-//! Under which settings and faults each property is promised, and what recovery means once faults end.
+//! States the settings and faults under which each property is guaranteed, and defines when a cluster counts as recovered after
+//! the faults have stopped.
 
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;

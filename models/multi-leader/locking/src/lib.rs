@@ -1,40 +1,46 @@
-//! Two-phase commit with locks: every replica accepts updates, and locks the key at all replicas first.
+//! Two-phase commit with locks: every replica accepts updates, and locks the key at all replicas before it changes the key.
 //!
-//! The replica that a client asks coordinates: it locks the key at all replicas, prepares them for the new
-//! value, decides, persists the decision, and only then sends it (Bernstein, Hadzilacos & Goodman 1987,
-//! write-all locking; Gray 1978, two-phase commit). So conflicts are found before anything happens, at the
-//! price of waiting for all replicas, and for a coordinator that is down. Document:
-//! `spec-docs/multi-leader-locking.md`.
+//! The replica that receives a client's update becomes its coordinator. It locks the key at all replicas, and asks them to
+//! prepare the new value. It then saves its decision on disk, and only afterwards sends the decision to the replicas (Bernstein,
+//! Hadzilacos & Goodman 1987, write-all locking; Gray 1978, two-phase commit). Conflicts are therefore detected before any value
+//! changes. The price is that every update waits for all replicas, and that a prepared key is blocked while its coordinator is
+//! down. The guide for users is `spec-docs/multi-leader-locking.md`.
 //!
-//! The tour follows the settings of nodes: wait-die, and locks that last until they are released. Paths are below `machine/`.
+//! The following tour of the code assumes the default settings of nodes: conflicts are resolved by wait-die, and locks do not
+//! expire. File names are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `coordinate.rs`: `on_update` asks all replicas for the key's lock. In `lock.rs`, `on_lock` grants it, queues an older
-//!    transaction, or refuses a younger one.
-//! 2. With all locks, `prepare` sends the new value. In `participate.rs`, `on_prepare` syncs it and votes (the first phase).
-//! 3. With all votes, `on_prepared` syncs the decision and sends it. `on_decided` applies it and releases the lock (the second phase).
+//! 1. In `coordinate.rs`, `on_update` begins a transaction and asks all replicas to lock the key. At each replica, `on_lock` in
+//!    `lock.rs` grants the lock if the key is free. Otherwise the transaction waits if it is older than the lock's holder, and is
+//!    refused if it is younger. This rule, called wait-die, prevents deadlocks.
+//! 2. Once all replicas have granted the lock, `prepare` computes the new value and sends it to them. At each replica,
+//!    `on_prepare` in `participate.rs` syncs the value to disk and votes to commit. This is the first phase of two-phase commit.
+//! 3. Once all replicas have voted, `on_prepared` syncs the decision to disk, answers the client, and sends the decision to the
+//!    replicas. At each replica, `on_decided` applies the new value and frees the key. This is the second phase.
 //!
 //! # A failure
 //!
-//! `recovery.rs`: `on_repeat` repeats what is unanswered, and a prepared replica asks the coordinator (`on_inquire`). It blocks while
-//! the coordinator is down. A replica whose disk has forgotten something first hears from all others (`doubt.rs`).
+//! In `recovery.rs`, `on_repeat` resends unanswered messages. It also makes a prepared replica ask the coordinator for the
+//! decision, which `on_inquire` answers. While the coordinator is down, the prepared key stays blocked. A replica whose disk has
+//! lost synced data fetches the state of all other replicas before it takes part again (`doubt.rs`).
 //!
 //! # A read
 //!
-//! `on_read` in `step.rs` answers from this replica, unless the key is prepared: another replica may show the new value already.
+//! `on_read` in `step.rs` answers with the local value. It refuses the read while a transaction is prepared for the key, because
+//! another replica may already have applied that transaction and returned the new value.
 //!
 //! # Rooms
 //!
 //! | Folder | Holds |
 //! |---|---|
-//! | `config/` | policies, settings, safeguards, what nodes run |
-//! | `machine/` | state, messages and handlers; `step.rs` gives each input to its handler |
-//! | `check/` | properties, witnesses, narration |
-//! | `promises.rs` | under which settings and faults each property is promised |
-//! | `proof/` | the theorem, and the refinement mapping |
-//! | `alone/` | one replica among peers that are no machines: what they may say, and what it has to do |
-//! | `scenarios/` | the table of scenarios with their verdicts |
+//! | `config/` | the policies, their names as settings, the safeguards, and the defaults of nodes |
+//! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
+//! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
+//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `proof/` | the theorems, and the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `alone/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
+//! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
 
 mod config;
 mod machine;

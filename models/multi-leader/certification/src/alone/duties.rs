@@ -1,4 +1,5 @@
-//! What the rules demand of a step beyond the theorem's actions: snapshots, write sets, results of reads, and whom it tells.
+//! The postconditions (`duties` in the code) of the single-replica check. They cover what the specification's rules require and
+//! the theorem does not: which snapshot a transaction uses, its write set, the results of reads, and who receives each message.
 
 use std::collections::BTreeSet;
 

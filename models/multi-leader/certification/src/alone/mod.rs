@@ -1,7 +1,9 @@
-//! One certifying replica alone, against all that its peers may say.
+//! The single-replica check for certification: it runs one replica against every message that its peers could send, within
+//! bounds.
 //!
-//! `peers` are those of the log, with transactions in their past. `worlds` has the combinations that are explored. A step is right
-//! if the theorem allows it, and if it omits no obliged action and none of its `duties`. The log's own steps are judged in
+//! `peers` generates those messages. It reuses the peers of the single-leader check, and puts transactions into the cluster
+//! history that they assume. `worlds` lists the cases that are explored. A step passes if the theorem allows it, if it takes
+//! every required action, and if it satisfies the postconditions in `duties`. The steps of the log itself are checked in
 //! [`holdfast_single_leader`].
 
 mod duties;

@@ -1,4 +1,5 @@
-//! The worlds in which a replica is alone: as a follower and as the leader, with each size and each setting.
+//! The cases of the single-replica check: the replica as a follower and as the leader, combined with each cluster size and each
+//! setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};

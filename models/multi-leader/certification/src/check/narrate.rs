@@ -1,4 +1,4 @@
-//! Narration: messages, timeouts and changes of state in words, for stories and diagrams.
+//! Describes messages, timeouts and changes of state in words, for the model checker's traces and sequence diagrams.
 
 use super::predicates::{leads_to, memories};
 use super::properties::{

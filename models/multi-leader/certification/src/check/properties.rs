@@ -1,4 +1,4 @@
-//! Properties of transactions: invariants and liveness. Those of the log are explored with
+//! The invariants and liveness properties that the model checker checks for transactions. The properties of the log itself are in
 //! [`holdfast_single_leader::properties`].
 
 use super::predicates::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};

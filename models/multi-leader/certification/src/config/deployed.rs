@@ -1,4 +1,6 @@
-//! What certifying nodes run: the log of single-leader nodes, without the settings that transactions cannot rely on.
+//! The configuration of nodes that run certification. Their log has the same defaults as single-leader nodes. They reject the
+//! log's settings that are unsafe for transactions, such as those that let a transaction read an entry that a new leader may
+//! truncate.
 
 use crate::{Certification, SnapshotRule};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};

@@ -1,8 +1,8 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards are safety mechanisms that the model checker can turn off, to show which bug each one prevents.
 
 holdfast_contract::safeguards! {
-    /// A transaction is aborted if an earlier one in the log, which it had not seen, conflicts with it.
+    /// A transaction aborts if it conflicts with a transaction that comes earlier in the log and was not in its snapshot.
     FirstCommitterWins,
-    /// Readers do not see an executed transaction before it has its place in the log.
+    /// A replica does not show a transaction's writes to readers until it has applied the transaction from the log.
     PlaceAwaited,
 }

@@ -1,5 +1,4 @@
-//! The settings of certification by name, and those of the log below it: on command lines, in cluster files and in
-//! reports.
+//! The names of the settings of certification and of its log, as they appear on command lines, in cluster files and in reports.
 
 use crate::Certification;
 use holdfast_contract::settings;
@@ -11,9 +10,9 @@ impl Configured for Certification {
         let own = settings![
             /// The number of replicas.
             log.replicas: "replicas <N>" in 1..=16,
-            /// Which keys of a transaction no other one may have written concurrently.
+            /// Which of a transaction's keys are checked for conflicts with concurrent transactions.
             certificate: "certificate <WHAT>",
-            /// The snapshot of a transaction: the local one, or one with everything that was acknowledged.
+            /// Which snapshot a transaction reads: the replica's local state, or a state that includes every acknowledged write.
             snapshot: "snapshot <RULE>",
         ];
         let of_log = SingleLeader::policies_of_a_log().into_iter();

@@ -1,10 +1,10 @@
-//! Text form of the rules, on command lines and in cluster files.
+//! The names of the policies' values, as they are written on command lines and in cluster files.
 
 use crate::{Certificate, SnapshotRule};
 use holdfast_contract::protocol::Choices;
 
-/// Which keys of a transaction no other one may have written concurrently.
+/// The names of the rules that decide which of a transaction's keys are checked for conflicts.
 pub const CERTIFICATES: &[(&str, Certificate)] = Certificate::CHOICES;
 
-/// The snapshot of a transaction.
+/// The names of the rules that decide how recent a transaction's snapshot has to be.
 pub const SNAPSHOT_RULES: &[(&str, SnapshotRule)] = SnapshotRule::CHOICES;

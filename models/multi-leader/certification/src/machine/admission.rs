@@ -1,16 +1,17 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Decides which requests a node accepts. Scenarios of the model checker can bypass this check, to show what would go wrong
+//! without it.
 
 use holdfast_contract::vocabulary::{Operation, Request, Timed};
 
 use crate::Certification;
 
 impl Certification {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
     ///
     /// # Rule 1.4: Before the rule of any request
-    /// 1. Refuse with `Unsupported` if its `terms` have a quorum or a context that is not empty.
-    /// 2. Refuse `Clear`, `Edit`, `AddReplica`, `RemoveReplica` and `Certify` with `Unsupported`, and also a `Custom` request that
-    ///    is not a `Timed` update.
+    /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or carry a causal context that is not empty.
+    /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`,
+    ///    or is a `Custom` operation other than a `Timed` update.
     ///
     /// On the first page.
     #[must_use]
@@ -24,8 +25,9 @@ impl Certification {
             | Operation::Take { .. }
             | Operation::Transact { .. } => true,
             Operation::Custom(_) => Timed::of(&request.operation).is_some(),
-            // `Clear` would conflict with concurrent writes to unknown keys; a register holds one value; the cluster
-            // file names the members; and only replicas certify.
+            // `Clear` cannot list the keys that it writes, because other replicas may be creating keys concurrently. A key holds
+            // a plain value rather than a set or a text. The members are fixed by the cluster file. Only replicas may submit
+            // `Certify`.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::AddReplica(_)

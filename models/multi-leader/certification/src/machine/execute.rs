@@ -1,4 +1,4 @@
-//! Execution of transactions on the local snapshot.
+//! Executes a transaction on this replica's snapshot, and submits the resulting writes to the log.
 
 use std::collections::BTreeSet;
 
@@ -10,25 +10,31 @@ use holdfast_contract::vocabulary::{
 use holdfast_single_leader as single_leader;
 
 impl Turn<'_> {
-    /// Executes a transaction. If it may change something, it is submitted to the log even if it changes
-    /// nothing on this replica: on another one it might.
+    /// Executes a transaction on this replica's applied state. A read is answered at once, and an update is submitted to the log.
     ///
-    /// # Rule 2.3: *Execute*
-    /// 1. Execute the operation on a copy of `exposed`, whose position is the snapshot. First relax its conditions and
-    ///    settle TTLs [as a single leader does](single-leader.md#ttls), but on `exposed` and by this replica's clocks.
-    ///    The leader takes the last step of that rule, so a new TTL counts from the leader's cluster time.
-    /// 2. Answer at once, with the snapshot as the token, if it is a read that finds no expired key, or a condition of
-    ///    it has failed with `Conflict`.
-    /// 3. Otherwise add it to `pending`, even if it writes nothing. Send `Submit` to the log's `leader`, if one is
-    ///    known: the snapshot, its conditions as `unchanged`, its outcome, and its writes. Those of a `Transact`
-    ///    without TTLs stay as the client gave them.
-    /// 4. `compared` has each written key once, in ascending order, but no TTL register that the snapshot lacks if TTLs
-    ///    were settled.
+    /// An update is submitted even if it changes nothing in this snapshot, as with a compare-and-set that fails. The same request
+    /// might change something at another replica, whose snapshot differs.
+    ///
+    /// # Rule 2.3: *Execute* a request
+    /// 1. Execute the operation on a copy of `exposed`. The position of `exposed` is the transaction's `snapshot`. Before
+    ///    executing, relax the operation's conditions on absent keys and handle TTLs
+    ///    [as a single leader does](single-leader.md#ttls), but use `exposed` and this replica's clocks. Leave the last step of
+    ///    that rule to the leader, so that a new TTL counts from the leader's cluster time.
+    /// 2. Answer at once, with `snapshot` as the token, in two cases: the operation is a read that finds no expired key, or one
+    ///    of its conditions has already failed with `Conflict`.
+    /// 3. Otherwise add the transaction to `pending`, even if it writes nothing, and send it in a `Submit` to the log's `leader`,
+    ///    if a leader is known. The transaction consists of `snapshot`, `compared`, the operation's conditions as `unchanged`,
+    ///    its `writes` and its `outcome`. For a `Transact` that involves no TTLs, `writes` is exactly the list that the client
+    ///    sent.
+    /// 4. `compared` lists the keys that will be checked for conflicts: each key that the transaction writes, once, in ascending
+    ///    order. If step 1 deleted or wrote a TTL, or the operation is a `Timed` update, omit the TTL registers that do not exist
+    ///    in the snapshot. A new TTL is always written together with its key, so checking the key is enough.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `certificate reads-and-writes`: `compared` has every key that the operation names.
+    /// - `certificate reads-and-writes`: in rule 2.3, `compared` lists every key that the operation names, including the keys
+    ///   that it only reads. This makes transactions serializable.
     pub(crate) fn execute(&mut self, author: Author, operation: &Operation) {
         let Some(copy) = self.replica.copy() else { return };
         let snapshot = copy.exposed.applied.position;
@@ -41,7 +47,8 @@ impl Turn<'_> {
         let before = before.shown_to(operation, clocks).unwrap_or(before);
         let (after, outcome) = before.after(operation);
         if !operation.is_update() || outcome == Outcome::Refused(Refusal::Conflict) {
-            // A later write cannot be undone, so the transaction is aborted at once.
+            // A read needs no log entry. Nor does a failed condition: the conflicting write is already in the log, so the
+            // transaction could never commit.
             return self.reply(author, outcome, Token(snapshot));
         }
         let writes = written(operation, &before, &after);
@@ -55,13 +62,15 @@ impl Turn<'_> {
         self.submit(author, Executed { snapshot, compared, unchanged, writes, outcome });
     }
 
-    /// Submits an executed transaction to the log.
+    /// Sends an executed transaction to the log's leader, and keeps it in `pending` so that it can be resent until the log has
+    /// decided it.
     pub(crate) fn submit(&mut self, author: Author, executed: Executed) {
         self.replica.pending.insert(author, executed.clone());
         self.send_to_leader(Message::Submit(author, executed));
     }
 
-    /// The snapshot that transactions read.
+    /// The store that a transaction reads, which is this replica's applied state. Without the safeguard `PlaceAwaited`, it also
+    /// includes the writes of this replica's pending transactions, which are not in the log yet.
     fn shown(&self, copy: &single_leader::Replica) -> StateMachine {
         let store = copy.exposed.clone();
         if self.policy.has(Safeguard::PlaceAwaited) {
@@ -72,7 +81,8 @@ impl Turn<'_> {
         })
     }
 
-    /// The keys that no other transaction may write before this one has its place in the log.
+    /// The keys that are checked for conflicts. The transaction aborts if another transaction writes one of them between this
+    /// transaction's snapshot and its own entry in the log.
     fn compared(&self, operation: &Operation, writes: &[(Key, Option<Value>)]) -> Vec<Key> {
         let written = writes.iter().map(|(key, _)| key);
         let keys: BTreeSet<&Key> = match self.policy.certificate {
@@ -83,7 +93,7 @@ impl Turn<'_> {
     }
 }
 
-/// The writes of `operation`, as the difference between the two stores.
+/// The write set of `operation`, given the store before and after its execution. A write without a value is a deletion.
 fn written(
     operation: &Operation,
     before: &StateMachine,

@@ -1,5 +1,7 @@
-//! Keys with deadlines. Each replica decides by its own clocks. The log refuses what it decided if the keys have changed since:
-//! so a late deletion does not undo the extension of a deadline.
+//! Submits transactions that involve keys with TTLs.
+//!
+//! Each replica decides by its own clocks whether a key has expired, and submits the deletion as an ordinary transaction. That
+//! transaction aborts if the key was written in the meantime. So a delayed deletion cannot remove a key whose TTL was extended.
 
 use std::collections::BTreeSet;
 
@@ -10,8 +12,8 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Submits the result of an operation that concerns a deadline in the snapshot `before`. Also a read is submitted, if
-    /// it has found an expired key.
+    /// Submits `settled`, the result of an operation that involves a TTL, which was executed on the snapshot `before`. Even a
+    /// read is submitted if it found an expired key, because the key's deletion has to go through the log.
     pub(crate) fn submit_settled(
         &mut self,
         author: Author,
@@ -24,7 +26,8 @@ impl Turn<'_> {
         }
         let (mut compared, mut unchanged) = (BTreeSet::new(), Vec::new());
         if self.policy.has(Safeguard::FirstCommitterWins) {
-            // A new deadline is written with its key, which is enough.
+            // A new TTL register need not be checked for conflicts: it is always written together with its key, and the key is
+            // checked.
             let is_compared = |key: &&Key| key.timed().is_none() || before.read(key).is_some();
             let written = settled.writes.iter().map(|(key, _)| key);
             compared.extend(written.filter(is_compared).cloned());

@@ -1,10 +1,10 @@
-//! Messages between replicas, and from a replica to itself.
+//! The messages between replicas. The leader also sends them to itself, for the requests of its own clients.
 //!
 //! ```text
-//! replica --Log-->    replica   a message of the log's protocol
-//! replica --Submit--> leader    put this into the log
-//! replica --End-->    leader    a transaction begins: where does the log end?
-//! leader  --EndsAt--> replica   here
+//! replica --Log-->    replica   a message of the single-leader protocol that replicates the log
+//! replica --Submit--> leader    append this executed transaction to the log
+//! replica --End-->    leader    read barrier: up to which position must I apply the log?
+//! leader  --EndsAt--> replica   up to this position
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -16,12 +16,13 @@ use holdfast_single_leader as single_leader;
 /// A message between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// A message of the log's protocol.
+    /// A message of the single-leader protocol that replicates the log.
     Log(single_leader::Message),
-    /// Append this transaction to the log, for that request.
+    /// A replica asks the leader to append an executed transaction to the log, on behalf of the given client and request.
     Submit(Author, Executed),
-    /// Where does the log end? A request waits for the answer.
+    /// A replica asks the leader up to which position it must apply the log before it executes the given request. This is a read
+    /// barrier, like Raft's read index.
     End(Author),
-    /// That much was acknowledged after the question for this request.
+    /// The leader answers `End` with a position that covers every write that was acknowledged when the question arrived.
     EndsAt(Author, LogPosition),
 }

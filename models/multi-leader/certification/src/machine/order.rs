@@ -1,4 +1,5 @@
-//! Requests to the log: submitted transactions, and the question where it ends.
+//! Passes requests to the log, and handles its replies. There are two kinds of request: an executed transaction that is to be
+//! appended, and a read barrier, which asks how far the log is acknowledged.
 
 use super::step::Turn;
 use crate::{Message, SnapshotRule, Timer};
@@ -8,19 +9,19 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Sends a message to the leader that this replica knows. If there is none, or another one leads, the
-    /// message is repeated.
+    /// Sends a message to the replica that this replica believes to be the leader. If no leader is known, or the belief is wrong,
+    /// the message is lost, and the `Repeat` timer sends it again.
     pub(crate) fn send_to_leader(&mut self, message: Message) {
         if let Some(leader) = self.replica.copy().and_then(|copy| copy.leader) {
             self.send(leader, message);
         }
     }
 
-    /// Repeats messages that may have been lost.
+    /// Resends the messages that the leader may not have received, for example because the leader has changed.
     ///
     /// # Rule 2.6: On timer `Repeat`
-    /// 1. Send the known leader `Submit` for the first `batch` requests in `pending`, and with a barrier `End` for as
-    ///    many in `asked` without an `end`. Arm the timer.
+    /// 1. If a leader is known, resend `Submit` to it for the first `batch` transactions in `pending`. With `snapshot barrier`,
+    ///    also resend `End` for the first `batch` requests in `asked` that have no `end` yet. Arm the timer again.
     ///
     /// On the first page.
     pub(crate) fn on_repeat(&mut self) {
@@ -36,30 +37,32 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Repeat);
     }
 
-    /// Handles a submitted transaction. The log recognises duplicates, and a replica that does not lead
-    /// refuses.
+    /// Passes a submitted transaction to the log. No checks are needed here, because the log detects duplicates, and refuses the
+    /// request if this replica is not the leader.
     ///
     /// # Rule 2.4: On message `Submit`
-    /// 1. Give the log the request `Certify`, in the name of its client. The log's own rule that refuses `Certify` does
-    ///    not apply. Each replica that applies the entry refuses it with `Conflict` if a key in `compared` was written
-    ///    after the snapshot, or a condition in `unchanged` fails.
+    /// 1. Pass the transaction to the log as a `Certify` request, with the original client's id and request number. The
+    ///    single-leader rule that refuses a `Certify` from a client does not apply. Every replica certifies the transaction when
+    ///    it applies the entry: the outcome is `Conflict` if a key in `compared` was written after `snapshot`, or if a condition
+    ///    in `unchanged` fails.
     ///
     /// On the first page.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
 
-    /// Handles the question where the log ends.
+    /// Handles a read barrier: finds out how far the log is acknowledged, by asking the log for a read.
     ///
     /// # Rule 3.1: On message `End`
-    /// 1. Add the sender to `ends`, and drop the client's earlier requests there. Give the log a read of no keys, in
-    ///    the name of the client.
+    /// 1. Add the sender to the request's set in `ends`, and remove the same client's earlier requests from `ends`. Pass the log
+    ///    a `Transact` without any keys, with the original client's id and request number. The log treats it as a read, and the
+    ///    token in the log's reply is the position that the sender needs.
     pub(crate) fn on_end(&mut self, from: ReplicaId, author: Author) {
         let is_later = |other: &Author| other.client != author.client || *other >= author;
         self.replica.ends.retain(|other, _| is_later(other));
         let asking = self.replica.ends.entry(author).or_default();
         *asking = asking.with(from);
-        // It reads no keys: only the position of the reply matters.
+        // The read names no keys, because only the log position in its reply is needed.
         let (reads, writes, unchanged) = Default::default();
         self.ask_log(author, Operation::Transact { reads, writes, unchanged });
     }
@@ -71,11 +74,13 @@ impl Turn<'_> {
         self.step_log(Input::Request { from: client, request });
     }
 
-    /// Handles a reply of the log. Clients hear the results of updates from the replica that they asked.
+    /// Handles a reply that the log addresses to a client. Only replies to read barriers are used. A client gets the outcome of
+    /// an update from the replica that it contacted, once that replica has applied the entry.
     ///
-    /// # Rule 2.5: Reply of the log
-    /// 1. If replicas in `ends` wait for this request, forget them, and send them `EndsAt` with the reply's token
-    ///    unless it is a refusal. Drop any other reply.
+    /// # Rule 2.5: When the log replies to a request
+    /// 1. Never pass the log's reply on to the client. If the request is in `ends`, the reply answers a read barrier: remove the
+    ///    request from `ends`, and unless the reply is a refusal, send `EndsAt` with the reply's token to each replica that was
+    ///    waiting for it. Drop any other reply.
     ///
     /// On the first page.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {

@@ -1,4 +1,5 @@
-//! Requests of clients: which of them wait, are executed, or are answered.
+//! The life cycle of a client's request at the replica that receives it. The request waits until the replica has applied enough
+//! of the log, is then executed, and is answered once the log has decided it.
 
 use std::ops::RangeInclusive;
 
@@ -11,18 +12,19 @@ use holdfast_contract::vocabulary::{
 use holdfast_single_leader::{self as single_leader, Participant};
 
 impl Turn<'_> {
-    /// Handles a client's request.
+    /// Queues a client's request. `settle` executes the request as soon as this replica has applied enough of the log.
     ///
     /// # Rule 2.1: On request
-    /// 1. Drop it if it or a later request of its client is in `asked` or `pending`. Drop the client's earlier ones
-    ///    from both.
-    /// 2. Add it to `asked`, with its token as `seen`.
+    /// 1. Drop the request if it is already in `asked` or `pending`, or if a later request of the same client is. Otherwise
+    ///    remove the client's earlier requests from both, because the client no longer waits for them.
+    /// 2. Add the request to `asked`, and set its `seen` to the request's token.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `snapshot barrier`: 2.1 also sends `End` to the leader, and 2.2 executes a request only once `exposed` has
-    ///   reached its `end`.
+    /// - `snapshot barrier`: rule 2.1 also sends `End` to the leader, whose answer becomes the request's `end`. Rule 2.2 executes
+    ///   the request only once `exposed` has also reached that position, so the request sees every write that was acknowledged
+    ///   before it arrived.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let Request { id, token, operation, .. } = request;
         let author = Author { client, request: id };
@@ -30,7 +32,7 @@ impl Turn<'_> {
             return self.reply(author, Outcome::Refused(refusal), Token::default());
         }
         if self.latest(client) >= Some(id) {
-            // ignored: it is under way, or its client has sent a later one.
+            // ignored: this request is already in progress, or its client has sent a later one.
             return;
         }
         self.give_up_before(author);
@@ -38,7 +40,7 @@ impl Turn<'_> {
         self.ask_for_end(author);
     }
 
-    /// The refusal of an operation that this protocol does not support.
+    /// The reason to refuse `operation`, if this protocol does not support it or this replica has no store to execute it on.
     fn refusal(&self, operation: &Operation) -> Option<Refusal> {
         if self.replica.copy().is_none() {
             let Participant::Controller(controller) = &self.replica.log else {
@@ -55,8 +57,8 @@ impl Turn<'_> {
             | Operation::Take { .. }
             | Operation::Transact { .. } => None,
             Operation::Custom(_) if Timed::of(operation).is_some() => None,
-            // No replica knows which keys others have written concurrently, a register holds one
-            // value, and only replicas submit certified transactions.
+            // `Clear` cannot list the keys that it writes, because other replicas may be creating keys concurrently. A key holds
+            // a plain value rather than a set or a text. Only replicas may submit `Certify`.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Certify(_)
@@ -67,7 +69,7 @@ impl Turn<'_> {
         }
     }
 
-    /// The latest request of a client that is under way on this replica.
+    /// The highest number among the client's requests that are in progress at this replica.
     fn latest(&self, client: ClientId) -> Option<RequestId> {
         let of_client = of(client, RequestId(u64::MAX));
         let pending = self.replica.pending.range(of_client.clone()).next_back();
@@ -76,8 +78,8 @@ impl Turn<'_> {
         pending.max(asked.map(|(author, _)| author.request))
     }
 
-    /// Gives up a client's earlier requests, which it no longer waits for. They need not be submitted any
-    /// more, and may or may not still reach the log.
+    /// Discards the client's requests before `author`, because the client no longer waits for them. They are not resent, but a
+    /// transaction that was already submitted may still reach the log.
     fn give_up_before(&mut self, author: Author) {
         let Some(last) = author.request.0.checked_sub(1) else { return };
         let earlier = || of(author.client, RequestId(last));
@@ -91,8 +93,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Barrier: the transaction begins with everything that is acknowledged by now. Asks the leader where
-    /// the log ends.
+    /// If a read barrier is configured, asks the leader how far the log is acknowledged. The request then waits until this
+    /// replica has applied the log that far, so that its snapshot includes every acknowledged write.
     pub(crate) fn ask_for_end(&mut self, author: Author) {
         match self.policy.snapshot {
             SnapshotRule::Local => {}
@@ -100,24 +102,27 @@ impl Turn<'_> {
         }
     }
 
-    /// The leader has answered where the log ended after the request arrived.
+    /// Records the leader's answer to a read barrier: the log position that the request's snapshot has to include.
     ///
     /// # Rule 3.2: On message `EndsAt`
-    /// 1. If the request is in `asked` without an `end`, set that.
+    /// 1. If the request is in `asked` and has no `end` yet, set its `end` to the position in the message.
     pub(crate) fn on_ends_at(&mut self, author: Author, position: LogPosition) {
         if let Some(asked) = self.replica.asked.get_mut(&author) {
             asked.end.get_or_insert(position);
         }
-        // ignored otherwise: it has begun.
+        // ignored otherwise: the request is no longer waiting to be executed.
     }
 
-    /// Answers requests that the log has decided, and executes those whose snapshot is complete.
+    /// Answers the requests that the log has decided, and executes the waiting requests for which this replica has applied enough
+    /// of the log.
     ///
-    /// # Rule 2.2: After every input, and after each message to itself
-    /// 1. If the client table of `exposed` has a request of `pending` or `asked`, and its entry is committed: answer
-    ///    with the recorded outcome and token, and forget the request. If it has a later one of that client, drop the
-    ///    request.
-    /// 2. Once `exposed` has reached the `seen` of another request in `asked`, remove that request and *execute* it.
+    /// # Rule 2.2: After every input, and after each message that the replica sends to itself
+    /// 1. Look up each request of `pending` and `asked` in the client table of `exposed`. If the table has the request, and the
+    ///    request's log entry is committed, answer the client with the recorded outcome and token, and remove the request. If the
+    ///    table has a later request of the same client, remove the request without an answer.
+    /// 2. For each request in `asked` that was not found in the client table, check whether the position of `exposed` is at least
+    ///    the request's `seen`. If it is, remove the request from `asked`, and *execute* it. This wait ensures that a client
+    ///    never reads an older state than it has already seen.
     ///
     /// On the first page.
     pub(crate) fn settle(&mut self) {
@@ -141,15 +146,16 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether the log holds a request, or a later one of its client: then it is answered, and not
-    /// repeated.
+    /// Whether this replica has already applied this request, or a later one of the same client. Such a request is a retry, and
+    /// must not be executed again.
     fn is_recognised(&self, copy: &single_leader::Replica, author: Author) -> bool {
         let last = copy.exposed.answered(author.client);
         self.policy.log.has(single_leader::Safeguard::DuplicatesRecognised)
             && last.is_some_and(|last| last.request >= author.request)
     }
 
-    /// Whether this replica has applied everything that a request has to see.
+    /// Whether this replica has applied the log far enough to execute a request: up to the session's token, and up to the
+    /// position of the read barrier if one is configured.
     fn sees_all(&self, copy: &single_leader::Replica, asked: &Asked) -> bool {
         let applied = copy.exposed.applied.position;
         let end = match self.policy.snapshot {
@@ -159,7 +165,7 @@ impl Turn<'_> {
         asked.seen <= applied && end.is_some_and(|end| end <= applied)
     }
 
-    /// Tells a client the result of its request, once it is acknowledged and visible on this replica.
+    /// Sends a client the outcome of its request, if the request's log entry is committed and this replica has applied it.
     fn answer(&mut self, author: Author) {
         let Some(copy) = self.replica.copy() else { return };
         let Some(last) = copy.exposed.answered(author.client) else { return };
@@ -167,7 +173,7 @@ impl Turn<'_> {
         if last.request < author.request || last.request == author.request && !is_due {
             return;
         }
-        // A client that has sent a later request has its answer.
+        // If the client table has a later request, the client no longer waits for this one, so no reply is sent.
         let answer = (last.request == author.request).then(|| (last.outcome.clone(), last.token));
         self.replica.asked.remove(&author);
         self.replica.pending.remove(&author);
@@ -177,7 +183,7 @@ impl Turn<'_> {
     }
 }
 
-/// The requests of `client` up to `last`.
+/// The range of map keys that covers the requests of `client`, up to and including the number `last`.
 fn of(client: ClientId, last: RequestId) -> RangeInclusive<Author> {
     Author { client, request: RequestId(0) }..=Author { client, request: last }
 }

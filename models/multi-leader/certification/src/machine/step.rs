@@ -1,4 +1,5 @@
-//! Transitions of a replica: starting, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine. This module starts a replica, passes each input to its handler, and connects the
+//! replica to the single-leader protocol that replicates the log.
 
 use std::collections::VecDeque;
 
@@ -25,8 +26,10 @@ impl Protocol for Certification {
         }
     }
 
+    /// Starts a replica from the log's durable state. Requests in progress are kept only in memory, so it starts with none.
+    ///
     /// # Rule 1.1: On start
-    /// 1. Start the log, by the single leader's rules. Arm `Repeat`.
+    /// 1. Start the log, as the single-leader specification describes. Arm `Repeat`.
     ///
     /// On the first page.
     fn start(
@@ -62,7 +65,7 @@ impl Protocol for Certification {
     fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
         match message {
             Message::Log(message) => self.log.is_obsolete(message, from, &receiver.log),
-            // No other message is ever obsolete, so a new one needs no line here.
+            // Treating a message as not obsolete is always correct, so a new kind of message needs no arm here.
             _ => false,
         }
     }
@@ -79,14 +82,14 @@ impl Protocol for Certification {
     }
 }
 
-/// One replica handling one input.
+/// The context in which a replica handles one input: its configuration, its state, and the effects collected so far.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Certification,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Certification>,
-    /// Messages to itself, handled before the step ends.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the step ends.
     own: VecDeque<Message>,
 }
 
@@ -105,7 +108,7 @@ impl<'a> Turn<'a> {
         match input {
             Input::Request { from, request } => self.on_request(from, request),
             Input::Message { from, message } if !self.is_heard(from, &message) => {
-                // ignored: there is no such other replica.
+                // ignored: the sender is not another member of the cluster.
             }
             Input::Message { from, message } => self.on_message(from, message),
             Input::Timeout(Timer::Log(timer)) => self.step_log(Input::Timeout(timer)),
@@ -118,7 +121,8 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Whether a message comes from another replica, or from this one's disk.
+    /// Whether a message has a valid sender. That is another member of the cluster, or this replica itself for a `Log` message,
+    /// which is how the log learns that the disk has finished a sync.
     fn is_heard(&self, from: ReplicaId, message: &Message) -> bool {
         from.0 < self.policy.replicas() && (from != self.me || matches!(message, Message::Log(_)))
     }
@@ -132,32 +136,33 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Gives an input to the log's protocol.
+    /// Passes an input to the single-leader protocol that replicates the log.
     ///
     /// # Rule 1.2: On message `Log`
-    /// 1. Give it to the log. The log's effects are this replica's, with messages and timers wrapped in `Log`, except
-    ///    for its replies. A replica that does not lead clears `ends`.
+    /// 1. Pass the wrapped message to the log. Carry out the log's effects as this replica's own, and wrap the log's messages and
+    ///    timers in `Log`. The log's replies to clients are an exception: the rule "When the log replies to a request" handles
+    ///    them. If this replica is not the leader afterwards, clear `ends`.
     ///
     /// On the first page.
     ///
     /// # Rule 1.3: On timer `Log`
-    /// 1. Give it to the log, as a message is.
+    /// 1. Pass the wrapped timer to the log, and continue as for the message `Log`.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `replicas N`: the replicas of the log.
+    /// - `replicas N`: the number of replicas, which is also the number of replicas of the log.
     pub(crate) fn step_log(&mut self, input: Input<SingleLeader>) {
         let mut effects = Effects::none();
         self.policy.log.step(self.me, &mut self.replica.log, self.now, input, &mut effects);
         self.pass_on(effects);
         if !self.replica.leads() {
-            // The replicas that asked will ask the new leader.
+            // Only a leader can answer read barriers. The replicas that are waiting will resend `End` to the new leader.
             self.replica.ends.clear();
         }
     }
 
-    /// Passes the log's effects on as effects of this protocol.
+    /// Adds the log's effects to this replica's effects. Messages and timers are wrapped in `Log`, and replies go to `on_reply`.
     fn pass_on(&mut self, effects: Effects<SingleLeader>) {
         let Effects { persist, send, reply, arm } = effects;
         if let Some(persist) = persist {
@@ -171,7 +176,8 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Merges the persistence of several steps: as safe as the most demanding one.
+    /// Records the state that the log wants to persist. One input can run several steps of the log. The latest state is saved,
+    /// and it is synced if any of those steps asked for a sync.
     fn persist(&mut self, persist: Persist<Remembered>) {
         let sync = match &self.effects.persist {
             Some(Persist { sync: SyncPolicy::BeforeRelease, .. }) => SyncPolicy::BeforeRelease,

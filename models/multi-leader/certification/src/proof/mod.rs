@@ -1,8 +1,9 @@
-//! The first committer wins, at every replica alike, for any number of replicas and transactions: a proof for this protocol.
+//! The proof that only the first of two conflicting transactions commits, and that all replicas agree on which one that is. It
+//! holds for any number of replicas and transactions.
 //!
-//! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The database state machine
-//! approach*, 2003). That the log is one is the theorem about replicated logs. `refinement.rs` says which actions
-//! a step of the machine takes.
+//! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The database state machine approach*,
+//! 2003). This proof assumes that all replicas apply the same log, which the theorem about replicated logs shows. `refinement.rs`
+//! maps each step of the real state machine to the theorem's abstract actions.
 
 mod refinement;
 

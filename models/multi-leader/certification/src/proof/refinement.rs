@@ -1,8 +1,10 @@
-//! The refinement mapping: which transactions a step of the machine certifies, and what it tells clients.
+//! The refinement mapping. It translates each step of the real state machine into the theorem's actions, by finding which
+//! transactions the step certifies and which outcomes it sends to clients.
 //!
-//! A transaction is named by its position in the log. A store knows of each key only which transaction wrote it last, and a
-//! later writer beats whatever an earlier one does. A replica that begins with a snapshot counts as another replica of the
-//! theorem, which has certified that prefix.
+//! A transaction is identified by its position in the log. The store records only the last transaction that wrote each key. That
+//! is enough, because any transaction that conflicts with an earlier write of the key also conflicts with the last one. If a
+//! replica starts from a snapshot, the mapping treats it as a new replica of the theorem that has already certified the entries
+//! in the snapshot.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;

@@ -1,4 +1,4 @@
-//! Conflicts: which of two concurrent transactions commits.
+//! Scenarios about conflicts: which of two concurrent transactions commits.
 
 use super::*;
 

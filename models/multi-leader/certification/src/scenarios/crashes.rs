@@ -1,4 +1,4 @@
-//! Crashes: which transactions the log still holds afterwards.
+//! Scenarios about crashes: which transactions are still in the log after a crash.
 
 use super::*;
 use holdfast_cluster::CrashPoints;

@@ -1,4 +1,4 @@
-//! Keys with deadlines: a replica that finds an expired key asks for its deletion.
+//! Scenarios about keys with TTLs, in which a replica finds an expired key and submits its deletion to the log.
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};

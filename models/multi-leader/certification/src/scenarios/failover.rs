@@ -1,4 +1,4 @@
-//! Failover: another leader continues the log.
+//! Scenarios about failover, in which a new leader takes over the log.
 
 use super::*;
 use holdfast_single_leader::{Eviction, Persistence};

@@ -1,8 +1,8 @@
-//! The table that `check` runs and that `spec-docs/multi-leader-certification.md` prints: configuration ×
-//! faults × property × verdict.
+//! The scenarios that `check` explores for this protocol, and that `spec-docs/multi-leader-certification.md` cites. Each scenario
+//! has a configuration, the faults that may happen, and the expected verdict for each of its properties.
 //!
-//! Each scenario differs from a named configuration in what its question is about, and runs in the
-//! smallest world that shows the answer.
+//! A scenario asks one question. It changes only the settings that the question is about, and uses the smallest cluster and
+//! workload that show the answer.
 
 mod conflicts;
 mod crashes;

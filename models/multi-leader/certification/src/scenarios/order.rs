@@ -1,4 +1,5 @@
-//! Total order: every replica applies the same log, and readers see no transaction before its place in it.
+//! Scenarios about the total order of transactions: every replica applies the same log, and readers do not see a transaction
+//! until it is applied from that log.
 
 use super::*;
 

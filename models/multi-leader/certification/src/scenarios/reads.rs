@@ -1,4 +1,4 @@
-//! Reads of one replica, with and without waiting for the log.
+//! Scenarios about reads at a single replica, with and without first waiting for that replica to catch up with the log.
 
 use super::*;
 

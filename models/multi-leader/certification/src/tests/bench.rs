@@ -1,4 +1,4 @@
-//! Test benches of a few replicas: their messages arrive when a test says so, in order.
+//! A test bench that runs a few replicas together. Their messages are delivered in order, and only when the test asks for it.
 
 use crate::{Certification, Timer};
 use holdfast_contract::bench::{self, Invariants};

@@ -1,4 +1,4 @@
-//! Certification: which of several concurrent transactions commit.
+//! Tests of which of several concurrent transactions commit.
 
 use super::bench::{Bench, Copies, over_one_leader, transact, transact_unless, write};
 use crate::{Certificate, Certification};

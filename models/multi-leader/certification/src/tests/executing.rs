@@ -1,4 +1,4 @@
-//! Execution: the snapshot that a transaction reads, and what is submitted to the log.
+//! Tests of which snapshot a transaction reads, and of what the replica submits to the log.
 
 use super::bench::{Bench, Copies, add, over_one_leader, read, transact_unless, write};
 use crate::{Certificate, Certification, Message, Safeguard};

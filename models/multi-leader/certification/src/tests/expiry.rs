@@ -1,4 +1,4 @@
-//! Keys with deadlines: which keys the log compares before it accepts what a replica has decided.
+//! Tests of transactions on keys with TTLs: which keys are checked for conflicts before such a transaction commits.
 
 use super::bench::{Bench, over_one_leader, transact_unless};
 use crate::{Certificate, Certification};

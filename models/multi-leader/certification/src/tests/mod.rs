@@ -1,6 +1,7 @@
-//! Laws, safety arguments and edge cases. The test vectors record what each step outputs.
+//! Unit tests of general invariants, of the reasoning behind the safety rules, and of edge cases. The exact outputs of each step
+//! are covered by the test vectors instead.
 //!
-//! One file for each section of the protocol. `bench` runs a few replicas together.
+//! There is one file for each part of the protocol. The tests use `bench`, which runs a few replicas together.
 
 mod bench;
 

@@ -1,4 +1,4 @@
-//! Requests that wait, are repeated, or are given up; and changes of leader.
+//! Tests of requests that have to wait, are retried or are abandoned by their client, and of changes of the leader.
 
 use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use crate::{Certification, Message, SnapshotRule, Timer};

@@ -1,4 +1,5 @@
-//! The laws of the contract, for any configuration and any inputs. Which messages are obsolete is up to the log.
+//! Tests that the state machine meets the general requirements of the `Protocol` trait, for any configuration and any inputs.
+//! Obsolete messages are not tested here, because only the log's protocol declares any.
 
 use holdfast_laws::Generate;
 use holdfast_laws::generate::{authors, choice, executed, numbers, operations, positions};

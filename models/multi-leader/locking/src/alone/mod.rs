@@ -1,7 +1,8 @@
-//! One locking replica alone, against all that its peers may say.
+//! The single-replica check for locking: it runs one replica against every message that its peers could send, within bounds.
 //!
-//! `peers` has the transactions of other coordinators, and the answers to its own. `worlds` has the combinations that are
-//! explored. A step is right if the theorem allows it, and if it omits no obliged action and none of its `duties`.
+//! `peers` generates those messages, which are the transactions of other coordinators and the answers to the replica's own
+//! transactions. `worlds` lists the cases that are explored. A step passes if the theorem allows it, if it takes every required
+//! action, and if it satisfies the postconditions in `duties`.
 
 mod duties;
 mod peers;

@@ -1,4 +1,4 @@
-//! The worlds in which a replica is alone: each role, with each size and each setting.
+//! The cases of the single-replica check: each role of the replica, combined with each cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};

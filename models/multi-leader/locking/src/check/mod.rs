@@ -1,4 +1,5 @@
-//! What the checker asks of the machine: properties, witnesses, and the words for its traces.
+//! What the model checker needs for this protocol: the properties to check, the events that scenarios must reach (witnesses), and
+//! the wording of traces.
 
 pub mod properties;
 pub mod witnesses;

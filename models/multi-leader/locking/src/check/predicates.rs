@@ -1,4 +1,4 @@
-//! Predicates about replicas, for properties and witnesses.
+//! Helper predicates over the replicas' states, from which the properties and witnesses are built.
 
 use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};

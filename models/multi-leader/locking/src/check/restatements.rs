@@ -1,4 +1,5 @@
-//! The properties that restate this protocol's rules or representation. See `Narrate::RESTATEMENTS`.
+//! Lists the properties that only restate how this protocol works, and are not guarantees to clients. A correct change to the
+//! protocol may violate them. See `Narrate::RESTATEMENTS`.
 
 use super::properties;
 use crate::Locking;

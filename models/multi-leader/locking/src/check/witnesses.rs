@@ -1,4 +1,5 @@
-//! Witnesses: events that must happen in a scenario, so that no property holds vacuously.
+//! Witnesses are events that a scenario must be able to reach. They show that its properties do not hold merely because nothing
+//! interesting happens.
 
 use super::predicates::is_free;
 use crate::Locking;

@@ -1,4 +1,4 @@
-//! What locking nodes run: their defaults, and the settings that they refuse.
+//! The configuration of nodes that run the locking protocol: their defaults, and the settings that they reject.
 
 use crate::{Conflict, LockLife, Locking, ReadRule};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};

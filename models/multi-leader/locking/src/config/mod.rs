@@ -1,4 +1,4 @@
-//! The configuration: policies, their names on command lines and in cluster files, and what nodes run.
+//! The protocol's configuration: its policies, their names on command lines and in cluster files, and the defaults of nodes.
 
 pub(crate) mod policy;
 pub mod spelling;

@@ -1,29 +1,29 @@
-//! The configuration: one rule for each decision. Rules are values, so that two configurations can differ in a
-//! single rule.
+//! The policies of the locking protocol. Each design choice is one field of the configuration, so that scenarios can compare two
+//! configurations that differ in a single choice.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::ReplicaId;
 use serde::Serialize;
 
-/// Replicas that all accept updates, and lock a key at all replicas first.
+/// The configuration of the locking protocol, in which every replica accepts updates and first locks the key at all replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Locking {
     /// The number of replicas.
     pub replicas: u8,
-    /// Conflict rule: what happens to a transaction whose key is locked by another one.
+    /// What happens to a transaction that finds its key locked by another transaction.
     pub conflict: Conflict,
-    /// How long a lock lasts.
+    /// Whether locks expire, and after how long.
     pub life: LockLife,
-    /// Read rule: whether reads respect prepared transactions.
+    /// Whether a read is refused while a transaction is prepared for its key.
     pub read: ReadRule,
-    /// The safeguards that are on. A node has all of them.
+    /// The safety mechanisms that are enabled. Nodes enable all of them, and only the model checker turns some off.
     pub safeguards: Safeguards,
 }
 
 impl Locking {
-    /// Wait-die, locks without expiry, and readers that are refused while a key is prepared to change.
-    /// Scenarios say how they differ.
+    /// The default configuration: conflicts are resolved by wait-die, locks do not expire, and reads of a prepared key are
+    /// refused. Scenarios start from this configuration, and change the policy that they examine.
     #[must_use]
     pub const fn wait_die(replicas: u8) -> Self {
         Self {
@@ -40,44 +40,45 @@ impl Locking {
         (0..self.replicas).map(ReplicaId)
     }
 
-    /// The ids of all replicas but `me`.
+    /// The ids of all replicas except `me`.
     pub fn others(&self, me: ReplicaId) -> impl Iterator<Item = ReplicaId> + use<> {
         self.ids().filter(move |id| *id != me)
     }
 
-    /// Whether `safeguard` is on.
+    /// Whether `safeguard` is enabled.
     #[must_use]
     pub const fn has(&self, safeguard: Safeguard) -> bool {
         self.safeguards.contain(safeguard)
     }
 }
 
-/// Conflict rule: what happens to a transaction whose key is locked by another one.
+/// What happens to a transaction that finds its key locked by another transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Conflict {
-    /// It waits. Two may wait for each other (deadlock).
+    /// The transaction waits for the lock. Two transactions can then wait for each other, which is a deadlock.
     Wait,
-    /// It waits if it is the older, and is aborted otherwise (Rosenkrantz, Stearns & Lewis 1978,
-    /// wait-die).
+    /// The transaction waits if it is older than the lock's holder, and is aborted otherwise. This prevents deadlocks
+    /// (Rosenkrantz, Stearns & Lewis 1978, wait-die).
     WaitDie,
-    /// It is aborted.
+    /// The transaction is aborted, whatever its age.
     Die,
 }
 
-/// How long a lock lasts whose holder is not prepared yet.
+/// How long a lock lasts before its transaction prepares. A prepared transaction always keeps its key until the decision arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum LockLife {
-    /// Until its holder releases it, or is suspected to be down.
+    /// The lock lasts until its transaction releases it, or until the transaction's coordinator is suspected to be down.
     UntilReleased,
-    /// So many ticks of the clock of the replica that granted it, if another transaction wants the key.
+    /// The lock expires after this many ticks on the clock of the replica that granted it. The holder loses an expired lock only
+    /// if another transaction asks for the key.
     Ticks(u64),
 }
 
-/// Read rule: whether reads respect prepared transactions.
+/// Whether a read is refused while a transaction is prepared for its key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum ReadRule {
-    /// The local value; a refusal while the key is prepared to change.
+    /// A read returns the local value, but is refused while a transaction is prepared for the key. Reads are then linearizable.
     Respectful,
-    /// The local value, always.
+    /// A read always returns the local value, which may be stale.
     Heedless,
 }

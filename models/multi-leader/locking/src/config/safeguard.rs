@@ -1,17 +1,17 @@
-//! Safeguards: mechanisms that models can switch off, to show what each is for.
+//! Safeguards are safety mechanisms that the model checker can turn off, to show which bug each one prevents.
 
 holdfast_contract::safeguards! {
-    /// Fencing: a transaction can prepare a replica only while it still holds the lock that was granted
-    /// to it.
+    /// A replica prepares a transaction only if the transaction still holds the lock that the replica granted it (fencing).
     TokensCompared,
-    /// A decision to commit is on disk before it is sent.
+    /// A coordinator saves a commit decision on disk before it sends the decision.
     DecisionsKept,
-    /// A prepared replica waits for the decision, however long it takes.
+    /// A replica that has prepared a transaction waits for the coordinator's decision, however long that takes.
     PreparedWait,
-    /// A repeated request is answered and not repeated.
+    /// A retried request is answered with its recorded outcome, and is not executed again.
     RequestsRecognised,
-    /// A replica whose disk may have forgotten promises or decisions recovers them before it takes part.
+    /// A replica whose disk may have lost votes or decisions recovers them from the other replicas before it takes part again.
     LostPromisesRecovered,
-    /// A coordinator whose own lock was taken aborts before it asks the others to prepare.
+    /// A coordinator whose transaction has lost its lock at the coordinator's own replica aborts before it asks the others to
+    /// prepare.
     OwnLockChecked,
 }

@@ -1,4 +1,4 @@
-//! The settings of two-phase commit with locks by name: on command lines, in cluster files and in reports.
+//! The names of the locking protocol's settings, as they appear on command lines, in cluster files and in reports.
 
 use crate::{LockLife, Locking};
 use holdfast_contract::settings;
@@ -9,19 +9,19 @@ impl Configured for Locking {
         let settings = settings![
             /// The number of replicas.
             replicas: "replicas <N>" in 1..=16,
-            /// What happens to a transaction whose key is locked by another one.
+            /// What happens to a transaction that finds its key locked by another transaction.
             conflict: "conflict <RULE>",
-            /// After how many ticks another transaction may take over a lock. Without it, locks last until they
-            /// are released.
+            /// The number of ticks after which a lock expires, so that another transaction may take it over. Without this
+            /// setting, locks last until they are released.
             life: "lock-life <TICKS>",
-            /// What readers see.
+            /// Whether a read is refused while a transaction is prepared for its key.
             read: "read <RULE>",
         ];
         Table::new(Self::wait_die, 2, settings)
     }
 }
 
-/// Ticks, or none until it is released.
+/// A lock's lifetime is written as a number of ticks. The setting has no value if locks do not expire.
 impl Spelt for LockLife {
     fn spelt(&self) -> Option<String> {
         match self {

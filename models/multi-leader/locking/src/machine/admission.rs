@@ -1,15 +1,17 @@
-//! The requests that nodes accept. Scenarios also send others, to show what would go wrong.
+//! Decides which requests a node accepts. Scenarios of the model checker can bypass this check, to show what would go wrong
+//! without it.
 
 use holdfast_contract::vocabulary::{Operation, Request};
 
 use crate::Locking;
 
 impl Locking {
-    /// Whether nodes pass `request` on to their replica.
+    /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
     ///
     /// # Rule 1.4: Before the rule of any request
-    /// 1. Refuse with `Unsupported` if its `terms` have a quorum or a context that is not empty.
-    /// 2. Refuse every operation with `Unsupported` except `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` and `Take`.
+    /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or carry a causal context that is not empty.
+    /// 2. Refuse the request with `Unsupported` unless its operation is `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` or
+    ///    `Take`.
     ///
     /// On the first page.
     #[must_use]
@@ -21,7 +23,8 @@ impl Locking {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. } => true,
-            // A transaction locks one key, a register holds one value, and the cluster file names the members.
+            // A transaction can lock only one key, a key holds a plain value rather than a set or a text, and the members are
+            // fixed by the cluster file.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Transact { .. }

@@ -1,4 +1,5 @@
-//! Coordination of an update: lock the key at all replicas, prepare them, decide, and send the decision.
+//! The coordinator's side of an update. The coordinator locks the key at all replicas, asks them to prepare, decides whether to
+//! commit, and sends them the decision.
 
 use super::state::{Change, Pending, Transaction};
 use super::step::Turn;
@@ -9,14 +10,16 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Handles a client's update, as its coordinator.
+    /// Handles a client's update by beginning a transaction, which this replica coordinates.
     ///
     /// # Rule 2.1: On request to update
-    /// 1. Drop a request that is older than the client's entry in `answered`. If it is the request of that entry,
-    ///    repeat the outcome. Drop it if it or a later one of its client is in `pending`.
-    /// 2. *Abort* the client's earlier transactions, without an answer.
-    /// 3. Add 1 to `time`, and persist. Add the transaction (`time`, this replica) to `pending`, and send `Lock` to
-    ///    this replica alone.
+    /// 1. Check whether the request is a retry. If it is the client's request in `answered`, send the recorded outcome again and
+    ///    stop. Drop the request if it is older than the one in `answered`, or if `pending` has this request or a later one of
+    ///    the same client.
+    /// 2. *Abort* the client's earlier pending transactions without answering them, because the client no longer waits for them.
+    /// 3. Set `time := time + 1` and persist, so that no transaction id is used again after a crash. Add the transaction (`time`,
+    ///    this replica's id) to `pending`, and send `Lock` only to this replica itself. Taking the local lock first makes this
+    ///    coordinator's transactions for one key reach the other replicas one at a time.
     ///
     /// On the first page.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -24,13 +27,13 @@ impl Turn<'_> {
             if let Some(outcome) = outcome {
                 self.reply(client, request.id, outcome);
             }
-            // ignored otherwise: the client has gone on since, so it has its answer.
+            // ignored otherwise: the client has already sent a later request, so it no longer waits for this one.
             return;
         }
         let is_pending =
             |pending: &Pending| pending.client == client && pending.request.id >= request.id;
         if self.replica.pending.values().any(is_pending) {
-            // ignored: it is under way.
+            // ignored: this request, or a later one of the same client, is already in progress.
             return;
         }
         if request.operation.register().is_none() {
@@ -41,7 +44,7 @@ impl Turn<'_> {
         let durable = &mut self.replica.durable;
         durable.time = durable.time.saturating_add(1);
         let transaction = Transaction { time: durable.time, coordinator: self.me };
-        // No two transactions may have the same name, not even after a crash.
+        // Persist the clock, so that this transaction's id is not used again after a crash.
         self.persist();
         let pending = Pending {
             client,
@@ -54,8 +57,11 @@ impl Turn<'_> {
         self.send_lock(transaction);
     }
 
-    /// Asks the replicas that have not locked the key, this one first. So the others see one transaction
-    /// of this coordinator at a time for a key, and refuse none because they have granted a younger one.
+    /// Sends `Lock` to this replica, or, once this replica has granted the lock, to the other replicas that have not.
+    ///
+    /// A replica refuses a transaction if it has already granted the key to a younger transaction of the same coordinator. Taking
+    /// the local lock first avoids such refusals, because the other replicas then see only one transaction of this coordinator at
+    /// a time for each key.
     pub(crate) fn send_lock(&mut self, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get(&transaction) else { return };
         let Some(key) = pending.request.operation.key().cloned() else { return };
@@ -70,8 +76,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Gives up a client's earlier requests, which it no longer waits for: those that are not decided are
-    /// aborted.
+    /// Aborts the client's pending transactions without a reply. The client has sent a later request, so it no longer waits for
+    /// them.
     fn give_up(&mut self, client: ClientId) {
         let of_client = self.replica.pending.iter().filter(|(_, pending)| pending.client == client);
         let given_up: Vec<_> = of_client.map(|(transaction, _)| *transaction).collect();
@@ -80,8 +86,10 @@ impl Turn<'_> {
         }
     }
 
-    /// The result of a request that was applied before: `None` if it was not; else the reply, if its
-    /// client still waits.
+    /// Looks a request up in the table of applied updates, so that a retry is not executed twice.
+    ///
+    /// Returns `None` if the request is new, and `Some(Some(outcome))` if it is the client's last applied update. Returns
+    /// `Some(None)` if a later update of the client was applied, so that no reply is needed.
     fn known_outcome(&self, client: ClientId, request: RequestId) -> Option<Option<Outcome>> {
         let last = self.replica.durable.answered.get(&client)?;
         if last.request < request || !self.policy.has(Safeguard::RequestsRecognised) {
@@ -90,21 +98,24 @@ impl Turn<'_> {
         Some((last.request == request).then(|| last.outcome.clone()))
     }
 
-    /// Handles a replica's lock.
+    /// Records that a replica has granted the lock. Once all replicas have granted it, the prepare phase begins.
     ///
-    /// # Rule 2.2: On message `Granted`, for a pending transaction without a change
-    /// 1. Keep the sender's highest grant. Stop unless all replicas have granted; if the grant is its own, first send
-    ///    `Lock` to those that have not.
-    /// 2. If `answered` has the request by now, *abort* with that outcome, and if it has a later one, without an
-    ///    answer. Otherwise *abort* with `Locked` if the own lock is gone. Stop after an abort.
-    /// 3. Execute the operation on the own value. The change has the outcome and the key's value afterwards, which is
-    ///    the old one if the operation writes nothing. Send each replica `Prepare`, with its grant.
+    /// # Rule 2.2: On message `Granted`, for a pending transaction that has no `change` yet
+    /// 1. In the transaction's `granted`, raise the sender's entry to `m.grant`. If the sender is this replica, send `Lock` to
+    ///    the replicas that have not granted the lock. Stop unless all replicas have granted it.
+    /// 2. Look the request up in `answered` again, because the client may have retried it at another coordinator in the meantime.
+    ///    If the request is there, *abort* and answer with the recorded outcome. If a later request of the client is there,
+    ///    *abort* without an answer. Otherwise, if the transaction no longer holds the lock at this replica, *abort* and refuse
+    ///    the request with `Locked`. Stop after any abort.
+    /// 3. Execute the operation on this replica's value of the key, without storing the result. Set the transaction's `change` to
+    ///    the outcome and the resulting value, which is the old value if the operation writes nothing. Send `Prepare` to each
+    ///    replica, with the grant number from that replica's `Granted`.
     ///
     /// On the first page.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         if pending.change.is_some() {
-            // ignored: all replicas have granted it, and this is a duplicate.
+            // ignored: all replicas have already granted the lock, so this message is a duplicate.
             return;
         }
         let known = pending.granted.entry(from).or_default();
@@ -116,7 +127,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Prepares the update. The key is locked at all replicas, so the local value is the latest one.
+    /// Computes the transaction's change, and asks all replicas to prepare it. The key is locked at all replicas, so the local
+    /// value is the latest one.
     fn prepare(&mut self, transaction: Transaction) {
         let Some(Pending { client, request, .. }) = self.replica.pending.get(&transaction).cloned()
         else {
@@ -129,7 +141,8 @@ impl Turn<'_> {
         let Some(key) = request.operation.key() else { return };
         let is_taken = self.replica.locks.get(key).is_none_or(|lock| lock.holder != transaction);
         if is_taken && self.policy.has(Safeguard::OwnLockChecked) {
-            // Before the others are prepared: if this disk forgets the abort, their votes commit the transaction.
+            // Abort before any other replica prepares. If they all prepared and this replica then lost its disk, it would
+            // conclude from their votes during recovery that the aborted transaction had committed.
             return self.on_refused(transaction);
         }
         let cell = self.replica.durable.cell(key);
@@ -142,7 +155,7 @@ impl Turn<'_> {
         self.send_prepare(transaction);
     }
 
-    /// Sends the change to the replicas that are not prepared.
+    /// Sends `Prepare` with the transaction's change to each replica that has not yet answered `Prepared`.
     pub(crate) fn send_prepare(&mut self, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get(&transaction).cloned() else { return };
         let (Some(change), Some(key)) = (pending.change, pending.request.operation.key()) else {
@@ -156,11 +169,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a replica's vote to commit: once all are prepared, the transaction is committed.
+    /// Records a replica's vote to commit. The transaction commits once all replicas have voted.
     ///
     /// # Rule 2.3: On message `Prepared`, for a pending transaction
-    /// 1. Count the sender. Once all are prepared, move the transaction to `decided`, persist, answer the client, and
-    ///    send all `Decided` with `commit`.
+    /// 1. Add the sender to the transaction's `prepared`. If that set contains all replicas, commit: move the transaction from
+    ///    `pending` to `decided`, persist, answer the client with the outcome of the change, and send all replicas `Decided` with
+    ///    `commit = true`.
     ///
     /// On the first page.
     pub(crate) fn on_prepared(&mut self, from: ReplicaId, transaction: Transaction) {
@@ -181,22 +195,23 @@ impl Turn<'_> {
         self.send_to_all(&Message::Decided { transaction, key: key.clone(), commit: true });
     }
 
-    /// Handles the refusal of a replica to lock the key, or to prepare.
+    /// Aborts a transaction because a replica has refused to lock the key for it, or to prepare it.
     ///
     /// # Rule 2.4: On message `Refused`, for a pending transaction
-    /// 1. *Abort* with `Locked`.
+    /// 1. *Abort* the transaction, and refuse its request with `Locked`.
     ///
     /// On the first page.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
         self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
     }
 
-    /// Aborts a transaction. This needs no disk: a transaction without a record of its commit was aborted
-    /// (presumed abort).
+    /// Aborts a pending transaction, and sends `outcome` to its client if one is given. An abort needs no disk write, because a
+    /// transaction without a commit record counts as aborted (presumed abort).
     ///
-    /// # Rule 2.5: *Abort*
-    /// 1. Drop the transaction from `pending`, answer its client, and send all `Decided` without `commit`. Nothing is
-    ///    persisted.
+    /// # Rule 2.5: *Abort* a transaction
+    /// 1. Remove the transaction from `pending`, answer its client as the calling rule says, and send all replicas `Decided` with
+    ///    `commit = false`. Do not persist, because a transaction that is neither in `pending` nor in `decided` counts as aborted
+    ///    (presumed abort).
     ///
     /// On the first page.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {
@@ -211,7 +226,7 @@ impl Turn<'_> {
     }
 }
 
-/// The value that `operation` leaves in place of `value`, and the reply.
+/// Executes `operation` on a key that holds `value`. Returns the key's new value, and the outcome for the client.
 fn resulting(operation: &Operation, value: Option<Value>) -> (Option<Value>, Outcome) {
     match operation {
         Operation::Write { value, .. } => (Some(value.clone()), Outcome::Done),
@@ -226,7 +241,7 @@ fn resulting(operation: &Operation, value: Option<Value>) -> (Option<Value>, Out
         },
         Operation::Take { .. } => (None, Outcome::Found(value)),
         Operation::Read { .. } => (value.clone(), Outcome::Found(value)),
-        // A transaction locks one key; and sets and texts are for replicas that converge.
+        // A transaction can lock only one key, and only convergent replication supports sets and texts.
         Operation::Clear
         | Operation::Edit { .. }
         | Operation::Transact { .. }

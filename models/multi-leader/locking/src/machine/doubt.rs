@@ -1,10 +1,13 @@
-//! Recovery of a replica whose disk may have forgotten part of what was synced (Liskov & Cowling 2012, *Viewstamped
-//! Replication Revisited*, §4.3).
+//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov &
+//! Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls such a replica "in doubt".
 //!
-//! Such a replica may have forgotten that it is prepared, what it has applied, and what it has decided as a coordinator.
-//! So it is in doubt and takes no part. First, no other replica may count on its earlier votes any more: undecided
-//! transactions are aborted. Then no transaction can commit without this replica, and each committed one is prepared or
-//! applied at every other replica. So any of them has all that this one needs.
+//! The replica may have lost its votes, writes that it had applied, and commit decisions that it had made as a coordinator. It
+//! therefore takes no part in transactions until it has recovered, which takes two rounds:
+//!
+//! 1. With `Disregard`, it makes every other replica abort its undecided transactions, so that no coordinator still relies on a
+//!    lost vote. From then on no transaction can commit, because a commit needs a new vote from the recovering replica.
+//! 2. With `Recover`, it fetches the other replicas' states. Every committed transaction is prepared or applied at every replica
+//!    with an intact disk, so the state of any one of them contains all committed writes.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +17,7 @@ use crate::{Locking, Message, Safeguard, Told};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet, Value};
 
 impl Locking {
+    /// The durable state with which a recovery begins, if the disk has lost data and there are other replicas to recover from.
     /// See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostPromisesRecovered);
@@ -26,15 +30,17 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// Asks the replicas that have not answered, if this one is in doubt.
+    /// If this replica is recovering, sends the request of the current round to the replicas that have not answered it.
     ///
     /// # Rule 4.1: Recover
-    /// 1. At a start at which something is missing that was synced, persist `doubt` = a new nonce, if there are other
-    ///    replicas. It stays through restarts: every start in doubt takes step 2.
-    /// 2. Send `Disregard` with the nonce to the other replicas that have not answered it. Once all have, send
-    ///    `Recover` instead, to those that have not sent their state.
-    /// 3. In doubt, refuse requests with `Behind`, and drop all messages but the four of recovery, after arming
-    ///    `Silence`. `Repeat` only repeats step 2, and is armed again.
+    /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has other replicas, set `doubt`
+    ///    to a new nonce and persist. The replica is *recovering* as long as `doubt` is set, even across restarts. At every start
+    ///    of a recovering replica, take step 2.
+    /// 2. Send `Disregard` with the nonce to each other replica that has not answered it. Once all have answered, send `Recover`
+    ///    instead, to each other replica that has not yet sent its state.
+    /// 3. While recovering, refuse all requests with `Behind`. A message still arms its sender's `Silence` timer, but is then
+    ///    dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When `Repeat` fires, only take step 2 and
+    ///    arm the timer again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -49,14 +55,17 @@ impl Turn<'_> {
         }
     }
 
-    /// Another replica may have forgotten that it is prepared, and what it has applied.
+    /// Stops relying on the sender's earlier votes and confirmations, because the sender's disk may have lost them.
     ///
     /// # Rule 4.2: On message `Disregard`
-    /// 1. *Abort* every pending transaction: with `Indeterminate` if it has a change, else with `Locked`. Remove the
-    ///    sender from `heard`, and answer `Disregarded`.
+    /// 1. *Abort* every pending transaction. If the transaction has no `change` yet, refuse its request with `Locked`. Otherwise
+    ///    answer `Indeterminate`: all other replicas may have prepared it, so it could still commit if this replica loses its
+    ///    disk, too. Remove the sender from every set in `heard`, so that it receives those decisions again. Answer
+    ///    `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
-            // All others may be prepared. If this disk forgets the abort, too, the transaction is committed.
+            // Once `Prepare` was sent, the client cannot be told that the update failed. If all other replicas are prepared and
+            // this replica then loses its disk, too, its recovery commits the transaction.
             let outcome = match pending.change {
                 Some(_) => Outcome::Indeterminate,
                 None => Outcome::Refused(Refusal::Locked),
@@ -69,14 +78,17 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
-    /// # Rule 4.3: On message `Disregarded`, with its nonce
-    /// 1. Count the sender. If it is the last one that was missing, send `Recover` to all others.
+    /// Records an answer to `Disregard`. The last answer begins the second round of the recovery.
+    ///
+    /// # Rule 4.3: On message `Disregarded`, whose nonce equals `doubt`
+    /// 1. Add the sender to the recovery's set `disregarding`. If the sender was the last replica that was missing from that set,
+    ///    send `Recover` to all other replicas.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         let is_news = !recovery.disregarding.contains(from);
         if self.replica.durable.doubt != Some(nonce) || !is_news {
-            // ignored: this replica is not in that doubt.
+            // ignored: the message is not an answer that the current round of the recovery is waiting for.
             return;
         }
         recovery.disregarding = recovery.disregarding.with(from);
@@ -85,24 +97,33 @@ impl Turn<'_> {
         }
     }
 
+    /// Sends this replica's state to a recovering replica.
+    ///
     /// # Rule 4.4: On message `Recover`
-    /// 1. Answer `Recovered` with the own state.
+    /// 1. Answer `Recovered` with the message's nonce and this replica's state, as a `Told`.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64) {
         let told = self.replica.durable.told();
         self.send(from, Message::Recovered(nonce, told));
     }
 
-    /// # Rule 4.5: On message `Recovered`, with its nonce, after all have disregarded it
-    /// 1. Keep the state. Once all others have sent theirs, clear `doubt`, and raise `time` to the latest.
-    /// 2. From the replica with the lowest id that is not in doubt, take `prepared` and the values, and the greater
-    ///    `grants`, `granted` and request of each client. If all are in doubt, take the latest disk (4.6), persist, and
-    ///    stop.
-    /// 3. Decide each own transaction that a replica without doubt has prepared: commit if it is in `decided`, or if each
-    ///    of those has prepared it or has its value. Record a commit, persist, and send all `Decided`.
+    /// Records another replica's state. Once all states have arrived, rebuilds this replica's state from them and ends the
+    /// recovery.
+    ///
+    /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
+    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear `doubt`, and raise `time` to
+    ///    the highest time in those states.
+    /// 2. Copy the state of the replica with the lowest id that is not itself recovering. To copy a state, replace `prepared` and
+    ///    the values of the keys by those of the state. For each cell's `grants`, each time in `granted`, and each client's
+    ///    request in `answered`, keep the greater of the two. If all other replicas are recovering, take the latest disk (4.6)
+    ///    instead, persist, and stop.
+    /// 3. Decide each transaction that this replica coordinates, and that is prepared at some replica that is not recovering.
+    ///    Commit the transaction if it is in `decided`, or if every replica that is not recovering has either prepared it or
+    ///    holds the value that it writes. In those cases the client may already have been told of the commit. Abort the
+    ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send `Decided` to all replicas.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {
-            // ignored: this replica is not in that doubt.
+            // ignored: the message is not an answer that the current round of the recovery is waiting for.
             return;
         }
         self.replica.recovery.told.insert(from, told);
@@ -111,7 +132,7 @@ impl Turn<'_> {
             let latest = told.values().map(|told| told.time).max().unwrap_or_default();
             if let Some(source) = told.values().find(|told| !told.is_in_doubt) {
                 self.copy(source);
-                // An older copy may lack a promise that it has given.
+                // Do not count replicas that are recovering themselves: their disks may have lost a vote that they had given.
                 told.retain(|_, told| !told.is_in_doubt);
                 self.decide_own(&told);
             } else {
@@ -124,14 +145,19 @@ impl Turn<'_> {
         }
     }
 
-    /// The cluster returns from copies, perhaps of different moments. No transaction commits without all replicas, so the
-    /// latest copy has applied or prepared whatever another has applied. All choose among the same states, and alike.
+    /// Recovers when all replicas are recovering at once, for example because the whole cluster was restored from backups of
+    /// different ages.
+    ///
+    /// No transaction commits without all replicas, so the latest backup has applied or prepared every transaction that any other
+    /// backup has applied. All replicas choose from the same states by the same rule, so they all choose the same state.
     ///
     /// # Rule 4.6: Take the latest disk
-    /// 1. Of all states, the own included, prefer one that has answered or prepared each client's last request that any
-    ///    has answered; then the later `time`; then the higher id. Take it as in 4.5, over the others.
-    /// 2. Drop each of its prepared transactions. Apply it first if all states have prepared it, or one has its value
-    ///    and has answered its request.
+    /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has applied or prepared every request
+    ///    that is in the `answered` of any state. Prefer a complete state, then the one with the later `time`, and then the one
+    ///    with the higher replica id. Copy all states as in step 2 of rule 4.5, from the least to the most preferred, so that the
+    ///    most preferred state overrides the others.
+    /// 2. Remove every transaction from `prepared`. Before removing a transaction, apply it if all states have prepared it, or if
+    ///    some state both holds the value that it writes and has answered its request.
     fn take_latest(&mut self, all: &BTreeMap<ReplicaId, Told>) {
         let mut states: Vec<_> = all.values().collect();
         states.sort_by_cached_key(|one| (all.values().all(|other| one.covers(other)), one.time));
@@ -152,7 +178,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Takes over the state of another replica.
+    /// Copies another replica's values and prepared transactions. Grant numbers and clients' request numbers must never decrease,
+    /// so for those it keeps the higher of the two replicas' numbers.
     fn copy(&mut self, source: &Told) {
         let Told { time: _, cells, prepared, answered, is_in_doubt: _ } = source;
         let durable = &mut self.replica.durable;
@@ -174,8 +201,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Decides the transactions of this replica that others are prepared for. One may have been committed if all
-    /// others were prepared: those that no longer are have applied it, and the key cannot have changed since.
+    /// Decides the transactions that this replica coordinated before its disk lost data, and that other replicas still have
+    /// prepared.
+    ///
+    /// Such a transaction may have committed if all other replicas had prepared it, so it is committed again in that case. A
+    /// replica that has applied it in the meantime is recognised by the key's value. That value cannot have changed again,
+    /// because the transaction still holds the key at another replica.
     fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
         let prepared = told.values().flat_map(|told| told.prepared.iter());
         let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);
@@ -205,7 +236,7 @@ impl Told {
         self.answered.get(&client).is_some_and(|last| last.request >= request)
     }
 
-    /// Whether it has applied or prepared the last update of each client that `other` has applied.
+    /// Whether this state has applied or prepared every update that `other` records as the last one of a client.
     fn covers(&self, other: &Self) -> bool {
         other.answered.iter().all(|(client, last)| {
             let author = Author { client: *client, request: last.request };
@@ -216,7 +247,7 @@ impl Told {
 }
 
 impl Durable {
-    /// The state that is sent to a replica in doubt.
+    /// The part of the durable state that is sent to a recovering replica.
     fn told(&self) -> Told {
         let Self { time, cells, prepared, answered, decided: _, doubt } = self.clone();
         Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }

@@ -1,4 +1,4 @@
-//! Locks of one replica, and the transactions that wait for them.
+//! The lock table of one replica: it grants locks on keys, and queues or refuses the transactions that find a key locked.
 
 use super::state::{Lock, Transaction};
 use super::step::Turn;
@@ -6,41 +6,46 @@ use crate::{Conflict, LockLife, Message};
 use holdfast_contract::vocabulary::Key;
 
 impl Turn<'_> {
-    /// Handles a coordinator's request for a lock.
+    /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or refuses it.
     ///
     /// # Rule 3.1: On message `Lock`
-    /// 1. Raise `time` to the transaction's, without persisting. If the transaction holds the lock, repeat `Granted`;
-    ///    if it is prepared, drop the message. Stop in both cases.
-    /// 2. Answer `Refused` if the key was granted to it or to a younger transaction of its coordinator, and stop.
-    /// 3. If the key is neither locked nor prepared, add the transaction to `waiting`, and *pass the key on*.
-    /// 4. Otherwise add it to `waiting` if it is older than the transaction that has locked or prepared the key, and
-    ///    answer `Refused` if not.
+    /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already holds the lock, send `Granted`
+    ///    again and stop. If the transaction is already prepared here, drop the message.
+    /// 2. If the cell's `granted` has a time for the transaction's coordinator, and that time is at least the transaction's time,
+    ///    answer `Refused` and stop. The key was already granted to this transaction or to a younger one of the same coordinator,
+    ///    and a delayed or duplicated `Lock` must not lock it again.
+    /// 3. If the key has no holder, add the transaction to `waiting`, and *pass the key on*.
+    /// 4. Otherwise add the transaction to `waiting` if it is older than the key's holder, and answer `Refused` if it is younger.
+    ///    Because only older transactions wait for younger ones, no deadlock can form (wait-die).
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `conflict wait`, `conflict die`: in 3.1 and 3.2 a transaction always waits, or never.
-    /// - `lock-life N`: N ticks after its grant, a lock counts as absent in step 3. It is its holder's until another
-    ///   transaction takes it.
+    /// - `conflict wait`, `conflict die`: these replace wait-die in rules 3.1 and 3.2. With the first, a transaction always waits
+    ///   for the key's holder. With the second, it never waits, and is refused.
+    /// - `lock-life N`: a lock expires N ticks after it was granted, and step 3 of rule 3.1 then treats the key as having no
+    ///   holder. An expired lock still belongs to its transaction until the key is granted to another one.
     pub(crate) fn on_lock(&mut self, transaction: Transaction, key: Key) {
         let durable = &mut self.replica.durable;
         durable.time = durable.time.max(transaction.time);
         if let Some(lock) = self.replica.locks.get(&key)
             && lock.holder == transaction
         {
-            // The grant may have been lost. An expired lock is still its holder's until another transaction takes it.
+            // Send `Granted` again, in case the first one was lost. Even an expired lock belongs to its holder until the key is
+            // granted to another transaction.
             let grant = lock.grant;
             return self.send(transaction.coordinator, Message::Granted { transaction, grant });
         }
         let is_over = self.was_granted(transaction, &key);
         match self.holder(&key) {
-            // ignored: a prepared transaction has received its grant.
+            // ignored: the transaction is prepared here, so its coordinator has already received the grant.
             Some(holder) if holder == transaction => {}
             None | Some(_) if is_over => {
                 self.send(transaction.coordinator, Message::Refused(transaction));
             }
             None => {
-                // Others may have waited for a lock that has expired by now.
+                // Join the queue instead of taking the lock directly: older transactions may be waiting for a lock that has just
+                // expired.
                 self.replica.waiting.entry(key.clone()).or_default().insert(transaction);
                 self.pass_on(&key);
             }
@@ -51,7 +56,7 @@ impl Turn<'_> {
         }
     }
 
-    /// The transaction that holds `key` here, prepared or by a lock that has not expired.
+    /// The transaction that holds `key` at this replica, because it is prepared for the key or has an unexpired lock on it.
     fn holder(&self, key: &Key) -> Option<Transaction> {
         if let Some(prepared) = self.replica.durable.prepared.get(key) {
             return Some(prepared.transaction);
@@ -61,8 +66,8 @@ impl Turn<'_> {
         (!is_over).then_some(lock.holder)
     }
 
-    /// Whether `key` was granted to `transaction` or to a younger one of its coordinator: it is not
-    /// granted again.
+    /// Whether this replica has already granted `key` to `transaction`, or to a younger transaction of the same coordinator. If
+    /// so, `transaction` must be refused, so that a delayed or duplicated `Lock` cannot lock the key again.
     fn was_granted(&self, transaction: Transaction, key: &Key) -> bool {
         let cell = self.replica.durable.cell(key);
         let youngest = cell.granted.get(&transaction.coordinator);
@@ -92,14 +97,16 @@ impl Turn<'_> {
         self.send(transaction.coordinator, Message::Granted { transaction, grant });
     }
 
-    /// Grants a free key to the oldest transaction that waits for it. The others wait for that one, if
-    /// they may.
+    /// Grants a free key to the oldest transaction that waits for it. Each other waiting transaction keeps waiting if the
+    /// conflict rule lets it wait for the new holder, and is refused otherwise.
     ///
     /// # Rule 3.2: *Pass a key on*
-    /// 1. Take the oldest waiting transaction, and stop if there is none. Add 1 to the cell's `grants`, record the
-    ///    transaction's time under its coordinator in `granted`, and persist.
-    /// 2. Lock the key for it, and send `Granted` with `grants`. All other waiting transactions are younger: remove
-    ///    them from `waiting`, and send them `Refused`.
+    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. In the key's cell, set
+    ///    `grants := grants + 1`, and set the entry of the transaction's coordinator in `granted` to the transaction's time.
+    ///    Persist.
+    /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with the grant number `grants`. All
+    ///    other transactions in the queue are younger than the new holder, so they may not wait for it. Remove them from
+    ///    `waiting`, and send `Refused` to their coordinators.
     ///
     /// On the first page.
     pub(crate) fn pass_on(&mut self, key: &Key) {
@@ -118,7 +125,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Releases `key`: `transaction` no longer wants it, whether it holds the lock or waits for it.
+    /// Removes `transaction` from the queue for `key`. If the transaction holds the lock, unlocks the key and grants it to the
+    /// next waiting transaction.
     pub(crate) fn let_go(&mut self, transaction: Transaction, key: &Key) {
         self.stop_waiting(transaction, key);
         if self.replica.locks.get(key).is_some_and(|lock| lock.holder == transaction) {

@@ -1,19 +1,20 @@
-//! Messages between replicas, and from a coordinator to itself.
+//! The messages between replicas. A coordinator is also a participant in its own transactions, so it sends these messages to
+//! itself, too.
 //!
 //! ```text
-//! coordinator --Lock-->     all           I want this key
-//! all         --Granted-->  coordinator   it is yours, by this grant
-//! coordinator --Prepare-->  all           this is what it will change to
-//! all         --Prepared--> coordinator   I will apply it if you say so, and nothing else before
-//! all         --Refused-->  coordinator   another transaction has it
-//! coordinator --Decided-->  all           apply it; or forget it
-//! all         --Applied-->  coordinator   I have applied it, or had before
-//! all         --Inquire-->  coordinator   on a timer: what has become of this?
+//! coordinator --Lock-->     participant   lock this key for the transaction
+//! participant --Granted-->  coordinator   the key is locked, with this grant number
+//! coordinator --Prepare-->  participant   prepare to write this value
+//! participant --Prepared--> coordinator   vote to commit: the key stays reserved until the decision
+//! participant --Refused-->  coordinator   the transaction cannot have the key
+//! coordinator --Decided-->  participant   commit, or abort
+//! participant --Applied-->  coordinator   the commit is applied here
+//! participant --Inquire-->  coordinator   on a timer: what is the decision?
 //!
-//! one    --Disregard-->    others   my disk may have forgotten what I promised: do not count on it
-//! others --Disregarded-->  one
-//! one    --Recover-->      others   what do you have?
-//! others --Recovered-->    one
+//! recovering  --Disregard-->    others       my disk has lost data, so do not rely on my earlier votes
+//! others      --Disregarded-->  recovering   I have aborted my undecided transactions
+//! recovering  --Recover-->      others       send me your state
+//! others      --Recovered-->    recovering   here is my state
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -25,49 +26,50 @@ use holdfast_contract::vocabulary::Key;
 /// A message between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// Coordinator: lock this key for me.
+    /// The coordinator asks a participant to lock the key for the transaction.
     Lock(Transaction, Key),
-    /// Replica: the key is locked for you.
+    /// A participant tells the coordinator that it has locked the key for the transaction.
     Granted {
         /// The transaction that holds the lock.
         transaction: Transaction,
-        /// Fencing token: the number of the grant.
+        /// The grant number, which counts how often the sender has granted this key. It serves as a fencing token.
         grant: u64,
     },
-    /// Coordinator: be prepared for this change.
+    /// The coordinator asks a participant to prepare the change, which is the first phase of two-phase commit.
     Prepare {
         /// The transaction.
         transaction: Transaction,
-        /// The key.
+        /// The key that the transaction updates.
         key: Key,
-        /// Fencing token: the grant by which you have locked the key.
+        /// The grant number that the receiver sent in `Granted`. The receiver prepares only if it still has that lock.
         grant: u64,
-        /// The change.
+        /// The new value and the outcome that take effect if the transaction commits.
         change: Change,
     },
-    /// Replica: I am prepared.
+    /// A participant votes to commit, after it has saved the change on its disk.
     Prepared(Transaction),
-    /// Replica: I will not lock the key for you, or it is no longer locked for you.
+    /// A participant refuses to lock the key, or refuses to prepare because the transaction no longer holds the lock.
     Refused(Transaction),
-    /// Coordinator: this is the decision.
+    /// The coordinator announces whether the transaction commits or aborts, which is the second phase of two-phase commit.
     Decided {
         /// The transaction.
         transaction: Transaction,
-        /// The key.
+        /// The key that the transaction updates.
         key: Key,
-        /// Whether it commits.
+        /// True if the transaction commits, and false if it aborts.
         commit: bool,
     },
-    /// Replica: I have applied it.
+    /// A participant confirms that it has applied a committed transaction.
     Applied(Transaction),
-    /// Replica: what is the decision about this transaction?
+    /// A participant asks the coordinator for its decision about the transaction.
     Inquire(Transaction, Key),
-    /// Replica in doubt: do not count on my earlier votes. With the nonce of its recovery.
+    /// A recovering replica asks the others not to rely on its earlier votes, which its disk may have lost. The number is the
+    /// nonce of the recovery, which all four recovery messages carry.
     Disregard(u64),
-    /// Replica: I do not.
+    /// A replica answers `Disregard`, after it has aborted all its pending transactions.
     Disregarded(u64),
-    /// Replica in doubt, once no other counts on its earlier votes: what do you have?
+    /// A recovering replica asks for another replica's state, after all replicas have answered `Disregard`.
     Recover(u64),
-    /// Replica: this.
+    /// A replica answers `Recover` with its state.
     Recovered(u64, Told),
 }

@@ -1,8 +1,9 @@
-//! Obsolete messages: those that their receiver will never act on, so that exploration may drop them.
+//! Identifies obsolete messages, which their receiver will ignore whenever they arrive. The model checker drops such messages, so
+//! that it has fewer states to explore.
 
 use crate::{Message, Replica};
 
-/// See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `receiver` will always ignore `message`. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
     match message {
         // A transaction that is no longer pending never becomes pending again.
@@ -13,7 +14,7 @@ pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
         Message::Disregarded(nonce) | Message::Recovered(nonce, _) => {
             receiver.durable.doubt != Some(*nonce)
         }
-        // A message that is not named above is never obsolete, so a new one needs no line here.
+        // Treating a message as not obsolete is always correct, so a new kind of message needs no arm here.
         _ => false,
     }
 }

@@ -1,4 +1,4 @@
-//! Participants of two-phase commit: preparing, and applying the decision.
+//! The participant's side of two-phase commit: it prepares a change, and later applies the coordinator's decision.
 
 use super::state::{Cell, Change, Prepared, Transaction};
 use super::step::Turn;
@@ -6,12 +6,14 @@ use crate::{Message, Safeguard};
 use holdfast_contract::vocabulary::Key;
 
 impl Turn<'_> {
-    /// Handles a coordinator's request to prepare.
+    /// Handles a coordinator's request to prepare: saves the change on disk, and votes to commit.
     ///
     /// # Rule 3.3: On message `Prepare`
-    /// 1. If the key is prepared, answer `Prepared` for the same transaction, and `Refused` for another. Stop.
-    /// 2. Answer `Refused` unless the transaction holds the lock by `m.grant`. Otherwise replace the lock by an entry
-    ///    in `prepared`, persist, and answer `Prepared`.
+    /// 1. If the key is already in `prepared`, answer `Prepared` if the entry is for this transaction, and `Refused` if it is for
+    ///    another one. Stop in both cases.
+    /// 2. Answer `Refused` unless the transaction holds the key's lock with the grant number `m.grant`. The lock may have been
+    ///    lost in a crash or released after a timeout, and the key may have changed since. If the transaction does hold that
+    ///    lock, remove the lock from `locks`, add the transaction and its change to `prepared`, persist, and answer `Prepared`.
     ///
     /// On the first page.
     pub(crate) fn on_prepare(
@@ -34,21 +36,22 @@ impl Turn<'_> {
         if !holds && self.policy.has(Safeguard::TokensCompared) {
             return self.send(transaction.coordinator, Message::Refused(transaction));
         }
-        // From now on the prepared transaction holds the key, instead of the lock.
+        // The entry in `prepared` replaces the lock. Unlike a lock, it survives a crash and never expires.
         self.replica.locks.remove(&key);
         self.replica.durable.prepared.insert(key, Prepared { transaction, change });
         self.persist();
         self.send(transaction.coordinator, Message::Prepared(transaction));
     }
 
-    /// Handles the coordinator's decision.
+    /// Handles the coordinator's decision: applies or discards the prepared change, and frees the key.
     ///
     /// # Rule 3.4: On message `Decided`
-    /// 1. If the transaction is prepared: with `m.commit`, write its value, and record its request and outcome in
-    ///    `answered`, unless that request or a later one is there. Drop it from `prepared`, persist, and *pass the key
-    ///    on*.
-    /// 2. Otherwise *release* it: remove it from `waiting`, and if it holds the lock, unlock the key and *pass it on*.
-    /// 3. With `m.commit`, answer `Applied`.
+    /// 1. If the transaction is in `prepared`, finish it. If `m.commit` is true, write the change's value to the key, and record
+    ///    the change's request and outcome in `answered`, unless that request or a later one of the client is already there.
+    ///    Whether it commits or not, remove the transaction from `prepared`, persist, and *pass the key on*.
+    /// 2. If the transaction is not in `prepared`, *release* it, which means: remove it from `waiting`, and if it holds the key's
+    ///    lock, remove that lock and *pass the key on*.
+    /// 3. If `m.commit` is true, answer `Applied`.
     ///
     /// On the first page.
     pub(crate) fn on_decided(&mut self, transaction: Transaction, key: &Key, commit: bool) {

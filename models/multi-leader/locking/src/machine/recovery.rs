@@ -1,4 +1,5 @@
-//! Recovery: repetition of lost messages, questions about open transactions, and suspicion.
+//! Handles lost messages and crashed replicas. A replica resends unanswered messages, asks coordinators for their decisions, and
+//! releases the locks of a coordinator that seems to be down. Recovery from a disk that has lost data is in `doubt.rs`.
 
 use super::state::{Replica, Transaction};
 use super::step::Turn;
@@ -6,13 +7,16 @@ use crate::{Message, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
+    /// Resends every message that has not been answered, because the message or its answer may have been lost.
+    ///
     /// # Rule 3.5: On timer `Repeat`
-    /// 1. Arm the timer.
-    /// 2. For each pending transaction, repeat `Prepare` to the replicas that are not prepared. If it has no change
-    ///    yet, repeat `Lock` instead: to itself alone until it has its own grant, then to the replicas that have not
-    ///    granted.
-    /// 3. For each transaction in `decided`, repeat `Decided` to the replicas that are not in its `heard`.
-    /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then in `locks`, then in `waiting`.
+    /// 1. Arm the timer again.
+    /// 2. For each pending transaction that has a `change`, resend `Prepare` to the replicas that have not answered `Prepared`.
+    ///    For each one without a `change`, resend `Lock`: only to this replica until it has granted the lock, and after that to
+    ///    the replicas that have not granted it.
+    /// 3. For each transaction in `decided`, resend `Decided` to the replicas that are not in the transaction's set in `heard`.
+    /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then of each one in `locks`, and then of each one
+    ///    in `waiting`. An abort is announced only once, so this is how a participant learns of an abort that it has missed.
     ///
     /// On the first page.
     pub(crate) fn on_repeat(&mut self) {
@@ -39,7 +43,7 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Repeat);
     }
 
-    /// The transactions that hold a key here or wait for one.
+    /// The transactions that are prepared at this replica, hold a lock here, or wait for one, each with its key.
     fn involved(&self) -> Vec<(Transaction, Key)> {
         let Replica { durable, locks, waiting, .. } = &*self.replica;
         let prepared = durable.prepared.iter();
@@ -51,32 +55,35 @@ impl Turn<'_> {
         prepared.chain(locked).chain(waiting).collect()
     }
 
-    /// Handles the question about a decision. If the transaction is neither pending nor recorded as
-    /// committed, it was aborted, or all replicas have applied it.
+    /// Tells a participant the decision about a transaction.
+    ///
+    /// A transaction that is neither pending nor recorded as committed was either aborted, or has been applied by all replicas.
+    /// Answering "abort" is safe in both cases, because a replica that has applied the transaction has nothing left to abort.
     ///
     /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
-    /// 1. Answer `Decided`, with `commit` exactly if it is in `decided`.
+    /// 1. Answer `Decided`, with `commit = true` if the transaction is in `decided`, and with `commit = false` otherwise.
     ///
     /// On the first page.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
-            // ignored: it is not decided.
+            // ignored: the transaction is not decided yet, and the participant will ask again.
             return;
         }
         let commit = self.replica.durable.decided.get(&transaction).is_some();
         self.send(from, Message::Decided { transaction, key, commit });
     }
 
-    /// Handles a replica's confirmation that it has applied the decision: once all have, the decision is
-    /// dropped.
+    /// Records that a replica has applied a committed transaction. Once all replicas have applied it, the commit record is no
+    /// longer needed and is deleted.
     ///
     /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
-    /// 1. Count the sender in `heard`. Once all have applied it, drop it, and persist.
+    /// 1. Add the sender to the transaction's set in `heard`. If that set contains all replicas, remove the transaction from
+    ///    `decided` and from `heard`, and persist.
     ///
     /// On the first page.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
-            // ignored: all have.
+            // ignored: all replicas have already applied the transaction, and its commit record is deleted.
             return;
         }
         let heard = self.heard(transaction).with(from);
@@ -93,12 +100,15 @@ impl Turn<'_> {
         self.replica.heard.get(&transaction).copied().unwrap_or_default()
     }
 
-    /// Silence timeout of a replica: its locks here are released, unless this replica is prepared. A
-    /// prepared replica does not know whether the others have applied the change.
+    /// Releases the locks of a coordinator that has sent nothing for too long, and may be down.
+    ///
+    /// Its prepared transactions are not released. The coordinator may have committed them, and other replicas may already have
+    /// applied them.
     ///
     /// # Rule 3.6: On timer `Silence`
-    /// 1. Arm the timer. *Release* each transaction of the silent coordinator that is not prepared: first those in
-    ///    `locks`, then those that were in `waiting`.
+    /// 1. Arm the timer again. The replica that the timer names may be down, so *release* each transaction that it coordinates
+    ///    and that is not prepared here. First release those in `locks`, and then those that were in `waiting` when the timer
+    ///    fired. A prepared transaction keeps its key, because it may have committed.
     ///
     /// On the first page.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {

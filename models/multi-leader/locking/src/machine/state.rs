@@ -1,4 +1,4 @@
-//! State of replicas, and what they persist.
+//! The state of a replica, including the durable part that survives a crash.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -11,150 +11,156 @@ use holdfast_contract::vocabulary::{
     Value,
 };
 
-/// State of a replica.
+/// The state of a replica. Only `durable` survives a crash.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
-    /// Its durable state.
+    /// The state that is saved on disk.
     pub durable: Durable,
-    /// The transactions that it coordinates and has not decided.
+    /// The transactions that this replica coordinates and has not yet committed or aborted.
     pub pending: BTreeMap<Transaction, Pending>,
-    /// The replicas that have applied each of its decisions.
+    /// For each transaction in `decided`, the replicas that have confirmed that they applied it.
     pub heard: BTreeMap<Transaction, ReplicaSet>,
-    /// The keys that are locked here by transactions that are not prepared.
+    /// The lock on each key that is locked at this replica. When a transaction prepares, its lock is replaced by an entry in
+    /// `prepared`.
     pub locks: BTreeMap<Key, Lock>,
-    /// The transactions that wait here for each key.
+    /// For each key, the queue of transactions that wait for its lock at this replica.
     pub waiting: BTreeMap<Key, BTreeSet<Transaction>>,
-    /// Progress of its recovery, while it is in doubt.
+    /// The answers that this replica has collected while it recovers from a disk that has lost data.
     pub recovery: Recovery,
 }
 
-/// Progress of the recovery of a replica in doubt.
+/// The answers that a replica has collected while it recovers from a disk that has lost data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// The replicas that no longer count its earlier votes.
+    /// The replicas that have answered `Disregard`, and therefore no longer rely on this replica's earlier votes.
     pub disregarding: ReplicaSet,
-    /// The states that others have sent since all of them disregard those votes.
+    /// The state that each other replica has sent in answer to `Recover`.
     pub told: BTreeMap<ReplicaId, Told>,
 }
 
-/// Durable state of a replica.
+/// The part of a replica's state that is saved on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The latest time that it has given to a transaction or seen on one.
+    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or received in a `Lock`.
     pub time: u64,
-    /// Content of each key.
+    /// The value of each key, and a record of the locks that were granted on it.
     pub cells: Map<Key, Cell>,
-    /// The transaction that is prepared at each key.
+    /// For each key, the transaction that the replica has prepared and whose decision it still awaits.
     pub prepared: Map<Key, Prepared>,
-    /// The last applied update of each client, and its result.
+    /// The last applied update of each client with its outcome, so that a retried request is not executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// The transactions that it has committed and that some replica has not applied, with their keys.
+    /// The commit records: the transactions, with their keys, that this replica has committed as coordinator and that some
+    /// replica may not have applied yet.
     pub decided: Map<Transaction, Key>,
-    /// The nonce of its recovery, while it is in doubt whether its disk has forgotten promises or decisions.
+    /// The nonce that identifies the current recovery, while the replica recovers from a disk that may have lost votes or
+    /// decisions. It is `None` in normal operation.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// Content of a key.
+/// What a replica stores for one key: the value, and a record of the locks that it has granted on the key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// Its value.
+    /// The key's value, or `None` if the key was never written or was deleted.
     pub value: Option<Value>,
-    /// How often the key was locked here: the source of fencing tokens.
+    /// How often this replica has granted the key's lock. Each grant takes the next number as its fencing token.
     pub grants: u64,
-    /// The youngest transaction of each coordinator that the key was granted to, by its time. None is
-    /// granted a key twice, so that late and duplicate requests start nothing.
+    /// For each coordinator, the time of its youngest transaction that was granted this key. Transactions up to that time are not
+    /// granted the key again, so a delayed or duplicated `Lock` cannot lock it.
     pub granted: BTreeMap<ReplicaId, u64>,
 }
 
-/// A promise to apply a change if it is committed, and to lock the key for no other transaction before.
+/// A participant's vote to commit, as it is saved on disk. The participant must apply the change if the transaction commits, and
+/// must not lock the key for another transaction until it knows the decision.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Prepared {
-    /// The transaction.
+    /// The transaction that is prepared.
     pub transaction: Transaction,
-    /// The change.
+    /// The change to apply if the transaction commits.
     pub change: Change,
 }
 
-/// The effect of an update.
+/// The effect that an update has if it commits: the key's new value, and the outcome for the client's request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Change {
-    /// The new value; `None` if the key will be empty.
+    /// The key's new value, or `None` if the key will have no value.
     pub value: Option<Value>,
-    /// The client's request.
+    /// The client and the request number of the update.
     pub author: Author,
-    /// The reply.
+    /// The outcome that the client is sent.
     pub outcome: Outcome,
 }
 
-/// The last update of one client, and its result.
+/// The last applied update of one client. A retry of that request is answered with the recorded outcome.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
-    /// The request.
+    /// The number of the request.
     pub request: RequestId,
-    /// Its result.
+    /// The outcome of the request.
     pub outcome: Outcome,
 }
 
-/// One update under way. Transactions are ordered from older to younger; no two are equal.
+/// The id of a transaction, which performs one update. Ids are unique, and a lower id means an older transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
-    /// When it began, by a logical clock.
+    /// The coordinator's Lamport time when the transaction began.
     pub time: u64,
-    /// Its coordinator.
+    /// The replica that coordinates the transaction. Its id breaks ties between equal times.
     pub coordinator: ReplicaId,
 }
 
-/// A transaction that its coordinator has not decided.
+/// What a coordinator keeps in memory about a transaction that it has not yet committed or aborted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending {
-    /// The client.
+    /// The client that waits for the outcome.
     pub client: ClientId,
-    /// Its request.
+    /// The client's request.
     pub request: Request,
-    /// The replicas that have locked the key for it, with their fencing tokens.
+    /// The replicas that have locked the key for this transaction, each with its grant number.
     pub granted: BTreeMap<ReplicaId, u64>,
-    /// Its effect: known once all replicas have locked the key.
+    /// The transaction's effect. It is `None` until all replicas have locked the key, because it depends on the key's current
+    /// value.
     pub change: Option<Change>,
-    /// The replicas that are prepared.
+    /// The replicas that have voted to commit.
     pub prepared: ReplicaSet,
 }
 
-/// A lock on a key.
+/// A lock on a key at one replica. Locks are kept only in memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
-    /// The transaction that holds it.
+    /// The transaction that holds the lock.
     pub holder: Transaction,
-    /// Fencing token: the number of this grant at this replica.
+    /// The grant number, which serves as a fencing token: a `Prepare` is accepted only if it carries this number.
     pub grant: u64,
-    /// The time from which another transaction may take it over.
+    /// The time at which the lock expires, so that the key may be granted to another transaction. `None` if it never expires.
     pub until: Option<Timestamp>,
 }
 
-/// Timers of a replica.
+/// The timers of a replica.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::protocol::Kinds))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// Time to repeat messages that may have been lost.
+    /// Fires periodically, so that the replica resends messages that may have been lost.
     Repeat,
-    /// Silence timeout: nothing was heard from this replica for too long.
+    /// Fires when no message has arrived from the given replica for so long that it may be down.
     Silence(ReplicaId),
 }
 
 impl Durable {
-    /// The content of `key`.
+    /// The cell of `key`, or an empty cell if the replica has stored nothing for that key.
     #[must_use]
     pub fn cell(&self, key: &Key) -> Cell {
         self.cells.get(key).cloned().unwrap_or_default()
     }
 
-    /// Whether it is prepared for `transaction` at `key`.
+    /// Whether `transaction` is the one that this replica has prepared for `key`.
     #[must_use]
     pub fn is_prepared(&self, transaction: Transaction, key: &Key) -> bool {
         self.prepared.get(key).is_some_and(|prepared| prepared.transaction == transaction)
     }
 
-    /// Records the last update of a client. Decisions about two keys may arrive in any order.
+    /// Records an applied update as its client's last one, unless a later update of that client is already recorded. That can
+    /// happen because the decisions about two different keys may arrive in either order.
     pub(crate) fn note(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
         if self.answered.get(&client).is_none_or(|last| last.request < request) {
@@ -169,17 +175,17 @@ impl fmt::Display for Transaction {
     }
 }
 
-/// State of a replica, as it is sent to one in doubt.
+/// The state that a replica sends to a recovering replica.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Told {
-    /// Whether the sender is in doubt, too.
+    /// Whether the sender is itself recovering, in which case this state may be incomplete.
     pub is_in_doubt: bool,
-    /// The latest time that it has given to a transaction or seen on one.
+    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or received in a `Lock`.
     pub time: u64,
-    /// Content of each key.
+    /// The value of each key, and a record of the locks that were granted on it.
     pub cells: Map<Key, Cell>,
-    /// The transaction that is prepared at each key.
+    /// For each key, the transaction that the replica has prepared and whose decision it still awaits.
     pub prepared: Map<Key, Prepared>,
-    /// The last applied update of each client.
+    /// The last applied update of each client, with its outcome.
     pub answered: Map<ClientId, Answered>,
 }

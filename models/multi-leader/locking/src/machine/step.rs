@@ -1,4 +1,4 @@
-//! Transitions of a replica: starting, reading, and dispatching each input to its section of the protocol.
+//! The entry points of the state machine. This module starts a replica, passes each input to its handler, and serves reads.
 
 use std::collections::VecDeque;
 
@@ -26,14 +26,16 @@ impl Protocol for Locking {
         }
     }
 
+    /// Starts a replica from its durable state. Locks and pending transactions are kept only in memory, so it starts with none.
+    ///
     /// # Rule 1.1: On start
-    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and `Silence` for each other
+    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm one `Silence` timer for each other
     ///    replica.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `replicas N`: the number of replicas. All take part in every update.
+    /// - `replicas N`: the number of replicas. Every update needs all of them.
     fn start(
         &self,
         me: ReplicaId,
@@ -51,7 +53,7 @@ impl Protocol for Locking {
         };
         let mut turn = Turn::new(self, me, now, &mut replica, effects);
         if durable.is_none() {
-            // A new disk is synced before anything else.
+            // At the first start, sync the empty state before the replica does anything else.
             turn.persist();
         }
         turn.effects.arm.push(Timer::Repeat);
@@ -80,14 +82,14 @@ impl Protocol for Locking {
     }
 }
 
-/// One replica handling one input.
+/// The context in which a replica handles one input: its configuration, its state, and the effects collected so far.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Locking,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Locking>,
-    /// Messages to itself, handled before the step ends.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the step ends.
     own: VecDeque<Message>,
 }
 
@@ -117,7 +119,7 @@ impl<'a> Turn<'a> {
             }
             Input::Request { from, request } => self.on_read(from, &request),
             Input::Message { from, .. } if from.0 >= self.policy.replicas || from == self.me => {
-                // ignored: there is no such other replica.
+                // ignored: the sender is not another member of the cluster.
             }
             Input::Message { from, message } => {
                 self.effects.arm.push(Timer::Silence(from));
@@ -131,10 +133,12 @@ impl<'a> Turn<'a> {
         }
     }
 
+    /// Passes a message to its handler, unless the replica has to ignore it.
+    ///
     /// # Rule 1.2: Before every message
-    /// 1. If it comes from another replica, arm the sender's `Silence`.
-    /// 2. Drop a message about a transaction unless it comes from its coordinator (`Lock`, `Prepare`, `Decided`) or
-    ///    arrives there (all others).
+    /// 1. If the message comes from another replica, arm that replica's `Silence` timer, which restarts the timer.
+    /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator. Drop `Granted`, `Prepared`,
+    ///    `Refused`, `Applied` and `Inquire` unless this replica is the transaction's coordinator.
     ///
     /// On the first page.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
@@ -153,14 +157,15 @@ impl<'a> Turn<'a> {
             | Message::Inquire(..)
                 if self.replica.durable.doubt.is_some() =>
             {
-                // ignored: it is repeated until this replica answers.
+                // ignored: a recovering replica takes no part in transactions. The sender resends the message until it gets an
+                // answer.
             }
             Message::Lock(transaction, _)
             | Message::Prepare { transaction, .. }
             | Message::Decided { transaction, .. }
                 if transaction.coordinator != from =>
             {
-                // ignored: only its coordinator decides about it.
+                // ignored: only the transaction's coordinator may send these messages.
             }
             Message::Granted { transaction, .. }
             | Message::Prepared(transaction)
@@ -169,7 +174,7 @@ impl<'a> Turn<'a> {
             | Message::Inquire(transaction, _)
                 if transaction.coordinator != self.me =>
             {
-                // ignored: it is not coordinated here.
+                // ignored: these messages are for the transaction's coordinator, which is another replica.
             }
             Message::Lock(transaction, key) => self.on_lock(transaction, key),
             Message::Granted { transaction, grant } => self.on_granted(from, transaction, grant),
@@ -186,15 +191,16 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Handles a client's read of the local value, unless the key is prepared to change.
+    /// Answers a client's read with this replica's value, unless a transaction is prepared for the key.
     ///
     /// # Rule 1.3: On request to read
-    /// 1. Refuse with `Locked` if the key is in `prepared`. Otherwise answer `Found` with its value.
+    /// 1. If the key is in `prepared`, refuse the request with `Locked`, because the prepared transaction may have committed and
+    ///    the local value may be stale. Otherwise answer `Found` with the key's value.
     ///
     /// On the first page.
     ///
     /// # Other settings
-    /// - `read heedless`: 1.3 answers although the key is prepared.
+    /// - `read heedless`: rule 1.3 answers with the local value even if the key is in `prepared`, so reads may be stale.
     fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));

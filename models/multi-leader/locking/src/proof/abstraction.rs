@@ -1,4 +1,5 @@
-//! What states of the machine that runs say about the [`proof`]: with that, its statements can be tried.
+//! Translates a state of the real state machine into the relations of the [`proof`]. With this translation, the theorem's
+//! invariants can be tested on the states that the model checker explores.
 
 use std::collections::BTreeMap;
 

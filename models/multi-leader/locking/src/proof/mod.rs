@@ -1,10 +1,11 @@
-//! Two-phase locking with two-phase commit is safe for any number of replicas, keys and transactions: a proof for this
-//! protocol.
+//! The proof that two-phase locking with two-phase commit is safe for any number of replicas, keys and transactions.
 //!
-//! A transaction locks its key at every replica, and then prepares every replica (Gray, *Notes on data base operating
-//! systems*, 1978). Late and repeated messages start nothing: a key is granted to a transaction once.
+//! A transaction first locks its key at every replica, and then asks every replica to prepare (Gray, *Notes on data base
+//! operating systems*, 1978). A replica grants a key to a transaction at most once, so a delayed or duplicated message cannot
+//! lock the key again.
 //!
-//! The first argument of an action is the replica that takes it. `refinement.rs` says which actions a step of the machine takes.
+//! The theorem describes the protocol as abstract actions, whose first argument is the replica that takes the action.
+//! `refinement.rs` maps each step of the real state machine to those actions.
 
 pub mod abstraction;
 pub(crate) mod recovery;

@@ -1,4 +1,4 @@
-//! A released name that no theorem uses.
+//! A deprecated type that no theorem uses. It is kept because it is part of the released API.
 #![allow(deprecated)]
 
 use holdfast_prove::prelude::*;

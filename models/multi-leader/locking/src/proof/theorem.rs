@@ -1,4 +1,4 @@
-//! The actions and statements of two-phase locking with two-phase commit.
+//! The theorem about two-phase locking with two-phase commit: its abstract actions, and the invariants that they preserve.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::protocol::Relation;

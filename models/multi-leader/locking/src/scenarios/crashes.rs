@@ -1,4 +1,4 @@
-//! Coordinators that are down, and the replicas that wait for them.
+//! Scenarios in which a coordinator is down, and the other replicas have to wait for it.
 
 use super::*;
 

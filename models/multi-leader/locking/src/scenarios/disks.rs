@@ -1,4 +1,4 @@
-//! Replicas whose disk has forgotten part of what was synced.
+//! Scenarios in which a replica's disk loses synced data.
 
 use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;

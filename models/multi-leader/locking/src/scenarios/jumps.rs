@@ -1,4 +1,4 @@
-//! Locks that expire too early, because a clock is set ahead.
+//! Scenarios in which a lock expires too early, because a replica's clock jumps forward.
 
 use super::*;
 

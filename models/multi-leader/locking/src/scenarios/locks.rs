@@ -1,4 +1,4 @@
-//! Locks: which transaction gets a key, and which is aborted.
+//! Scenarios about conflicts over a lock: which transaction gets the key, and which one is aborted.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Queues: several transactions that wait for a key, and what happens when it is free.
+//! Scenarios in which several transactions wait for the same key. They show what happens when the key becomes free.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Reads of one replica, refused or not while a key is prepared to change.
+//! Scenarios about reads at a single replica. They compare refusing a read of a prepared key with answering it.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! The test bench of a replica, with short constructors of its messages.
+//! The test bench that runs one replica, and helper functions that build its messages.
 
 use crate::{Change, Durable, Locking, Message, Replica, Timer, Transaction};
 pub(super) use holdfast_contract::bench::outcomes;

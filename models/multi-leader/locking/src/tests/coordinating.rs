@@ -1,4 +1,4 @@
-//! Coordination of an update.
+//! Tests of how a coordinator runs an update.
 
 use super::bench::{Bench, add, decided, granted, key, lock, outcomes, sent, transaction};
 use crate::{Locking, Message};

@@ -1,4 +1,4 @@
-//! Recovery of a replica whose disk has forgotten grants, votes and decisions.
+//! Tests of how a replica recovers after its disk has lost grants, votes and decisions.
 
 use super::bench::{Bench, add, key, lock, sent, transaction};
 use crate::{Durable, Locking, Message, Timer};

@@ -1,4 +1,4 @@
-//! Locks: which transaction gets a key, and which ones wait.
+//! Tests of the lock table: which transaction gets a key, and which transactions wait.
 
 use super::bench::{Bench, decided, granted, lock, prepare, sent, transaction};
 use crate::{Conflict, LockLife, Locking, Message};

@@ -1,4 +1,4 @@
-//! Participants: preparing, applying decisions, and reads meanwhile.
+//! Tests of how a participant prepares a change, applies the decision, and answers reads in between.
 
 use super::bench::{Bench, decided, key, lock, outcomes, prepare, sent, transaction};
 use crate::{Durable, Locking, Message, ReadRule, Transaction};

@@ -1,4 +1,4 @@
-//! Recovery: repetition, questions about open transactions, and suspicion.
+//! Tests of how a replica resends messages, asks for missing decisions, and reacts to a coordinator that seems to be down.
 
 use super::bench::{Bench, add, decided, granted, key, lock, prepare, sent, transaction};
 use crate::{Locking, Message, Timer, Transaction};

@@ -1,4 +1,4 @@
-//! The laws of the contract, for any configuration and any inputs.
+//! Tests that the state machine meets the general requirements of the `Protocol` trait, for any configuration and any inputs.
 
 use holdfast_laws::generate::{authors, choice, contents, keys, numbers, replicas};
 use holdfast_laws::{Generate, lives};

@@ -1,4 +1,4 @@
-//! Duties of a coordinator.
+//! The postconditions that a replica's step must satisfy when the replica acts as a coordinator.
 
 use holdfast_cluster::demand;
 use holdfast_cluster::judging::executed;

@@ -1,4 +1,5 @@
-//! What the rules demand of a step beyond the theorem's actions: values, who waits, what is repeated, and all of recovery.
+//! The postconditions (`duties` in the code) of the single-replica check. They cover what the specification's rules require and
+//! the theorem does not: which values are written, which transactions wait, which messages are resent, and the whole of recovery.
 
 mod coordinating;
 mod participating;

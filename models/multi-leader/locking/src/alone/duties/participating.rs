@@ -1,4 +1,4 @@
-//! Duties of a participant.
+//! The postconditions that a replica's step must satisfy when the replica acts as a participant.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

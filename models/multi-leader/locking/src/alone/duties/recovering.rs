@@ -1,4 +1,4 @@
-//! Duties of a replica in doubt, and of those that it recovers from.
+//! The postconditions for a replica that recovers from a disk that has lost data, and for the replicas that answer it.
 
 use std::collections::BTreeMap;
 
