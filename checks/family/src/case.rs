@@ -1,4 +1,4 @@
-//! A case: a cluster with a name and the properties that are judged in it.
+//! A *case* is a cluster together with a name and the properties to check in it.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The catalogue: families of protocols with their sections and scenarios. The types of the protocols are erased.
+//! The catalogue of protocol families, each with its scenarios grouped into sections. The types of the protocols are erased.
 
 mod by_flags;
 

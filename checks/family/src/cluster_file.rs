@@ -1,4 +1,4 @@
-//! The configuration that a cluster file describes, as settings of a family.
+//! Converts the configuration in a cluster file into the settings of a protocol family, so that it can be model-checked.
 
 use holdfast_cluster::interned;
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};

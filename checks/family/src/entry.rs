@@ -1,4 +1,4 @@
-//! A scenario whose protocol's type is erased.
+//! An entry of the catalogue, which is a scenario whose protocol type has been erased.
 
 use std::sync::Arc;
 

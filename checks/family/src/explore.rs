@@ -1,4 +1,4 @@
-//! The exploration of one cluster, independent of its protocol.
+//! The interface for exploring one cluster, independent of its protocol.
 
 pub use holdfast_search::found::{Sought, Then};
 pub use holdfast_search::interrupt;

@@ -1,4 +1,4 @@
-//! The interface of a protocol family to the command line.
+//! The interface through which the command line uses a protocol family.
 
 mod by_hand;
 mod command_line;

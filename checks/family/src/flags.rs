@@ -1,4 +1,5 @@
-//! Settings as flags. Above this file configurations are command lines, below it names with values.
+//! Converts between command-line flags and settings. Callers of this module deal with command lines, and the code that it calls sees
+//! only names of settings with their values.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::parser::ValueSource;

@@ -1,9 +1,9 @@
-//! Families of protocols with their scenarios, settings and questions, independent of the protocol.
+//! Protocol families with their scenarios, settings and questions. The code in this package works for any protocol.
 //!
-//! [`family::Protocols`] is the description of a family, [`own::Own`] a short form for protocols outside this
-//! project. [`catalog`] has the same with the protocol's type erased, and [`configuration`] what is asked about.
-//! [`ask`] explores configurations without a scenario, [`schedule`] runs many searches, and [`verdict`] compares
-//! results with claims.
+//! A family describes itself by implementing [`family::Protocols`]. A protocol outside this project can implement the shorter
+//! [`own::Own`] instead. [`catalog`] holds the same descriptions with the protocol's type erased, and [`configuration`] represents the
+//! configuration that a user asks about. [`ask`] explores configurations that have no handwritten scenario, [`schedule`] runs many
+//! searches, and [`verdict`] compares the results with the expected verdicts.
 
 pub mod alone;
 pub mod ask;

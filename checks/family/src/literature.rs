@@ -1,5 +1,4 @@
-//! Literature: where known facts about replication come from. Scenarios name the facts that they decide by number, such
-//! as `A37`.
+//! The sources of known facts about replication. A scenario cites each fact that it confirms or refutes by a number, such as `A37`.
 
 /// Papers, manuals and reports, each with the facts that it shows.
 const SOURCES: &[(&str, &[&str])] = &[

@@ -1,4 +1,4 @@
-//! The progress of searches: bars on a terminal, otherwise occasional lines.
+//! Shows the progress of searches. On a terminal it draws progress bars, and otherwise it prints a line from time to time.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! Whether a property is promised in a world, whatever the protocol.
+//! Decides whether a property is guaranteed under the settings and faults of a scenario, for any protocol.
 
 use holdfast_cluster::{Client, Conditions, Environment, Judge, Property};
 use holdfast_contract::consistency::Guarantee;

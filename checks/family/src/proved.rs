@@ -1,4 +1,5 @@
-//! Properties that hold for any number of replicas. A theorem is cited only where it covers every world in question.
+//! Finds the properties of a configuration that a theorem proves for any number of replicas. A theorem is cited only if it covers every
+//! environment that the question allows.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};

@@ -1,4 +1,4 @@
-//! Worlds of recorded runs: their clients with their requests, and as many faults.
+//! Builds a scenario from a recorded run. It has the same clients with the same requests, and a budget for the same number of faults.
 
 use holdfast_cluster::{Client, Environment, NetworkKind, Property};
 use holdfast_contract::consistency::Guarantee;

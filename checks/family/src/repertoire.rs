@@ -1,4 +1,4 @@
-//! What a protocol tells the generator of worlds.
+//! The information that a protocol gives to the generator of scenarios, such as which events apply to it and which numbers to try.
 
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 

@@ -1,4 +1,4 @@
-//! Scheduling of many searches. Results are in the order of the jobs.
+//! Runs many searches on the available threads. The results are returned in the order of the jobs.
 
 use std::panic::resume_unwind;
 use std::sync::Arc;

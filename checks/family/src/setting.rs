@@ -1,4 +1,4 @@
-//! A setting with its value.
+//! The name of a setting together with its value.
 
 /// A policy with its flag.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,7 +1,8 @@
-//! The environments and clients of a family's scenarios, applied to other configurations.
+//! Applies the environments and clients of a family's handwritten scenarios to other configurations.
 //!
-//! A scenario is a configuration with a situation: an environment, and clients with scripts. If a scenario violates a
-//! property, its situation is known to be dangerous for it. So a new configuration is explored in all situations.
+//! A scenario consists of a configuration and a *situation*, which is an environment and clients with their scripts. If a scenario
+//! violates a property, its situation is known to put that property at risk. So a new configuration is explored in the situations of
+//! all scenarios.
 
 mod mixtures;
 mod ways;

@@ -1,4 +1,4 @@
-//! Values as the Rust source that makes them: for scenarios that are printed, ready for a table.
+//! Prints a value as the Rust expression that constructs it, so that a scenario can be printed and pasted into a table of scenarios.
 
 mod row;
 mod writer;

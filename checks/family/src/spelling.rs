@@ -1,4 +1,4 @@
-//! Names of choices on the command line.
+//! The names by which the values of a setting are written on the command line.
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use holdfast_contract::settings::{Spelt, replica};

@@ -1,4 +1,4 @@
-//! Suggestions for misspelt names.
+//! Suggests the intended name when the user has misspelt one.
 
 use std::collections::BTreeSet;
 

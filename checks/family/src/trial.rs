@@ -1,4 +1,5 @@
-//! Statements of theorems, tried in the states of small clusters before they are proved.
+//! Evaluates the statements of a theorem in the reachable states of small clusters, to find false statements before a proof is
+//! attempted.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};

@@ -1,4 +1,4 @@
-//! Sizes and durations on the command line.
+//! Handles the sizes and durations that are given on the command line.
 
 use std::time::Duration;
 

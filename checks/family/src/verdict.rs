@@ -1,4 +1,4 @@
-//! Comparison of results with claimed verdicts.
+//! Compares the results of a search with the verdicts that the scenario expects.
 
 use std::fmt;
 

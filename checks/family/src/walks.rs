@@ -1,4 +1,4 @@
-//! Random walks through several clusters in turn.
+//! Takes random walks through several clusters, which take turns.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};

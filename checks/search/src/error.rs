@@ -1,4 +1,4 @@
-//! Errors of commands.
+//! The errors with which a command can end instead of producing a result.
 
 use std::fmt;
 use std::io;

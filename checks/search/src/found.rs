@@ -1,4 +1,4 @@
-//! Goals and results of searches.
+//! The goal that a search is given, and the results that it returns.
 
 use crate::storage::Kept;
 

@@ -1,4 +1,4 @@
-//! Ctrl-C: the first ends all searches, the second ends the process.
+//! Handles Ctrl-C. The first Ctrl-C stops all searches, and the second ends the process.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock, Once};

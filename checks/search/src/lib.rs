@@ -1,22 +1,22 @@
-//! Exhaustive breadth-first search of a model in numbers: exact, memoised and parallel.
+//! An exhaustive breadth-first search of a model's states. The search is exact, memoised and parallel.
 //!
-//! A cluster has many states but few parts. So every part is stored once and gets a number, and a state is a short
-//! row of numbers. The model computes the effect of a step on a part once; after that it is looked up. States are
-//! compared in full, never by fingerprint.
+//! A cluster has many states, but they are built from few distinct parts, such as the state of one replica. So each part is stored once
+//! and gets a number, and a state is a short row of such numbers. The model computes the effect of a step on a part once, and after
+//! that the search looks the result up. States are compared in full, and never by a fingerprint.
 //!
-//! This package knows no protocol, so it is compiled once. [`space`] is the interface to a model, and [`tables`] has its
-//! known parts.
+//! This package is independent of any protocol, so it is compiled once. [`space`] is the interface to a model, and [`tables`] holds the
+//! parts and steps that have been computed so far.
 //!
 //! | Folder | Job |
 //! |---|---|
 //! | `search/` | the main loop, its threads, and checkpoints |
-//! | `step/` | the successors and verdicts of a state |
-//! | `store/` | visited states, in memory and on disk |
-//! | `symmetry/` | one state for all that differ by names |
-//! | `merge/` | one state for all that differ by their messages in flight |
-//! | `liveness/` | cycles, after a complete search |
+//! | `step/` | computes the successors of a state, and evaluates the properties in it |
+//! | `store/` | stores the visited states, in memory and on disk |
+//! | `symmetry/` | explores only one of the states that differ by a renaming of replicas or clients |
+//! | `merge/` | explores only one state for all states that differ in their messages in flight |
+//! | `liveness/` | finds cycles that violate liveness, after the search has finished |
 //! | [`walk`] | random walks |
-//! | [`team`], `scale_out/` | one search by several processes |
+//! | [`team`], `scale_out/` | shares one search among several processes |
 
 mod store;
 mod step;

@@ -1,4 +1,4 @@
-//! Suppression of panic messages: panics of a search are findings, and are reported with their trace.
+//! Suppresses panic messages during a search. A panic in the model is a result of the search, and is reported later with its trace.
 
 use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe, catch_unwind};

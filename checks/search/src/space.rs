@@ -1,9 +1,9 @@
-//! The interface between a model and the search, in numbers alone.
+//! The interface between a model and the search. It uses only numbers, and none of the model's types.
 //!
-//! A state consists of a *node* for each replica and a *front* with the rest. The model stores each part once, under
-//! a number. The search works with rows of these numbers. It looks up steps in plain tables ([`Tables`]), and asks
-//! the model once for each new part or pair of parts. So the search is compiled once for all protocols, and a
-//! protocol's own code runs rarely.
+//! A state consists of one *node* for each replica, and a *front* that holds everything else, such as the clients. The model stores
+//! each of these parts once, and gives it a number. The search works with rows of these numbers. It looks up steps in plain tables
+//! ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is compiled once for all protocols,
+//! and a protocol's own code runs rarely.
 
 use crate::tables::{Charged, Front, FrontStep, Node, Step, Tables};
 

@@ -1,4 +1,4 @@
-//! Settings for the storage of states.
+//! The settings that say how and where a search stores its states.
 
 use std::env;
 use std::path::PathBuf;

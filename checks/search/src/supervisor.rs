@@ -1,6 +1,7 @@
-//! Limits: time for each search, memory for all together, and Ctrl-C.
+//! Stops searches when they reach a limit: the time limit of each search, the memory limit of all searches together, or Ctrl-C.
 //!
-//! Stateright ignores its own time limit on one thread, and has no memory limit.
+//! Searches by Stateright need this too, because Stateright has no memory limit, and ignores its own time limit when it runs on one
+//! thread.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};

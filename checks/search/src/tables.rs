@@ -1,4 +1,4 @@
-//! The tables of a model: read for every step, computed once.
+//! The tables of a model's parts and steps. Each entry is computed once, and the search reads these tables for every step.
 
 use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;

@@ -1,4 +1,4 @@
-//! Parallel work with a common end.
+//! A pool of threads that divides work into chunks, and waits until all chunks are done.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -1,4 +1,5 @@
-//! A search by several threads or processes, if this build supports it.
+//! The entry point for a search that several threads or processes share. It works only if this build includes support for such
+//! searches.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! A small model for tests: counters in a ring. A message increments one, and some values are passed on.
+//! A small model for tests, which consists of counters in a ring. A message increments a counter, and at some values the counter sends
+//! a message to the next one.
 
 use crate::space::{Image, Judged, Property, Renamings, Space};
 use crate::store::intern::Interner;

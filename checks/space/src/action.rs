@@ -1,4 +1,5 @@
-//! Actions: their results, their part of the state, their costs, and their order.
+//! Describes the cluster's actions to the search: the result of each action, the part of the state that it belongs to, the faults that
+//! it uses up, and its place in the order of actions.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

@@ -1,4 +1,4 @@
-//! The one implementation of [`Explorable`]: a cluster of the erased protocol.
+//! The implementation of [`Explorable`] that does the actual work. It explores a cluster whose protocol type has been erased.
 
 mod audited;
 

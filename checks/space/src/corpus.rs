@@ -1,7 +1,8 @@
-//! Random runs that keep the states in which they find new behaviour, and go on from there, as a coverage-guided fuzzer does.
+//! Random runs that work like a coverage-guided fuzzer. They save each state in which they find new behaviour, and later continue from
+//! there.
 //!
-//! Behaviour is new if two kinds of steps have not followed each other before with the same kinds of steps possible next. What is
-//! possible next stands for the role and the stage of a replica, so this needs no knowledge of the protocol.
+//! Behaviour counts as new if two kinds of steps follow each other for the first time with a given set of kinds enabled next. The
+//! enabled kinds of steps approximate a replica's role and how far it has got, so this measure needs no knowledge of the protocol.
 
 use std::collections::BTreeMap;
 use std::mem::{Discriminant, discriminant};

@@ -1,4 +1,4 @@
-//! The exploration of one cluster, independent of protocol and search algorithm.
+//! The interface for exploring one cluster. It is independent of the protocol and of the search algorithm.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

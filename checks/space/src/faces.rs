@@ -1,4 +1,5 @@
-//! A cluster with its protocol's types as an [`Explorable`]: each call erases them.
+//! Implements [`Explorable`] for a cluster that still has its protocol's types. Each call erases the types, and forwards to the erased
+//! cluster.
 
 use std::ops::Range;
 use std::sync::Arc;

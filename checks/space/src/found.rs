@@ -1,4 +1,4 @@
-//! The result of a search, with its findings as traces.
+//! The result of a search, with a trace for each violation or witness that it found.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The messages in flight of nodes and fronts, for a search that merges them.
+//! Separates the messages in flight from the rest of each part of a state, for the search that merges sets of messages.
 
 use std::sync::atomic::Ordering;
 

@@ -1,4 +1,4 @@
-//! Judgements of properties, with the parts of the state that each depends on.
+//! Evaluates a property in a state, and records which parts of the state the result depends on.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::Ordering;

@@ -1,4 +1,4 @@
-//! The numbers of the kinds of steps, for coverage.
+//! Gives a number to each kind of step, such as a type of message or timer, so that the search can count which kinds have occurred.
 
 use std::sync::{PoisonError, RwLock};
 

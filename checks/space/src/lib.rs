@@ -1,13 +1,13 @@
-//! The state space of a cluster of any protocol, represented by numbers, and the results of its search.
+//! Represents the states of a cluster as rows of numbers for the search, and turns the search's results back into traces.
 //!
-//! [`explore`] is the interface. The search itself is in [`holdfast_search`], which knows no protocol. This package
-//! provides the steps and judgements that it needs, computed by the cluster once for each part of a state. It works
-//! on the erased protocol (`any`), so it is compiled once. `parts`
-//! has the parts, `step` their steps, `judge` the judgements, and `way` turns numbers into traces.
+//! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which is independent of any protocol.
+//! This package gives the search the steps and the results of properties, which the cluster model computes once for each part of a
+//! state. It works on the type-erased protocol (`any`), so it is compiled once. `parts` defines the parts, `step` computes their steps,
+//! `judge` evaluates properties, and `way` turns numbers into traces.
 //!
-//! The dependencies of a part's steps are fixed: those of a node depend on the node, on possible machine crashes and
-//! on the partition; those of the front on the front. Differential tests check that against Stateright's search,
-//! which uses whole states.
+//! A state has one *node* for each replica with its inbox, and a *front* with everything else. The steps of a node may depend only on
+//! the node, on whether machines can still crash, and on the partition. The steps of the front may depend only on the front.
+//! Differential tests check this assumption against Stateright's search, which uses whole states.
 
 mod action;
 #[doc(hidden)]

@@ -1,4 +1,4 @@
-//! The cluster's types for the erased protocol. This package uses no others, so it is compiled once for all protocols.
+//! Aliases for the cluster's types with the type-erased protocol. This package uses no other protocol, so it is compiled only once.
 
 use holdfast_cluster as cluster;
 use holdfast_cluster::erased::{AnyMessage, Erased};

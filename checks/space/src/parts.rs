@@ -1,9 +1,10 @@
-//! The parts of states, each stored once.
+//! The parts that a state consists of. Each distinct part is stored once.
 //!
-//! A state consists of a *node* for each replica and a *front*. A node is a replica with the messages in flight to
-//! it. The front is the rest: clients, replies in flight, the history, the fault budget, the partition. A step
-//! changes one node or the front, and affects the others only by its messages and its costs. So the cluster computes
-//! it once for each part, on a state with only that part.
+//! A state has one *node* for each replica, and one *front*. A node is a replica together with the messages in flight to it. The front
+//! is everything else: the clients, the replies in flight, the history, the fault budget and the partition.
+//!
+//! A step changes one node or the front. It affects the other parts only through the messages that it sends and the faults that it uses
+//! up. So the cluster model computes each step once for each part, on a state that contains only that part.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::AtomicBool;

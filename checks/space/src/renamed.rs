@@ -1,4 +1,4 @@
-//! Renamed replica states and messages, computed once.
+//! Caches replica states and messages with their ids renamed, so that symmetry reduction computes each renaming only once.
 
 use std::sync::OnceLock;
 

@@ -1,4 +1,4 @@
-//! Parts under the renamings of a cluster's symmetry.
+//! Applies the renamings of a cluster's symmetry to the parts of a state.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};

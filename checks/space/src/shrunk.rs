@@ -1,4 +1,4 @@
-//! Clusters with fewer requests and faults: those that one path uses, or one less than before.
+//! Shrinks a cluster to fewer requests and faults. It either keeps only those that a given path uses, or removes one at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 

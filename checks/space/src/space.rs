@@ -1,4 +1,4 @@
-//! A cluster as a space of numbers: the interface to the search.
+//! Implements the search's interface for a cluster, by presenting the cluster's states as rows of numbers.
 
 use std::hash::{Hash, Hasher};
 

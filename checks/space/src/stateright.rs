@@ -1,13 +1,15 @@
-//! Exhaustive searches by Stateright, as a reference. The breadth-first one also finds the shortest traces.
+//! Exhaustive searches by the Stateright model checker, which serve as a reference for our own search. The breadth-first search also
+//! finds the shortest traces.
 //!
-//! Only some features of Stateright (0.31) are used, since others would be wrong here:
+//! Four behaviours of Stateright (0.31) would give wrong results here, so this module works around them:
 //!
-//! * It overwrites a discovery at every later state that shows it, so its path can be far from the shortest. Here a
-//!   condition is only false once: on one thread, the first state is the nearest.
-//! * It does not expand a state once everything is discovered. Here one property never is.
-//! * A stopped search looks finished. Here the model offers no actions once the search has to end, and remembers
-//!   that.
-//! * Some reports take a panicked worker for success. Here workers do not panic: a panic becomes a state with a path.
+//! * Stateright overwrites a counterexample at every later state that also violates the property, so its path can be far from the
+//!   shortest. Here, each condition reports a violation only once. On one thread, that first state is the nearest.
+//! * Stateright stops expanding states once every property has a counterexample or an example. Here, one property never gets either.
+//! * A search that was stopped looks the same as one that has finished. Here, the model offers no more actions once the search has to
+//!   stop, and records that this has happened.
+//! * Some of Stateright's reports treat a worker thread that has panicked as a success. Here, workers never panic, because a panic in
+//!   the model becomes a state with a path.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};

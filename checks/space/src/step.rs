@@ -1,4 +1,4 @@
-//! Steps of one part, computed once by the cluster on that part alone.
+//! Computes the steps of one part of a state. The cluster model does this once for each part, on a state that contains only that part.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

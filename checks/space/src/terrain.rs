@@ -1,4 +1,4 @@
-//! A cluster for random walks: single steps of nodes without messages.
+//! Adapts a cluster for random walks. A walk asks for one step at a time, of a replica without its inbox.
 
 use holdfast_cluster::{Address, NetworkKind, Shared};
 use holdfast_contract::protocol::{Protocol, Purpose};

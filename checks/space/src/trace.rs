@@ -1,4 +1,4 @@
-//! Paths through a cluster, as traces.
+//! Turns a path through a cluster's states into a trace that can be reported.
 
 use holdfast_cluster::{Judge, Story, Violation, narrate, violation, wrongly_obsolete};
 use holdfast_search::found::Then;

@@ -1,4 +1,4 @@
-//! Reads the messages and timers of a finished search from its tables.
+//! Collects the messages and timers that occurred in a finished search, by reading the search's tables.
 
 use holdfast_cluster::erased::{AnyMessage, Erased};
 use holdfast_cluster::traffic::Traffic;

@@ -1,4 +1,4 @@
-//! Paths to findings, as states and actions.
+//! Rebuilds the path to a violation or witness as whole states and actions, from the numbers that the search has stored.
 
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};

@@ -1,4 +1,4 @@
-//! Cases as they stand in a file: a line that begins the case, and a line for each step.
+//! The file format of test vectors. A case has one line that begins it, followed by one line for each step.
 
 use std::collections::BTreeSet;
 

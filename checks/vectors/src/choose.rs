@@ -1,4 +1,4 @@
-//! Choosing the cases to publish.
+//! Chooses which of the generated cases to publish as test vectors.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

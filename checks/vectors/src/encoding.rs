@@ -1,4 +1,4 @@
-//! Vectors of the encoding: messages, requests and replies with their bytes.
+//! Test vectors for the wire encoding. Each has a message, request or reply, together with the bytes that encode it.
 
 use std::collections::BTreeSet;
 

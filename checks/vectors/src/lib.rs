@@ -1,11 +1,12 @@
-//! Test vectors: recorded steps of one replica, with everything that can be observed of each step.
+//! Test vectors, which are recorded steps of one replica, with all observable results of each step.
 //!
-//! A `Case` starts a replica and gives it inputs. `replay` compares the replica with the record, and `encoding` does the same for
-//! the bytes of messages. New cases come from `random` runs of a whole cluster, so their inputs are ones that correct peers can
-//! send. `shrink` shortens such a run, and `choose` keeps few of the results.
+//! A `Case` starts a replica and gives it a sequence of inputs. `replay` compares the replica's behaviour with the recording, and
+//! `encoding` does the same for the bytes of messages. New cases are taken from `random` runs of a whole cluster, so they contain only
+//! inputs that correct peers can send. `shrink` shortens such a run, and `choose` selects a small set of the results.
 //!
-//! This package knows no protocol: a `Specification` hides the types of one. `spec-docs/specification/vectors.md` describes the files.
-//! Only these files are an interface. The items of this package serve `check` and `seed-faults`, and may change.
+//! This package is independent of any protocol, because a `Specification` hides the protocol's types.
+//! `spec-docs/specification/vectors.md` describes the files. Only those files are a stable interface. The Rust items here exist for
+//! `check` and `seed-faults`, and may change.
 
 #[doc(hidden)]
 pub mod case;

@@ -1,4 +1,4 @@
-//! A protocol with its types hidden, so that the rest of this package is compiled once for all protocols.
+//! A type-erased wrapper around a protocol, so that the rest of this package is compiled once for all protocols.
 
 use std::any::Any;
 use std::fmt::{self, Debug, Write};

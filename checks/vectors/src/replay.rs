@@ -1,4 +1,4 @@
-//! Replaying cases: what the code does today, beside what is recorded.
+//! Replays recorded cases, and compares what the current code does with what was recorded.
 
 use std::rc::Rc;
 

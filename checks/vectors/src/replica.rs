@@ -1,4 +1,4 @@
-//! One replica with its disk and its timers, driven as a node drives it.
+//! Runs one replica with its disk and its timers, in the same way as a real node does.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,4 +1,4 @@
-//! Turning a random run into a short case, by delta debugging (Zeller and Hildebrandt, 2002).
+//! Shortens a random run into a small test case, by delta debugging (Zeller and Hildebrandt, 2002).
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What this package has to know about a protocol: its configurations, and the sections of its specification.
+//! The information that this package needs about a protocol: its configurations, and the sections of its specification.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Answers: the combined results of several workloads for each property.
+//! Combines the results of several workloads into one answer for each property.
 
 use std::cmp::{Ordering, Reverse};
 

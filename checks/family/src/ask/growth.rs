@@ -1,4 +1,5 @@
-//! The released search over a question's workloads, as a face of the schedule. `check ask` uses `holdfast_ask::Decision`.
+//! Explores the workloads of a question, as a thin layer over the scheduler. It remains because it is part of the published API.
+//! `check ask` itself uses `holdfast_ask::Decision`.
 #![allow(deprecated)]
 
 use std::collections::BTreeSet;

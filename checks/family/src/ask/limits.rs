@@ -1,4 +1,4 @@
-//! The limits on clients and faults, applied to scenarios of the table.
+//! Applies the user's limits on clients and faults to the handwritten scenarios.
 
 use holdfast_cluster::{Ask, Client, Environment, FaultBudget, Links, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};

@@ -1,7 +1,7 @@
-//! Questions about any configuration, built from flags, without a scenario in the table.
+//! Questions about any configuration of a protocol. A question is built from command-line flags, and needs no handwritten scenario.
 //!
-//! [`Question`] has the configuration and its properties, [`World`] the environment, [`workloads`] the explored
-//! clusters, and [`Answer`] their combined result.
+//! [`Question`] holds the configuration and its properties, and [`World`] holds the network and the faults. [`workloads`] builds the
+//! small clusters that are explored, and [`Answer`] combines their results.
 
 mod answer;
 mod growth;

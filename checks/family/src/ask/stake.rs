@@ -1,4 +1,4 @@
-//! The guarantees that a workload's clients could observe violated.
+//! Determines which guarantees a workload can test at all, given what its clients read and write.
 
 use holdfast_cluster::{Ask, Client};
 use holdfast_contract::consistency::Guarantee;

@@ -1,4 +1,4 @@
-//! The subjects of a question's properties, in order of importance to users.
+//! Groups the properties of a question by their subject, in the order of their importance to users.
 
 use holdfast_cluster::Property;
 use holdfast_contract::protocol::Protocol;

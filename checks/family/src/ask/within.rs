@@ -1,4 +1,4 @@
-//! Whether the runs of one world are among those of another one.
+//! Decides whether every run of one scenario is also a run of another scenario.
 
 use holdfast_cluster::{Client, Environment};
 

@@ -1,8 +1,8 @@
-//! The workloads of a question: the small clusters that are explored to answer it.
+//! Builds the *workloads* of a question, which are the small clusters that are explored to answer it.
 //!
-//! Invariants are judged without readers, because reads do not change logs but multiply the states. Guarantees are
-//! judged in several workloads that differ in which replicas clients ask, on networks without duplicates. Convergence
-//! is judged where lost messages are resent, and liveness where clients also retry.
+//! Invariants are checked without clients that read, because reads multiply the states and do not change any log. Consistency
+//! guarantees are checked in several workloads that differ in which replicas the clients contact, on networks that do not duplicate
+//! messages. Convergence is checked in a workload that retransmits lost messages, and liveness in one whose clients also retry.
 
 mod members;
 mod reads;

@@ -1,4 +1,4 @@
-//! The environment of a question.
+//! The environment of a question (`World` in the code), such as its network and the faults that it allows.
 
 mod table;
 

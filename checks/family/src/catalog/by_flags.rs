@@ -1,5 +1,5 @@
-//! Questions to a family in the form of earlier versions: each reads the flags again. [`Configuration`] answers the
-//! same, and is read once.
+//! The older API for asking about a family, in which each call parses the flags again. [`Configuration`] gives the same answers, and
+//! parses the flags only once.
 
 use std::ops::Deref;
 use std::sync::Arc;

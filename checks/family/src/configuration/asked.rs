@@ -1,4 +1,4 @@
-//! The configuration of one protocol, behind a trait that hides its type.
+//! Wraps the configuration of one protocol in a trait that hides the protocol's type.
 
 use std::any::Any;
 use std::collections::BTreeSet;

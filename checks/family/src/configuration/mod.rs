@@ -1,4 +1,4 @@
-//! A configuration of any protocol, with its clients, network and faults: a value that is compared, changed and
+//! A configuration of any protocol, together with its clients, network and faults. It is a value that can be compared, changed and
 //! explored.
 
 mod asked;

@@ -1,4 +1,4 @@
-//! The flags of a family, and the question that they ask.
+//! The command-line flags of a family, and their conversion into a question.
 
 use clap::{Arg, ArgAction, Args, Command};
 

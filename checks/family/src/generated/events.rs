@@ -1,4 +1,5 @@
-//! Events: the features that are no settings. Sizes and prepared states, faults, kinds of requests, and what operators do.
+//! Lists the *events*, which are the features of a generated scenario that are not settings. They are cluster sizes, prepared initial
+//! states, faults, kinds of requests, and actions of an operator.
 
 use holdfast_cluster::{Crash, Kind};
 

@@ -1,7 +1,8 @@
-//! The world of a long walk: all faults, requests and operators at once, with budgets for thousands of steps.
+//! Builds the scenario for long random walks. It has all faults, requests and operator actions at once, with budgets for thousands of
+//! steps.
 //!
-//! Other events vary it. A size chooses the replicas, and a kind of update the requests. Lost and forgetful disks are events
-//! of their own, since fewer properties are promised with them.
+//! Further events select variants of it. A size chooses the number of replicas, and a kind of update chooses the requests. Lost disks
+//! and disks that lose synced data are separate events, because fewer properties are guaranteed when they can happen.
 
 use holdfast_cluster::script::Limited;
 use holdfast_cluster::{

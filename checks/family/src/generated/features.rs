@@ -1,4 +1,4 @@
-//! The features of one protocol, and sets of them.
+//! The features (values of settings, and events) that generated scenarios of one protocol can combine, and sets of such features.
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::Deployment;

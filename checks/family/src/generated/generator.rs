@@ -1,4 +1,4 @@
-//! The worlds of one protocol, behind a trait that hides its type.
+//! Builds the generated scenarios of one protocol, behind a trait that hides the protocol's type.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;

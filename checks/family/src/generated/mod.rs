@@ -1,11 +1,13 @@
-//! Generated worlds: small worlds that no person wrote, on top of what nodes run.
+//! Generated scenarios (*worlds* in the code). They are small scenarios that combine a few features, starting from the nodes' default
+//! settings.
 //!
-//! A *feature* is a value of a setting, or an event: a fault, a kind of request, a prepared state, or what an operator does.
-//! A world has a few features, and is named after them: `single-leader:join+read+read=lease=1/3`. In it, every property
-//! is judged that its configuration promises under its faults.
+//! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request, a prepared initial state, or an
+//! action of an operator. A scenario is named after its features, for example `single-leader:join+read+read=lease=1/3`. It checks every
+//! property that its configuration guarantees under its faults.
 //!
-//! `events` lists the events, `sketch` and `setup` turn features into a world, `trial` finds a run in which they all act,
-//! and `plan` chooses worlds until every pair or triple of features has acted together in one.
+//! `events` lists the events, and `sketch` and `setup` turn a set of features into a scenario. `trial` looks for a run in which all of
+//! these features take effect. `plan` chooses scenarios until every pair or triple of features has taken effect together in at least
+//! one of them.
 
 mod events;
 mod everything;

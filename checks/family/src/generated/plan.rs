@@ -1,8 +1,8 @@
-//! The choice of worlds: a greedy covering array (Cohen, Dalal, Fredman and Patton, *The AETG system*, 1997).
+//! Chooses which scenarios to generate, as a greedy covering array (Cohen, Dalal, Fredman and Patton, *The AETG system*, 1997).
 //!
-//! A world *covers* a combination of features if they act in one run of it, and if it makes every promise that the
-//! combination makes by itself. A combination of events is covered only with the nodes' own settings, and
-//! none by a world that is split, or has lost a member, unless that is part of it.
+//! A scenario *covers* a combination of features if all of them take effect in one run, and if the scenario's other features give up no
+//! guarantee that the combination would have by itself. A combination of events counts as covered only under the nodes' default
+//! settings. A scenario that is permanently partitioned, or has lost a member, covers only the combinations that include that feature.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

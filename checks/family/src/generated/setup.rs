@@ -1,4 +1,4 @@
-//! From a sketch to what the search explores: the environment and the clients.
+//! Completes the sketch of a generated scenario with the environment and the clients, so that the search can explore it.
 
 use holdfast_cluster::script::Limited;
 use holdfast_cluster::{

@@ -1,7 +1,9 @@
-//! From events to the replicas of a world, and its preparation.
+//! Makes a *sketch* of a generated scenario from its events. The sketch has the replicas, and the scripted run that prepares the
+//! initial state.
 //!
-//! Events name roles, not replicas. The first member *serves*: it leads, or coordinates. The *second* replica takes over,
-//! gets the other requests, and shares the crashes. The last member lags, or is lost.
+//! Events refer to roles, and not to replica ids. The first member *serves*, which means that it is the leader or the coordinator. The
+//! *second* replica takes over after a failure, receives the requests that go to another replica, and may also crash. The last member
+//! is the one that lags behind or is lost.
 
 use holdfast_cluster::{Ask, Crash, Stage};
 use holdfast_contract::vocabulary::{ReplicaId, majority};

@@ -1,7 +1,7 @@
-//! Trials: a few random runs through a world, as witnesses that its features act together.
+//! Takes a few random runs (*trials*) through a generated scenario, to confirm that its features take effect together.
 //!
-//! An event acts when it happens. A setting acts once the same steps lead to other messages, replies or disks than they do
-//! with the nodes' own value.
+//! An event takes effect when it happens. A setting takes effect when the same steps produce different messages, replies or disk
+//! contents than they do with the nodes' default value.
 
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, State};

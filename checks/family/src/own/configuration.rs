@@ -1,7 +1,8 @@
-//! Configurations of protocols outside this project as flags, through their serialization.
+//! Derives command-line flags for the configuration of a protocol outside this project, from the way that the configuration is
+//! serialized.
 //!
-//! The names of fields become flags. Values are written in kebab case: the variant `ReadAnywhere` as `read-anywhere`,
-//! the variant `Count(2)` as `count=2`.
+//! Each field becomes a flag with the same name. Values are written in kebab case. For example, the variant `ReadAnywhere` is written
+//! as `read-anywhere`, and the variant `Count(2)` as `count=2`.
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::{Setting, Table};

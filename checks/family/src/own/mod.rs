@@ -1,4 +1,4 @@
-//! Protocols outside this project, on the command line.
+//! Makes a protocol from outside this project available on the command line.
 
 mod configuration;
 pub mod policies;

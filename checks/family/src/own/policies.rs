@@ -1,4 +1,4 @@
-//! A configuration as the cluster file of nodes has it.
+//! Converts the configuration of a protocol outside this project to the form that it has in the nodes' cluster file.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
-//! Worlds for random walks: too large to explore, and unlike any scenario.
+//! Builds scenarios for random walks. They are too large for an exhaustive search, and differ from every handwritten scenario.
 //!
-//! Each takes the requests of a scenario, and distributes them at random to clients that ask any replica, with faults of
-//! all kinds. So a configuration is tested in ways that the table does not have.
+//! Each takes the requests of a handwritten scenario, distributes them at random among clients that may contact any replica, and allows
+//! all kinds of faults. This tests a configuration in ways that the handwritten scenarios do not.
 
 use std::collections::BTreeSet;
 

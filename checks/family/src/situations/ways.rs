@@ -1,7 +1,8 @@
-//! Known ways to violate a property, tried on another configuration.
+//! Tries the known ways to violate a property on another configuration.
 //!
-//! A scenario that violates a property shows a way to do so: its clients, network and faults, reduced to those that the
-//! shortest trace uses. That world is small, so a configuration is explored in all of them to the end.
+//! A handwritten scenario that violates a property shows one *way* to violate it. The way consists of the scenario's clients, network
+//! and faults, reduced to those that the shortest trace uses. The result is small, so a configuration can be explored completely in
+//! every way.
 
 use holdfast_cluster::Ask;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};

@@ -1,4 +1,4 @@
-//! A scenario as a row of `scenarios!`.
+//! Prints a scenario as a row of the macro `scenarios!`.
 
 use holdfast_cluster::Verdict;
 

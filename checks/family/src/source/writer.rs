@@ -1,4 +1,4 @@
-//! Serializes a value into the expression that makes it.
+//! A serializer that turns a value into the Rust expression that constructs it.
 
 use std::fmt::Display;
 

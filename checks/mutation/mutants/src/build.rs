@@ -1,4 +1,4 @@
-//! The build of sources with switches. A switch that does not compile is left out, and the build is repeated.
+//! Compiles the sources that contain the mutants. If a mutant does not compile, it is removed and the build is repeated.
 
 use std::fs;
 use std::path::{Path, PathBuf};

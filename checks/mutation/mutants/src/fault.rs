@@ -1,4 +1,4 @@
-//! Faults and their places in the sources.
+//! The description of one mutant (`Fault` in the code), and its location in the source code.
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;

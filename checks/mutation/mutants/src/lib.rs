@@ -1,8 +1,8 @@
-//! Mistakes in the sources of a protocol, each behind a switch, so that one build serves all of them.
+//! Inserts bugs (mutants) into the source code of a protocol. Each mutant is behind a run-time switch, so one build serves all of them.
 //!
-//! Mistakes are derived from the handlers by operators, or [`Written`] by hand. [`Seeding::build`] compiles a copy of the sources
-//! with switches, and leaves out those that the compiler refuses. `seed-faults` uses this for the protocols of this project, and
-//! the command `faults` for a package of one's own.
+//! A mutant is either derived from the handlers by a mutation operator, or [`Written`] by hand. [`Seeding::build`] compiles a copy of
+//! the sources with the switches, and leaves out the mutants that the compiler rejects. The program `seed-faults` uses this package for
+//! the built-in protocols, and the command `faults` uses it for a protocol in the user's own package.
 
 mod build;
 mod derive;

@@ -1,4 +1,4 @@
-//! Sources with a switch for each fault.
+//! A protocol's source files, rewritten so that they contain a run-time switch for each mutant.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

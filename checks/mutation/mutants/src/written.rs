@@ -1,4 +1,5 @@
-//! Faults that a list gives as edits of the text, as switches: a changed function is compiled in both forms.
+//! Puts handwritten mutants behind run-time switches. Such a mutant is a text edit. The edited function is compiled in both its
+//! original and its mutated form, and the switch selects one of them.
 
 use std::ops::Range;
 use std::path::PathBuf;

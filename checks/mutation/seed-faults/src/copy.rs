@@ -1,4 +1,4 @@
-//! A copy of the workspace whose protocols have switches, built once for all faults.
+//! Makes a copy of the workspace in which the protocols contain the mutants, and builds that copy once for all mutants.
 
 use std::collections::BTreeMap;
 use std::fs;

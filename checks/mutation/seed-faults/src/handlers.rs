@@ -1,4 +1,4 @@
-//! The files in which mistakes are derived.
+//! Lists the source files from which mutants are derived.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,4 +1,4 @@
-//! Faults that survive and do no harm, each with the reason: `harmless.toml`.
+//! Reads `harmless.toml`, which lists the surviving mutants that do no harm, each with the reason why.
 
 use std::collections::BTreeSet;
 use std::fs;

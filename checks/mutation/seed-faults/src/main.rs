@@ -1,9 +1,10 @@
-//! `seed-faults`: mutation testing of the scenarios. It seeds faults into the protocols, and checks that a verdict
-//! changes.
+//! `seed-faults` is mutation testing for `check`. It inserts bugs (mutants, or `Fault`s in the code) into the protocols, one at a time,
+//! and tests that the checks detect each of them.
 //!
-//! All faults are compiled at once, each behind a [switch](holdfast_switch), except a few that change more than the
-//! bodies of functions. Those in `checks/mutation/written/*.toml` were written by hand, the others follow from the
-//! [handlers](mod@handlers). A fault that no scenario notices is harmless, or a property or a scenario is missing.
+//! All mutants are compiled in one build, each behind a [switch](holdfast_switch). The exceptions are a few mutants that change more
+//! than the body of a function, and so need a build of their own. The mutants in `checks/mutation/written/*.toml` were written by hand,
+//! and the others are derived from the [handlers](mod@handlers). If no scenario detects a mutant, then either the mutant is harmless,
+//! or a property or a scenario is missing.
 
 mod copy;
 mod handlers;
@@ -45,56 +46,57 @@ use vectors::Vectors;
 use holdfast_allocator as _;
 
 const EXAMPLES: &str = "Examples:
-  seed-faults                              the faults that were written by hand
-  seed-faults m15 m16                      only those, with all of their variants
-  seed-faults --derived                    those that follow from the handlers of all protocols
+  seed-faults                              try the handwritten mutants
+  seed-faults m15 m16                      try only these two, with all their variants
+  seed-faults --derived                    try the mutants derived from all protocols' handlers
   seed-faults --derived --protocol locking on_lock
-                                           those in one function
-  seed-faults --changed                    both, in the functions that differ from the last commit
+                                           try the derived mutants in one function
+  seed-faults --changed                    try both kinds, in functions changed since HEAD
 
 Exit codes:
-  0  every fault was detected, is known to be harmless, or changes no step of any explored state
-  1  a fault survived, or harmless.toml has an entry that is no longer needed
-  2  a fault does not apply or does not compile, or something could not be read or written";
+  0  every mutant was detected, is known to be harmless, or changes no step of any explored state
+  1  a mutant survived, or harmless.toml has an entry that is no longer needed
+  2  a mutant does not apply or does not compile, or a file could not be read or written";
 
-/// Seeds faults into the protocols, and prints the scenario that notices each.
+/// Mutation testing: inserts bugs (mutants) into the protocols, and prints the scenario that detects each.
 #[derive(Parser)]
 #[command(name = "seed-faults", version, after_help = EXAMPLES, max_term_width = 100)]
 struct CommandLine {
     #[command(flatten)]
     selection: Selection,
-    /// The folder with the sources.
+    /// The root folder of the Holdfast sources.
     #[arg(long, value_name = "FOLDER", default_value = concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))]
     root: PathBuf,
-    /// The time limit of each scenario.
+    /// The time limit for exploring one scenario with one mutant.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]
     time: Duration,
-    /// The number of steps that the scenarios for one fault may have together, in each of two rounds. A million take some
-    /// tenths of a second.
+    /// The total number of steps that the scenarios for one mutant may take, in each stage of the search. A million steps take a
+    /// few tenths of a second.
     #[arg(long, value_name = "N", default_value_t = 1_000_000)]
     steps: usize,
-    /// Tries a fault that survives without a known reason in all quick scenarios that reach it, as those written by hand are.
+    /// If a mutant survives without a known reason, tries it in all quick scenarios that reach it. Handwritten mutants are always
+    /// tried in this way.
     #[arg(long)]
     exhaustive: bool,
-    /// The number of processes [default: the number of cores].
+    /// The number of worker processes [default: the number of cores].
     #[arg(long, value_name = "N")]
     threads: Option<usize>,
-    /// Lists the faults instead of trying them.
+    /// Lists the selected mutants instead of trying them.
     #[arg(long)]
     list: bool,
-    /// Tries no faults: tests that the test vectors run every rule of the specifications.
+    /// Tries no mutants, and instead checks that the test vectors exercise every rule of the specifications.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults"])]
     rules: bool,
-    /// Adds test vectors for the faults that the published ones miss, and notes the rules of every step. Delete a protocol's
-    /// file first to choose all its cases afresh.
+    /// Adds test vectors for the mutants that the published vectors miss, and records which rules each step runs. To choose all
+    /// cases of a protocol again, delete its file of vectors first.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults", "rules"])]
     vectors: bool,
-    /// Prints only the faults that no scenario detects, and the summary. With --vectors, prints those that no vector detects.
+    /// Prints only the summary and the mutants that no scenario detects. With --vectors, prints the mutants that no vector detects.
     #[arg(long)]
     survivors: bool,
-    /// Runs the unit tests with each fault that no scenario notices, and records which notice it. With all derived faults of a
-    /// protocol, also records the number of results in checks/mutation/recorded/seeded.json, for the documents. Records which
-    /// scenarios reach which functions, for the order of `check`.
+    /// Updates the recorded results. Runs the unit tests with each mutant that no scenario detects, and records which test detects
+    /// it. Records which scenarios reach which functions, which `check` uses to choose the order of scenarios. If all derived mutants
+    /// of a protocol were tried, also writes the counts for the manual to checks/mutation/recorded/seeded.json.
     #[arg(long)]
     record: bool,
 }

@@ -1,4 +1,5 @@
-//! A worker process as the other side sees it. A handler with a fault may never end, or take the process with it.
+//! Starts a worker process and communicates with it. Mutants run in a separate process, because a mutated handler may loop forever or
+//! crash the whole process.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};

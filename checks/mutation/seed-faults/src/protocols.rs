@@ -1,4 +1,4 @@
-//! The built-in protocols, and which of them are compiled.
+//! Lists the built-in protocols, and selects which of them are compiled with mutants.
 
 use std::path::Path;
 

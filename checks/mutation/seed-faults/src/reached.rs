@@ -1,4 +1,4 @@
-//! Coverage: the faults that each scenario reaches, and what the scenario takes without any.
+//! Measures coverage with all mutants switched off: which mutants each scenario reaches, and how expensive the scenario is to explore.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

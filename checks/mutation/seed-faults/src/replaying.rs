@@ -1,4 +1,4 @@
-//! The worker's part in test vectors: it replays cases and random runs with a mutant.
+//! The worker's side of testing with test vectors. It replays recorded cases and random runs with one mutant switched on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,4 +1,4 @@
-//! The results in words.
+//! Prints the result for each mutant, and a summary.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};

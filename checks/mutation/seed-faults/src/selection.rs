@@ -1,4 +1,4 @@
-//! Which faults are tried, and in which scenarios.
+//! Selects which mutants are tried, and in which scenarios.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,18 +17,18 @@ use holdfast_mutants::{Sources, Written};
 /// The faults to try.
 #[derive(Args, Debug)]
 pub(crate) struct Selection {
-    /// The names of faults, functions or files. `m15` also means every `m15-…`.
+    /// The names of mutants, functions or files. A name such as `m15` also selects every `m15-…`.
     faults: Vec<String>,
-    /// Tries the faults that follow from the handlers instead of those written by hand.
+    /// Tries the mutants that are derived from the handlers, instead of the handwritten ones.
     #[arg(long)]
     derived: bool,
-    /// Tries both, in the functions that differ from the last commit.
+    /// Tries both derived and handwritten mutants, in the functions that have changed since the last commit.
     #[arg(long, conflicts_with = "derived")]
     changed: bool,
     /// The commit that `--changed` compares with.
     #[arg(long, value_name = "COMMIT", default_value = "HEAD", requires = "changed")]
     since: String,
-    /// Tries the faults of these protocols only, which is faster to build. `shared` means what all of them use.
+    /// Tries only the mutants of these protocols, which makes the build faster. `shared` selects the code that all protocols use.
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     protocol: Vec<String>,
 }

@@ -1,4 +1,4 @@
-//! Trials: each fault is put to the scenarios that reach it, the cheapest first, until one notices.
+//! Tries each mutant in the scenarios that reach it, beginning with the cheapest, until one scenario detects it.
 
 use std::collections::BTreeMap;
 use std::path::Path;

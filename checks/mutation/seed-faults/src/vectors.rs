@@ -1,4 +1,5 @@
-//! Test vectors and mutants: which mutants the vectors detect, new cases for the others, and the rules that each step runs.
+//! Runs the test vectors against mutants. It finds out which mutants the vectors detect, generates new cases for the other mutants, and
+//! records which rules of the specification each step runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,4 +1,5 @@
-//! The process that explores scenarios with a fault: this program, built from the copy. It answers one question a line.
+//! The worker process, which explores scenarios with one mutant switched on. It is this same program, built from the mutated copy of
+//! the workspace. It reads one request per line, and writes one answer for each.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Write};

@@ -1,7 +1,8 @@
-//! Switches between the right code and one of many seeded faults, so that one build serves all of them.
+//! Run-time switches that choose between the correct code and one of many mutants, so that one build serves all mutants.
 //!
-//! `seed-faults` writes calls of these functions into a copy of the protocols. Each names its faults by number, from 1.
-//! One fault acts at a time, in the whole process. While reached faults are recorded, none acts.
+//! `seed-faults` inserts calls to these functions into a copy of the protocols. Each call identifies its mutants by number, starting at
+//! 1. At most one mutant is switched on at a time, for the whole process. While the process records which mutants a scenario reaches,
+//! all mutants are switched off.
 
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};

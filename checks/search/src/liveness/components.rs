@@ -1,4 +1,4 @@
-//! Strongly connected components.
+//! Computes the strongly connected components of a graph.
 
 use super::due::Graph;
 

@@ -1,10 +1,13 @@
-//! Liveness properties, judged on the components of the due graph.
+//! Checks liveness properties on the strongly connected components of the *due graph*, which is the graph of all steps except faults.
 //!
-//! A run without further faults ends in one component of the due graph, since there are finitely many and it leaves
-//! each only once. It can stay there for ever under weak fairness, unless some due action is possible in all states
-//! of the component and always leads out of it. In a fair component it can visit all states again and again. So an
-//! "eventually for good" property is violated exactly if a fair component has a bad state, and a "recoverable" one
-//! exactly if some state only reaches components without good states.
+//! A run without further faults ends up in one component, because there are finitely many components and the run never returns to one
+//! that it has left. Under weak fairness, the run can stay in that component forever, unless some action is enabled in all of the
+//! component's states and always leads out of it. A component in which a run can stay is called *fair*, and the run can visit all of
+//! its states infinitely often.
+//!
+//! So a property that must eventually hold forever is violated exactly if a fair component contains a state that violates its
+//! condition. A "recoverable" property is violated exactly if, from some state, no reachable component contains a state that satisfies
+//! its condition.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::iter::successors;

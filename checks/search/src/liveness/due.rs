@@ -1,4 +1,5 @@
-//! The due graph: steps without faults, and the states that satisfy liveness properties.
+//! Stores the *due graph*, on which liveness is checked. It contains all steps except faults, and records which states satisfy the
+//! condition of each liveness property.
 
 use std::ops::Range;
 

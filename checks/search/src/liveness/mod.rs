@@ -1,4 +1,4 @@
-//! Liveness properties, judged after a complete search.
+//! Checks liveness properties, after the search has explored all states.
 
 pub(crate) mod components;
 pub(crate) mod cycles;

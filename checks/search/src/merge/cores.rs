@@ -1,4 +1,4 @@
-//! The cores of rows, and tables that number rows.
+//! Computes the *core* of a state, which is the state without its messages in flight. Also has the tables that give each row a number.
 
 use hashbrown::HashTable;
 

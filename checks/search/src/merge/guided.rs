@@ -1,7 +1,8 @@
-//! The shortest real path to a core that merging has reached: an A* search over exact states.
+//! Finds the shortest real path to a core that the merged search has reached, by an A* search over exact states.
 //!
-//! Every real step is an edge in the graph of cores, or stays in its core. So the distance from a state's core to the nearest
-//! goal is a lower bound on the steps that the state still needs, and a state whose core cannot reach a goal is of no use.
+//! The heuristic is the distance from a state's core to the nearest goal in the graph of cores. Every real step either is an edge of
+//! that graph or stays within one core, so this distance is a lower bound on the remaining steps. A state whose core cannot reach a
+//! goal is skipped.
 
 use super::cores::{Numbered, Stripper};
 use super::fixpoint::{Fixpoint, UNREACHED, distances};

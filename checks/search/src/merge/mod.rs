@@ -1,11 +1,11 @@
-//! Merging: a search that visits each *core* once, instead of once for each set of messages in flight.
+//! Merging is a search that visits each *core* once, instead of once for each set of messages in flight.
 //!
-//! A core is a state without its messages. Where the network may lose messages, a state with more messages can take every
-//! step that the same core with fewer can. So [`fixpoint`] keeps one row for each core, with the union of all messages that
-//! the core is reached with. That allows more than the real network does: what it never reaches is really unreachable.
+//! A core is a state without its messages. If the network may lose messages, a state can take every step that is possible in the same
+//! core with fewer messages. So [`fixpoint`] keeps one row for each core, with the union of all messages that the core has been reached
+//! with. This over-approximates the real network, so a state that the merged search never reaches is really unreachable.
 //!
-//! What it does reach may be unreachable in reality. So [`guided`] looks for a real path with an exact search, in which the
-//! graph of cores is the heuristic.
+//! A state that the merged search does reach may be unreachable in reality. So [`guided`] looks for a real path to it with an exact
+//! search, which uses the graph of cores as its heuristic.
 
 mod cores;
 mod fixpoint;

@@ -1,5 +1,5 @@
-//! The dataflow between peers. It delivers letters, and detects when a level is complete: when no letter of the level
-//! is in flight.
+//! The dataflow that connects the peers of a distributed search. It delivers their messages (called letters), and detects that a level
+//! of the breadth-first search is complete when no letter of that level is still in flight.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! Letters between peers, and the packing of states in them.
+//! The messages (called letters) that the peers of a distributed search exchange, and the encoding of states in them.
 
 use serde::{Deserialize, Serialize};
 

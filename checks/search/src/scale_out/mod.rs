@@ -1,16 +1,17 @@
-//! One search by several peers: threads of one process, or of processes on several machines.
+//! One search that is shared by several *peers*. The peers are threads, either of one process or of processes on several machines.
 //!
-//! Each state has one owner, by a digest of its parts. The owner stores, expands and judges it, and sends its
-//! successors to their owners. Every peer has its own numbers for parts, and explains a number to another peer once,
-//! before its first use: see [`lessons`](crate::step::lessons). Parts are never sent.
+//! Each state is owned by one peer, which is chosen by a hash of the state's parts. The owner stores the state, evaluates the
+//! properties in it, and sends its successors to their owners. The parts themselves are never sent. Each peer numbers the parts in its
+//! own way, and explains a number to another peer once, before it first uses that number: see [`lessons`](crate::step::lessons).
 //!
-//! All peers explore the same level at the same time; [`dataflow`] detects its end. So a state is found on the same
-//! level as by one process. It comes with the least of its shortest paths, as the index of each step among the
-//! possible ones. This is the order in which one process numbers states, so both find the same first violations with
-//! the same traces. Traces are retraced at the end, so no peer stores parents.
+//! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when the level is complete. So each state
+//! is found on the same level as in a single process. A state is sent together with the lexicographically smallest of its shortest
+//! paths, where a path lists the index of each step among the enabled steps. A single process numbers its states in that same order, so
+//! both kinds of search find the same first violations with the same traces. A trace is rebuilt from its path at the end, so no peer
+//! stores parents.
 //!
-//! [`peer`] has the work of one peer, [`letter`] the messages, [`origins`] finds explanations of numbers, [`level`]
-//! the order within a level, and [`tally`] sums up results.
+//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers. [`origins`] finds the lessons that explain a
+//! number, [`level`] orders the states within a level, and [`tally`] adds up the results.
 
 mod dataflow;
 mod letter;

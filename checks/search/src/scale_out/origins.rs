@@ -1,4 +1,5 @@
-//! Origins of numbers: the lessons that a receiver needs to understand a state.
+//! Records the *origin* of each part's number, which is a state that has a successor with that number. From the origins, a peer builds
+//! the lessons that another peer needs in order to translate a state into its own numbers.
 
 use crate::step::lessons::{Lesson, Successors, Teller};
 use crate::store::cache::entry;

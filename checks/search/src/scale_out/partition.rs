@@ -1,4 +1,4 @@
-//! The partition of states among peers, by digests of their parts.
+//! Assigns each state to the peer that owns it, by a hash of the state's parts.
 
 use crate::step::parts::Parts;
 use crate::store::cache::entry;

@@ -1,4 +1,5 @@
-//! One peer of a shared search. It stores, expands and judges its own states, and sends successors to their owners.
+//! One peer of a distributed search. It stores the states that it owns, evaluates the properties in them, and sends their successors to
+//! the peers that own those successors.
 
 use std::mem::replace;
 

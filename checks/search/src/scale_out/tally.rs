@@ -1,4 +1,4 @@
-//! Progress and results of peers, and their sum.
+//! The progress and results of each peer of a distributed search, and their totals.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,11 @@
-//! Checkpoints: a search on disk, from which another process can continue.
+//! Writes checkpoints, from which another process can continue a search.
 //!
-//! A checkpoint is a folder with the rows of all states, the bits that encode parents, lessons by which another
-//! process understands the rows (see [`crate::step::lessons`]), and a head with the other results and the valid length of
-//! each file. The files only grow. The head is replaced atomically after they are synced, so there is always a
-//! complete checkpoint. A resumed search writes new files with its own numbers, and removes the old ones after its
+//! A checkpoint is a folder. Its data files contain the rows of all states, the bits that encode their parents, and the lessons with
+//! which another process translates the rows into its own numbers (see [`crate::step::lessons`]). A *head* file contains the remaining
+//! results, and the valid length of each data file.
+//!
+//! The data files are append-only. The head is replaced atomically after they have been synced, so the folder always contains a
+//! complete checkpoint. A resumed search writes new data files with its own numbers, and removes the old files after it has written its
 //! first head.
 
 use std::fs::{self, File, TryLockError};

@@ -1,4 +1,5 @@
-//! The end of a search that was truncated, which may show why it does not end.
+//! Returns the last steps of the paths to some of the most recent states of a truncated search. They may show why the search does not
+//! end, for example because a counter grows without bound.
 
 use crate::found::Row;
 use crate::search::Search;

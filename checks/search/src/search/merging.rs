@@ -1,4 +1,4 @@
-//! The turns that merging takes between the levels of the exact search.
+//! Decides when the merged search gets a turn to run, between the levels of the exact search.
 
 use super::Search;
 use super::round::Round;

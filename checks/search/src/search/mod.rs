@@ -1,4 +1,5 @@
-//! The main loop: it explores level after level, until no state is left, all goals are reached, or it is stopped.
+//! The main loop of the search. It explores one breadth-first level after another, until no state is left, all goals are reached, or
+//! the search is stopped. In the outline below, a node is a replica with its inbox, and the front is the rest of the state.
 //!
 //! ```text
 //! visited = [initial state]

@@ -1,4 +1,4 @@
-//! Spilling to disk and checkpoints during a search.
+//! Spills states to disk and writes checkpoints while a search is running.
 
 use super::checkpoint::{Checkpoints, Progress, lock};
 use super::resume::replay;

@@ -1,4 +1,5 @@
-//! Resuming from a checkpoint: its rows are translated by its lessons, and added in order.
+//! Resumes a search from a checkpoint. The checkpoint's rows are translated into this process's numbers, and added in their original
+//! order.
 
 use super::checkpoint::{Head, file};
 use crate::step::lessons::{Learner, Lesson, Successors};

@@ -1,5 +1,5 @@
-//! One round of a search: all threads expand and judge some thousand states, in pieces of some hundred. Successors
-//! are added in the order of the states, so the result does not depend on threads.
+//! One round of a search. All threads together expand a few thousand states and evaluate the properties in them, in chunks of a few
+//! hundred. The successors are added in the order of their parents, so the result does not depend on the number of threads.
 
 use super::worker::{Findings, Worker};
 use crate::store::batch::Batch;

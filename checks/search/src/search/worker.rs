@@ -1,4 +1,4 @@
-//! The work of one thread in a round, and its caches.
+//! The work that one thread does in a round of the search, and that thread's caches.
 
 use std::ops::Range;
 

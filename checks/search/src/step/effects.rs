@@ -1,4 +1,5 @@
-//! The effects of steps on other parts, as far as a thread knows them. It asks the shared tables for the others.
+//! One thread's cache of the effects that a step has on other parts of the state, for example on the replica that a message is sent to.
+//! On a cache miss, the thread asks the shared tables.
 
 use std::collections::HashMap;
 

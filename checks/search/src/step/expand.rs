@@ -1,8 +1,9 @@
-//! Expansion of states, by numbers alone.
+//! Computes the successors of states, using only the numbers of their parts.
 //!
-//! Some hundred states are expanded together, in passes over all their steps: taking them, delivering messages,
-//! charging the front, judging. Each pass reads one table, and its reads do not depend on each other. So the processor
-//! waits for many of them at the same time.
+//! A few hundred states are expanded together, in passes over all their steps. The passes take the steps, put the sent messages
+//! into the receivers' inboxes, apply replies and used faults to the front (the part with the clients and the fault budget), and
+//! evaluate properties. Each pass reads one table, and its reads are independent of each other, so the processor can overlap many cache
+//! misses.
 
 use super::effects::Effects;
 use super::judge::Judges;

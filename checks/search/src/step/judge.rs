@@ -1,8 +1,8 @@
-//! Judgement of states and steps, once for each combination of the parts that a property depends on.
+//! Evaluates properties of states and steps. Each property is evaluated once for each combination of the parts that it depends on.
 //!
-//! Dependencies are observed, not declared: a judgement that only read the history is valid for every state with that
-//! history. So guarantees are judged once for each history, and invariants of replicas once for each combination of
-//! replicas.
+//! The dependencies are observed during the evaluation, and not declared. For example, if a property has read only the clients'
+//! history, its result is valid for every state with that history. So consistency guarantees are evaluated once for each history, and
+//! invariants of replicas once for each combination of replica states.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU32, Ordering};

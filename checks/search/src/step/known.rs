@@ -1,5 +1,5 @@
-//! A thread's index of nodes and fronts. The steps of a node are side by side with all that they need, so a state
-//! touches few cache lines.
+//! One thread's index of the parts that it has seen (nodes and fronts). The steps of a node are stored next to all data that they need,
+//! so that expanding a state touches few cache lines.
 
 use super::parts::Parts;
 use crate::store::cache::entry;

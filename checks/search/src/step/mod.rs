@@ -1,4 +1,4 @@
-//! Successors and verdicts of states, from what is known of their parts.
+//! Computes the successors of a state and the results of its properties, from the cached results for the state's parts.
 
 pub(crate) mod effects;
 pub(crate) mod expand;

@@ -1,4 +1,5 @@
-//! Access to the parts of a model's states. Missing ones are computed by the model, once.
+//! Gives access to the parts of a model's states and to their steps. Anything that is not in the tables yet is computed by the model,
+//! once.
 
 use std::sync::atomic::Ordering;
 

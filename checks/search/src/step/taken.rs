@@ -1,4 +1,4 @@
-//! Steps that are being taken.
+//! The working data for the steps that a thread is taking while it expands a batch of states.
 
 use super::known::Move;
 use crate::tables::{FrontStep, NOT_COUNTED};

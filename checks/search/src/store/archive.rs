@@ -1,4 +1,5 @@
-//! States on disk: once in the order of their numbers, for expansion and traces, and once sorted, for lookup.
+//! Stores states on disk, in two forms. One is in the order of their numbers, for expansion and traces. The other is sorted, for
+//! lookups.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Expanded states, and their successors.
+//! A batch of states that have been expanded, together with their successors.
 
 use super::rows::width;
 

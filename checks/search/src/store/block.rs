@@ -1,4 +1,4 @@
-//! Blocks of packed rows: each column is as wide as its greatest number.
+//! Blocks of bit-packed rows. Each column uses only as many bits as its greatest number needs.
 
 use std::hint::black_box;
 

@@ -1,4 +1,4 @@
-//! A cache of one thread for shared tables.
+//! A cache that belongs to one thread, in front of the tables that all threads share.
 
 /// A direct-mapped cache of answers. It starts small, since most searches are.
 pub(crate) struct Cache<V> {

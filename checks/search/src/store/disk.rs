@@ -1,4 +1,4 @@
-//! Blocks of rows in unnamed files, which the system removes when the process ends.
+//! Stores blocks of rows in unnamed files, which the operating system removes when the process ends.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};

@@ -1,4 +1,4 @@
-//! Append-only files of frames, each with its length and a checksum.
+//! Append-only files that consist of frames. Each frame has a length and a checksum.
 
 use std::fmt::Display;
 use std::fs::File;

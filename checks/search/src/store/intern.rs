@@ -1,4 +1,4 @@
-//! Interning: equal values get the same number, on all threads.
+//! Interns values: equal values get the same number, no matter which thread asks.
 
 use std::hash::{BuildHasher, BuildHasherDefault, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -1,4 +1,4 @@
-//! States as rows of numbers: in memory, compressed, and on disk.
+//! Stores states as rows of numbers: in memory, compressed, or on disk.
 
 pub(crate) mod archive;
 pub(crate) mod batch;

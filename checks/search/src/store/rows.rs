@@ -1,4 +1,4 @@
-//! Rows in packed blocks.
+//! A growing list of rows, stored in bit-packed blocks.
 
 use super::block::{BLOCK, Block};
 

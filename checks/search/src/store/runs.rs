@@ -1,4 +1,4 @@
-//! Sorted rows on disk. Many are looked up in one pass.
+//! Sorted runs of rows on disk. Many rows are looked up together, in one pass over a run.
 
 use std::path::Path;
 

@@ -1,9 +1,9 @@
-//! Spilling to disk: explored states move to disk, and successors are compared with them later, many at a time
-//! (delayed duplicate detection; Korf: *Best-first frontier search with delayed duplicate detection*, AAAI 2004).
+//! Moves the explored states to disk when memory is short. New successors are then compared with the states on disk later, in large
+//! batches. This is delayed duplicate detection (Korf: *Best-first frontier search with delayed duplicate detection*, AAAI 2004).
 //!
-//! Successors are kept in their order, without duplicates, until memory is full or a level is complete. Then they are
-//! sorted and compared with all states on disk in one pass. The new ones get their numbers in the original order,
-//! which is that of a search in memory. So numbers, counts and paths are the same.
+//! Successors are collected in their usual order, without duplicates, until memory is full or a level is complete. They are then
+//! sorted, and compared with all states on disk in one pass. The new states get their numbers in the original order, as they would in a
+//! search in memory. So spilling changes no numbers, counts or paths.
 
 use std::ops::Range;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The rows of a search, plain or compressed.
+//! Holds the rows of all states of a search, either plain or compressed.
 
 use super::rows::Rows;
 use super::tree::Tree;

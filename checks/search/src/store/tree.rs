@@ -1,7 +1,7 @@
-//! Tree compression of rows: pairs of numbers are interned, and then pairs of these, until a row is two numbers.
+//! Tree compression of rows. Pairs of numbers are interned, then pairs of these pairs, and so on until a row consists of two numbers.
 //!
-//! As in LTSmin (Blom, Lisser, van de Pol, Weber: *A database approach to distributed state-space generation*, 2011;
-//! Laarman, van de Pol, Weber: *Parallel recursive state compression for free*, 2011). The compression is lossless.
+//! The compression is lossless. It follows LTSmin (Blom, Lisser, van de Pol, Weber: *A database approach to distributed state-space
+//! generation*, 2011; Laarman, van de Pol, Weber: *Parallel recursive state compression for free*, 2011).
 
 use super::rows::{Rows, digest};
 use super::table::{Growth, MOST_ROWS, Table};

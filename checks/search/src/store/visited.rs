@@ -1,4 +1,5 @@
-//! The explored states in the order of a sequential search, with their parents.
+//! The set of visited states, with the parent of each. States are numbered in the order in which a single-threaded search would find
+//! them.
 
 use std::hint::black_box;
 

@@ -1,9 +1,11 @@
-//! Verification of a declared symmetry, on a sample of the states.
+//! Verifies a declared symmetry on a sample of the states.
 //!
-//! A state and its renamed copy must have the same successors, renamed, and the same judgements. If that is true for
-//! every representative and every renaming, symmetry reduction changes no verdict and no number of steps. Generators
-//! of the group would not be enough: they compare a representative with only some of its equivalent states. A wrong
-//! symmetry is reported here, or by comparison with a search of all states.
+//! Renaming a state and then taking its steps must give the same successors as taking the steps and then renaming. The properties must
+//! also have the same results in both states. If this is true for every explored state and every renaming, symmetry reduction changes
+//! no verdict and no length of a trace.
+//!
+//! It would not be enough to try only the generators of the group of renamings, because they relate an explored state to only some of
+//! its equivalent states. A wrong symmetry is detected either here, or by a comparison with a search that uses no reduction.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Symmetry reduction: one state is explored for all that differ by the names of interchangeable replicas or clients.
+//! Symmetry reduction. Of all states that differ only in the ids of interchangeable replicas or clients, the search explores just one.
 
 pub(crate) mod audit;
 pub(crate) mod orbit;

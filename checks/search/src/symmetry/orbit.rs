@@ -1,8 +1,9 @@
-//! Representatives of equivalent states.
+//! Chooses the representative of a set of states that differ only by a renaming.
 //!
-//! The representative is the state whose parts come first, compared by digests of their contents, with
-//! interchangeable replicas first, so that usually only one renaming is left. Digests are the same in every run, and
-//! so is the choice. If two digests collide, numbers decide: then only the order of states may differ between runs.
+//! The representative is the smallest of these states, where parts are compared by the hashes of their contents. The interchangeable
+//! replicas are compared first, because that usually leaves only one renaming to try. The hashes are the same in every run, so the
+//! choice is too. If two hashes collide, the numbers of the parts decide, and then only the order in which states are explored may
+//! differ between runs.
 
 use super::renamed::{Member, Symmetry};
 use crate::space::{Image, Space};

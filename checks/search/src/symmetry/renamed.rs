@@ -1,8 +1,8 @@
-//! The symmetry of a model, and the renamed forms of each part.
+//! Holds the renamings that a model's symmetry allows, and the result of applying each renaming to each part.
 //!
-//! A renaming turns each part into another, of the same replica or another. Parts that renamings turn into each other
-//! form an *orbit*. The renamed forms of one part in an orbit are computed once; those of the others follow, since
-//! the composition of renamings is a renaming.
+//! A renaming turns a part into another part, which may belong to the same replica or to a different one. Parts that renamings turn
+//! into each other form an *orbit*. The renamed forms are computed for only one part of each orbit. The renamed forms of the other
+//! parts follow from them, because the composition of two renamings is again a renaming.
 
 use crate::space::{Image, Renamings};
 use crate::step::parts::Parts;

@@ -1,5 +1,5 @@
-//! Connections between all processes: for each pair one for data, and one to watch whether the other process is
-//! alive. The process with the higher number connects.
+//! Connects all processes of a distributed search. Each pair of processes has one connection for data, and one for detecting that the
+//! other process has failed. The process with the higher number opens the connections.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream, ToSocketAddrs};

@@ -1,4 +1,4 @@
-//! The peers of a shared search, in this process and others.
+//! The group of all peers that share a search, both in this process and in other processes.
 
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,4 +1,4 @@
-//! The greeting between two processes, which checks that they match.
+//! The handshake in which two processes check that they are set up for the same search.
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::io::{self, Read, Write};

@@ -1,4 +1,4 @@
-//! The file of hosts: one process a line.
+//! Parses the hosts file, which lists one process on each line.
 
 use std::fs;
 use std::path::Path;

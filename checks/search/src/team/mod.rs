@@ -1,8 +1,7 @@
-//! Processes that share one search: how they connect, and how they notice lost ones. `scale_out` has the search
-//! itself.
+//! Connects the processes that share one search, and detects when one of them is lost. The distributed search itself is in `scale_out`.
 //!
-//! The network is trusted: another program that reaches a port can end the search, but not change its results
-//! unnoticed. Processes refuse others with another build, scenario or list of hosts.
+//! The network is trusted. Another program that can reach one of the ports can make the search fail, but it cannot change the results
+//! without that being detected. A process rejects other processes that have a different build, scenario or list of hosts.
 
 #[cfg(feature = "scale-out")]
 mod connect;

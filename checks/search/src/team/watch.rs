@@ -1,7 +1,8 @@
-//! Failure detection between processes.
+//! Detects failures of the other processes of a distributed search.
 //!
-//! Each process sends a heartbeat to every other one each second, and reports at once if it stops. A process is lost
-//! if it is silent for too long, or its connection ends before it is done. Then the search cannot be completed.
+//! Each process sends a heartbeat to every other process once a second, and informs them immediately if it stops. A process counts as
+//! lost if it is silent for too long, or if its connection closes before it has finished. The search cannot be completed after a
+//! process is lost.
 
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};

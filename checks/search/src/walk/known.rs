@@ -1,4 +1,4 @@
-//! What a walker remembers of the model's answers.
+//! A random walker's cache of the results that the model has computed for it.
 
 use std::hash::Hash;
 use std::sync::Arc;

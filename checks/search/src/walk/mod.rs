@@ -1,10 +1,12 @@
-//! Random walks by numbers.
+//! Random walks through a model whose states are rows of numbers.
 //!
-//! A walk takes one step of each state, so it asks the model for less than a search does. A replica's part is its node
-//! without messages: the walk keeps those in flight itself. Few such nodes exist, and each reaction of one is computed once.
+//! A walk takes only one step from each state, so it needs the model to compute less than a search does. In a walk, a replica's part
+//! excludes its inbox, and the walk keeps track of the messages in flight itself. There are few distinct parts without inboxes, and the
+//! reaction of each part to each input is computed once.
 //!
-//! Walks with a uniform choice of steps rarely get far, since most steps undo progress. So each walk prefers some kinds of
-//! steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). A seed always gives the same walk.
+//! A walk that chooses uniformly among the enabled steps rarely gets far, because most steps undo progress. So each walk prefers some
+//! kinds of steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). The same seed always gives the same
+//! walk.
 
 mod known;
 mod random;

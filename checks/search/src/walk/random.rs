@@ -1,4 +1,4 @@
-//! Random numbers.
+//! The seeded random number generator for walks.
 
 /// A reproducible pseudo-random generator (SplitMix64: Steele, Lea and Flood, 2014).
 #[derive(Clone, Debug)]

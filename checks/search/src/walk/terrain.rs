@@ -1,4 +1,4 @@
-//! The interface between a model and a walk.
+//! The interface that a model implements so that random walks can run through it.
 
 use crate::Space;
 use crate::space::Judged;

@@ -1,4 +1,5 @@
-//! Searches of black boxes: each is followed by the audit, and has no result if that fails.
+//! Searches of black boxes, which are external programs whose states are identified by a digest. Each search is followed by an audit,
+//! which tests that histories with the same digest behave alike. If the audit fails, the search has no result.
 
 use std::ops::Range;
 use std::sync::Arc;

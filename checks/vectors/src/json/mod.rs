@@ -1,8 +1,10 @@
-//! Values of protocols as JSON that a person can read.
+//! Converts a protocol's values to and from JSON that a person can read.
 //!
-//! `serde_json` by itself would write keys and values as arrays of numbers, and it refuses maps whose keys are not text. Here, bytes
-//! are a string if they are UTF-8, and a map is an array of pairs. When a value is read, a missing field is zero or empty, so that
-//! recorded inputs still work after a message has gained a field. If the JSON has one unknown field instead, that field was renamed.
+//! `serde_json` alone would write keys and values as arrays of numbers, and it rejects maps whose keys are not strings. In this format,
+//! bytes are written as a string if they are valid UTF-8, and a map is written as an array of pairs.
+//!
+//! When a value is read, a missing field becomes zero or empty, so that recorded inputs still work after a message has gained a field.
+//! If the JSON lacks a field and has one unknown field instead, the reader assumes that the field was renamed.
 
 mod read;
 mod write;

@@ -1,4 +1,4 @@
-//! The deserializer.
+//! The deserializer for the JSON format of test vectors.
 
 use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{

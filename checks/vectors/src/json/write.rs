@@ -1,4 +1,4 @@
-//! The serializer.
+//! The serializer for the JSON format of test vectors.
 
 use serde::Serialize;
 use serde::ser::{self, Serializer};

@@ -1,4 +1,4 @@
-//! Changes of members while a client writes and one replica is suspected.
+//! Workloads in which the members change while a client writes, and one replica is suspected to have failed.
 
 use holdfast_cluster::{Ask, Narrate, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};

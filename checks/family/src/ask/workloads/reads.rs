@@ -1,4 +1,4 @@
-//! Workloads for guarantees. They differ in which replicas clients ask, and in which order.
+//! Workloads that test consistency guarantees. They differ in which replicas the clients contact, and in which order.
 
 use holdfast_cluster::{Ask, At, Client, Narrate, NetworkKind, Property, Session, Step};
 use holdfast_contract::consistency::Guarantee;

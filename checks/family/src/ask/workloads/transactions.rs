@@ -1,4 +1,4 @@
-//! Workloads with transactions over two registers.
+//! Workloads whose clients run transactions on two registers.
 
 use holdfast_cluster::{Ask, Narrate, NetworkKind};
 

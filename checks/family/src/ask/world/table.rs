@@ -1,4 +1,4 @@
-//! The environment of a question, as settings.
+//! Declares the environment of a question as a table of settings, from which its command-line flags are derived.
 
 use holdfast_cluster::FaultBudget;
 use holdfast_contract::settings;

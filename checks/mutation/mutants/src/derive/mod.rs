@@ -1,4 +1,5 @@
-//! Faults that follow from the sources of a protocol: mistakes that people make, one operator for each kind.
+//! Derives mutants from a protocol's source code. Each mutation operator imitates one common kind of bug, such as an off-by-one
+//! comparison.
 
 mod operators;
 mod switches;

@@ -1,4 +1,4 @@
-//! The operators, applied while a syntax tree is visited.
+//! The mutation operators. They are applied while a visitor walks the syntax tree of a source file.
 
 use std::mem;
 

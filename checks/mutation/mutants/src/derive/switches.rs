@@ -1,4 +1,4 @@
-//! The switches of one source: edits of its text, and the faults behind them.
+//! Collects the mutants of one source file, together with the text edits that put each mutant behind a run-time switch.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;

@@ -1,4 +1,4 @@
-//! Questions about syntax trees.
+//! Helper functions that inspect syntax trees for the mutation operators, for example to find out what a function returns.
 
 use syn::{Attribute, BinOp, Expr, ExprPath, Lit, ReturnType, Stmt, Type};
 

@@ -1,11 +1,12 @@
-//! Translation of part numbers between runs.
+//! Translates the numbers of parts from one process to another, for checkpoints and for distributed searches.
 //!
-//! The number of a part depends on which thread met it first, and parts are never written. But a state has the same
-//! successors in the same order in every run of one model. So a *lesson* is the row of a state with the rows of all
-//! its successors, in the sender's numbers. A receiver that knows the numbers of the state computes its successors,
-//! and learns the other numbers by comparing both lists. Both sides know the initial state, and every number first
-//! appears in a successor of a state with known numbers. So all numbers can be explained. If the lists do not match,
-//! the models differ.
+//! The number of a part depends on which thread met it first, so it differs between runs, and the parts themselves are never
+//! serialized. But in every run of the same model, a state has the same successors in the same order. A *lesson* uses this: it is the
+//! row of a state together with the rows of all its successors, in the sender's numbers.
+//!
+//! A receiver that can already translate the state computes the successors itself, and learns the remaining numbers by comparing the
+//! two lists. Both sides know the initial state, and every other number first appears in a successor of a state whose numbers are
+//! known. So lessons can explain all numbers. If the two lists do not match, the sender and the receiver have different models.
 
 use std::collections::HashMap;
 use std::fmt;
