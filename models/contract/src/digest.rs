@@ -1,5 +1,6 @@
-//! Hashers whose code is compiled here, once, and not wherever a value is hashed: unoptimised protocols
-//! hash their states as fast as optimised ones.
+//! The hasher for protocol states. Its methods are never inlined, so they are compiled once, in this package, and not in each
+//! package that hashes a value. A protocol that is built without optimisation therefore hashes its states as fast as an optimised
+//! one.
 
 use std::fmt;
 use std::hash::{BuildHasher, Hasher};

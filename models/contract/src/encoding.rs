@@ -1,4 +1,4 @@
-//! Data on disk that outlive a release.
+//! Helps to decode durable state that an earlier release has written to disk.
 
 use serde::{Deserialize, Deserializer};
 

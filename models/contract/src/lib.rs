@@ -1,8 +1,9 @@
-//! The contract between a replication protocol and its environment, the shared vocabulary, and the guarantees
-//! that clients may observe.
+//! The interface between a replication protocol and the code that runs it, the types that all protocols share, and checks of the
+//! guarantees that clients can observe.
 //!
-//! [`protocol`] is the contract, [`vocabulary`] the words, [`consistency`] judges histories of clients and
-//! knows no protocol. [`mod@bench`] tests one replica. Nothing here does input or output.
+//! [`protocol`] defines the trait that a protocol implements. [`vocabulary`] has the shared types, such as requests, logs and
+//! versions. [`consistency`] checks whether a history of clients' operations satisfies a guarantee, independently of any
+//! protocol. [`mod@bench`] runs one replica in a unit test. Nothing in this package performs I/O.
 
 // The derives name this package by its name, here too.
 extern crate self as holdfast_contract;

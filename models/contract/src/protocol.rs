@@ -1,19 +1,21 @@
-//! The contract: a replication protocol is a pure state machine.
+//! The interface that every replication protocol implements: a protocol is a pure state machine.
 //!
-//! One replica is a value. An input and a clock reading go in; the value changes and effects come
-//! out. Nothing here opens a socket, reads a clock or draws a number, so the machine that a checker
-//! explores is the machine that a node runs.
+//! A replica's state is a plain value. Each step takes one input and a clock reading, updates that value, and returns effects,
+//! such as messages to send. A protocol never opens a socket, reads a clock or draws a random number itself. That is why the
+//! model checker can explore exactly the code that a node runs.
 //!
-//! The driver of a machine, a checker or a node, has to guarantee:
+//! The code that runs the state machine is called its *driver*, and is either the model checker or a node. A driver has to
+//! guarantee the following:
 //!
-//! 1. One input at a time, each step to its end.
-//! 2. Effects in the order of their fields: what is persisted is on stable storage, as far as its
-//!    [`SyncPolicy`] demands, before anything below it leaves the replica.
-//! 3. After a crash the replica is dropped, and started again from what its disk still holds.
-//! 4. An armed timer fires once, some time later. It may fire late, when it is no longer needed.
-//! 5. What a replica answers to a message reaches no later start of its sender, as on a TCP connection.
+//! 1. It gives the replica one input at a time, and lets each step finish before the next one begins.
+//! 2. It carries out effects in the order of their fields. In particular, it saves the persisted state as safely as its
+//!    [`SyncPolicy`] requires before any message or reply of that step leaves the replica.
+//! 3. After a crash, it discards the replica's state, and restarts the replica from what is still on its disk.
+//! 4. It fires each armed timer once, at some later time. A timer may fire late, when the replica no longer needs it.
+//! 5. If a replica sends a message and then restarts, it does not receive the answer to that message after the restart, as on a
+//!    TCP connection.
 //!
-//! It owes nothing else about the network: messages may be lost, repeated, late and out of order.
+//! A driver guarantees nothing else about the network: messages may be lost, duplicated, delayed and reordered.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -24,53 +26,56 @@ use crate::vocabulary::{Rename, Renaming};
 
 pub use holdfast_derive::{Choices, Kinds};
 
-/// A type whose values are of several named kinds: messages, timers.
+/// An enum whose variants have names that can be listed, such as the type of a protocol's messages or timers.
 pub trait Kinds {
-    /// All names, in the order of the variants.
+    /// The names of all variants, in the order of their declaration.
     const KINDS: &'static [&'static str];
 
-    /// The same names, each as one word: labels for programs.
+    /// The names of all variants, each written as a single word, for output that programs read.
     const LABELS: &'static [&'static str] = Self::KINDS;
 
-    /// The name of this one's.
+    /// The name of this value's variant.
     fn kind(&self) -> &'static str;
 
-    /// Its index in [`Self::KINDS`].
+    /// The index of this value's variant in [`Self::KINDS`].
     fn number(&self) -> usize {
         Self::KINDS.iter().position(|name| *name == self.kind()).unwrap_or_default()
     }
 }
 
-/// A policy whose few values have names, on command lines and in cluster files.
+/// A policy with a small, fixed set of values, which users select by name on command lines and in cluster files.
 pub trait Choices: Copy + 'static {
-    /// All values with their names, in the order of the variants.
+    /// All values with their names, in the order in which the variants are declared.
     const CHOICES: &'static [(&'static str, Self)];
 }
 
-/// A replication protocol. The value is its configuration: cluster size, policies, safeguards.
+/// A replication protocol. A value of the implementing type is the protocol's configuration, such as the cluster size, the
+/// policies and the enabled safeguards.
 pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// The state of one replica.
     type Replica: Clone + Debug + Eq + Hash + Send + Sync;
-    /// The part that survives a crash.
+    /// The part of a replica's state that is saved on disk, and survives a crash.
     type Durable: Clone + Debug + Eq + Hash + Send + Sync;
     /// A message between replicas.
     type Message: Clone + Debug + Eq + Hash + Ord + Send + Sync;
-    /// Name of a timer. The driver decides about durations.
+    /// Identifies a timer. The protocol only arms timers, and the driver decides how long each one takes.
     type Timer: Copy + Debug + Eq + Hash + Ord + Send + Sync;
 
-    /// How its values are renamed. `None` if that is unknown: then no scenario declares a symmetry. Only
-    /// for exploring.
+    /// The functions that rename replicas, clients and values in this protocol's states. The model checker uses them for symmetry
+    /// reduction, so no scenario can declare a symmetry if this is `None`.
     #[cfg(feature = "model-checking")]
     const RENAMER: Option<Renamer<Self>> = None;
 
-    /// [`Self::RENAMER`], for the one protocol whose types are known at run time only.
+    /// Returns [`Self::RENAMER`]. Only the type-erased protocol overrides this method, because its types are not known until run
+    /// time.
     #[cfg(feature = "model-checking")]
     #[doc(hidden)]
     fn renamer(&self) -> Option<Renamer<Self>> {
         Self::RENAMER
     }
 
-    /// The peers of the one replica that runs, if it is explored alone. Only that protocol has any.
+    /// In the single-replica check, the simulated peers of the one replica that runs. Only the protocol that wraps a replica for
+    /// that check overrides this method.
     #[cfg(feature = "model-checking")]
     #[doc(hidden)]
     fn isolation(&self) -> Option<&dyn std::any::Any> {
@@ -80,11 +85,11 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// The number of replicas. Their ids are 0 to `replicas - 1`.
     fn replicas(&self) -> u8;
 
-    /// The meaning of a timeout of `timer`.
+    /// Whether `timer` only resends messages, or makes the replica suspect that another replica has failed.
     fn purpose(&self, timer: Self::Timer) -> Purpose;
 
-    /// Starts replica `me` at clock reading `now`: for the first time if `durable` is `None`,
-    /// otherwise from what survived a crash.
+    /// Starts replica `me`, whose clock reads `now`. `durable` is the state that survived on its disk, or `None` if the replica
+    /// starts for the first time.
     fn start(
         &self,
         me: ReplicaId,
@@ -93,12 +98,12 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         effects: &mut Effects<Self>,
     ) -> Self::Replica;
 
-    /// What a replica is to remember instead of `durable` that comes back from a crash and has to doubt that this
-    /// is all it ever synced; `None` if it does not doubt. The driver asks before each start after the
-    /// first, and syncs the answer before the replica starts.
+    /// Decides whether a restarting replica has to recover because its disk may have lost synced data. If so, returns the durable
+    /// state that replaces `durable`, and that records the recovery. Returns `None` if the replica can trust its disk. The driver
+    /// calls this before every start except the first, and syncs the returned state before it starts the replica.
     ///
-    /// `is_short` says that there is evidence: something is missing that was synced. `nonce` was never told to
-    /// this replica before, and does not come from its disk, which may be an older copy.
+    /// `is_short` is true if the driver has evidence that synced data is missing. `nonce` is a number that this replica has never
+    /// been given before. It does not come from the disk, because the disk may be an old copy whose numbers were already used.
     fn doubting(
         &self,
         _durable: &Self::Durable,
@@ -108,8 +113,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// What a start finds on a disk where a crash has interrupted the saving of `later` over `earlier`; `None` if one
-    /// of the two is found. Only for exploring.
+    /// The state that a replica finds on its disk if a crash interrupts it while it replaces `earlier` by `later`. Returns `None`
+    /// if the save is atomic, so that the replica finds one of those two states. Only the model checker calls this.
     #[cfg(feature = "model-checking")]
     fn half_saved(
         &self,
@@ -119,8 +124,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// Whether `receiver` will always ignore `message`, in every possible future, crashes included. Only
-    /// for exploring: obsolete messages need not be distinguished. `false` is always correct.
+    /// Whether `receiver` will ignore `message` whenever it arrives, whatever happens until then, including crashes. The model
+    /// checker drops such messages, so that it has fewer states to explore. Returning `false` is always correct.
     fn is_obsolete(
         &self,
         _message: &Self::Message,
@@ -130,17 +135,19 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         false
     }
 
-    /// What a replica is told once `durable`, which it persisted with [`SyncPolicy::Lazy`], is on stable storage: a
-    /// message from itself. `None` if it need not know.
+    /// The message that notifies a replica that `durable`, which it persisted with [`SyncPolicy::Lazy`], has been synced. The
+    /// driver delivers it as a message from the replica itself. Returns `None` if the replica needs no notification.
     fn synced(&self, _durable: &Self::Durable) -> Option<Self::Message> {
         None
     }
 
-    /// Handles one input. Total and deterministic: every input is legal in every state, and a stale
-    /// one changes nothing.
+    /// Handles one input: updates `replica`, and adds what the driver has to do to `effects`.
+    ///
+    /// The step must be deterministic, and must accept every input in every state. A stale input, such as an outdated message,
+    /// must change nothing.
     ///
     /// # Panics
-    /// If the replica's own state contradicts itself. No input from outside can cause that.
+    /// If the replica's own state is inconsistent. No input can cause that.
     fn step(
         &self,
         me: ReplicaId,
@@ -151,76 +158,78 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     );
 }
 
-/// The meaning of a timeout.
+/// What a timer is for. This determines how often the model checker lets the timer fire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Purpose {
-    /// Time to repeat messages that may have been lost. Harmless at any moment.
+    /// The timer makes the replica resend messages that may have been lost. It is harmless whenever it fires.
     Progress,
-    /// Suspicion: another replica has been silent for too long. It may be merely slow, so a model counts
-    /// every firing against its fault budget.
+    /// The timer makes the replica suspect another replica that has sent nothing for too long. The other replica may only be
+    /// slow, so the model checker counts each firing as one of the scenario's limited number of faults.
     Suspicion,
 }
 
-/// An input of a replica.
+/// An event that a replica has to handle.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<P: Protocol> {
     /// A client's request.
     Request {
-        /// The client.
+        /// The client that sent the request.
         from: ClientId,
         /// The request.
         request: Request,
     },
-    /// A message of another replica.
+    /// A message from another replica.
     Message {
-        /// The sender. This replica itself only if its disk has synced something: see [`Protocol::synced`].
+        /// The sender. It is the receiving replica itself only for the notification that its disk has finished a sync: see
+        /// [`Protocol::synced`].
         from: ReplicaId,
         /// The message.
         message: P::Message,
     },
-    /// An armed timer fired.
+    /// A timer that the replica had armed has fired.
     Timeout(P::Timer),
 }
 
-/// The effects that a replica asks for, in the order of the fields.
+/// The actions that a replica asks its driver to take after a step. The driver takes them in the order of the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Effects<P: Protocol> {
-    /// The durable state to keep. Nothing below happens before it is kept.
+    /// The durable state to save. The driver saves it before it carries out any of the other effects.
     pub persist: Option<Persist<P::Durable>>,
     /// Messages to other replicas.
     pub send: Vec<(ReplicaId, P::Message)>,
     /// Replies to clients.
     pub reply: Vec<(ClientId, Reply)>,
-    /// Timers to arm. If one is armed already, the driver may restart it.
+    /// Timers to arm. If a timer is already armed, the driver may either restart it or leave it running.
     pub arm: Vec<P::Timer>,
 }
 
-/// A durable state, and how safe it must be before the replica goes on.
+/// A request to save the durable state, which also says whether the driver has to wait for a sync.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Persist<D> {
-    /// All that the replica will know after a crash.
+    /// The complete durable state. After a crash, the replica knows nothing else.
     pub durable: D,
-    /// The crash that it must survive.
+    /// Whether the state must be synced before the step's other effects happen.
     pub sync: SyncPolicy,
 }
 
-/// How safe a persisted state must be before anything else happens.
+/// How durably a persisted state must be saved before the step's messages and replies are sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SyncPolicy {
-    /// On stable storage: it survives any crash.
+    /// The state is synced to stable storage, so it survives any crash.
     BeforeRelease,
-    /// Handed to the operating system: it survives a crash of the process, not of the machine.
+    /// The state is only written to the operating system. Until it is synced, it survives a crash of the process, but not a crash
+    /// of the machine.
     Lazy,
 }
 
 impl<P: Protocol> Effects<P> {
-    /// No effects.
+    /// An empty set of effects.
     #[must_use]
     pub const fn none() -> Self {
         Self { persist: None, send: Vec::new(), reply: Vec::new(), arm: Vec::new() }
     }
 
-    /// Whether there is nothing to do.
+    /// Whether the step has produced no effects.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.persist.is_none()
@@ -229,8 +238,8 @@ impl<P: Protocol> Effects<P> {
             && self.arm.is_empty()
     }
 
-    /// How many effects reach beyond the process: one for persisting, one for each message, whether
-    /// to a replica or to a client.
+    /// The number of effects that are visible outside the process: one for saving the state, and one for each message and each
+    /// reply. Timers do not count.
     #[must_use]
     pub const fn outward_count(&self) -> usize {
         self.persist.is_some() as usize + self.send.len() + self.reply.len()
@@ -238,18 +247,19 @@ impl<P: Protocol> Effects<P> {
 }
 
 #[cfg(feature = "model-checking")]
-/// How the values of one protocol are renamed.
+/// The functions that apply a renaming of replicas, clients and values to each of a protocol's types, for the model checker's
+/// symmetry reduction.
 #[derive(Debug)]
 pub struct Renamer<P: Protocol> {
-    /// Its configuration.
+    /// Renames the protocol's configuration.
     pub configuration: fn(&P, &Renaming) -> P,
-    /// The state of a replica.
+    /// Renames a replica's state.
     pub replica: fn(&P::Replica, &Renaming) -> P::Replica,
-    /// The durable state.
+    /// Renames a replica's durable state.
     pub durable: fn(&P::Durable, &Renaming) -> P::Durable,
-    /// A message.
+    /// Renames a message.
     pub message: fn(&P::Message, &Renaming) -> P::Message,
-    /// Its timers.
+    /// Renames a timer.
     pub timer: fn(&P::Timer, &Renaming) -> P::Timer,
 }
 
@@ -262,7 +272,7 @@ where
     P::Message: Rename,
     P::Timer: Rename,
 {
-    /// Each type renames itself.
+    /// A renamer that uses each type's own implementation of `Rename`.
     #[must_use]
     pub const fn of_each() -> Self {
         Self {

@@ -1,4 +1,5 @@
-//! Renaming of replicas, clients and values: see [`Renaming`], and [`Renamer`] for a protocol's values.
+//! Renaming of replicas, clients and values, which the model checker uses for symmetry reduction. A [`Renaming`] says which ids
+//! are swapped, and a [`Renamer`] applies it to the types of one protocol.
 
 pub use crate::protocol::Renamer;
 pub use crate::vocabulary::{Rename, Renaming, renamed_map};

@@ -1,5 +1,5 @@
-//! Mechanisms that models can switch off, to see what each is for: the same set of them for every
-//! protocol that has some.
+//! Safeguards are safety mechanisms that the model checker can turn off, to show which bug each one prevents. This module
+//! provides the code with which a protocol declares its safeguards, so that they work the same way in every protocol.
 
 /// Declares the safeguards of a protocol, each with what it does: `Safeguard`, and `Safeguards`, the
 /// set of those that are on.

@@ -1,7 +1,9 @@
-//! Test bench for one replica of any protocol: inputs go in, effects come out.
+//! A test bench for unit tests of any protocol. A test gives inputs to one replica, and inspects the effects that the replica
+//! returns.
 //!
-//! The bench does what a driver does: it persists what the replica asks for, and starts it again from that after a
-//! crash. After every step it checks the invariants of the protocol, so that a test asserts only its own rule.
+//! The bench takes the place of a node: it keeps the state that the replica persists, and restarts the replica from that state
+//! after a simulated crash. It also checks the protocol's invariants after every step, so a test needs to assert only the
+//! behaviour that it is about.
 //!
 //! ```
 //! use holdfast_contract::bench::{Bench, Invariants};

@@ -1,4 +1,4 @@
-//! Benches of all replicas, with the messages between them.
+//! A test bench for a whole cluster. It has one bench for each replica, and holds the messages that are in flight between them.
 
 use std::collections::VecDeque;
 

@@ -1,18 +1,18 @@
-//! Causal consistency: causal memory (Ahamad et al. 1995), and the same across notifications.
+//! Checks causal consistency (causal memory, Ahamad et al. 1995), and a stronger variant that includes *notifications*, which are
+//! messages that clients send each other outside the store.
 //!
-//! One operation causes another if it comes before it in its session, or if it made its register
-//! hold what the other found there, or through operations in between. Across notifications, what a
-//! session had done and been answered when it told another also causes what the other does next.
+//! Operation A causally precedes operation B if A comes before B in the same session, if B read what A wrote, or if a chain of
+//! such steps leads from A to B. In the stronger variant, the operations that a session had completed before it notified another
+//! session also precede what that other session does next.
 //!
-//! The guarantee: there is a choice of explanations of what was found, such that nothing causes
-//! itself and every session has its own order of all updates and its own operations, which keeps
-//! causes before effects and in which the session found what its explanations say. Sessions may
-//! disagree about the order of causally unrelated updates. An unanswered update is in the orders if some session
-//! found it.
+//! A history is causally consistent if the updates that each read saw (its *explanation*) can be chosen so that two conditions
+//! hold. First, no operation causally precedes itself. Second, each session can put all updates and its own operations into an
+//! order that respects causality, and in which each of its reads sees the chosen updates. Different sessions may order causally
+//! unrelated updates differently. An update that got no reply is included in the orders if some session read its result.
 //!
-//! Given the explanations, a session's order exists unless the constraints form a cycle: what must
-//! come before an observation and does not determine its content must also come before the update
-//! that replaced it (Bouajjani et al. 2017, hb of CM).
+//! Once the explanations are chosen, a session has such an order unless the ordering constraints form a cycle. Reads add
+//! constraints as follows: if an update must come before a read, but the read returned the value of another write to the same
+//! key, then the update must also come before that write (Bouajjani et al. 2017, the relation hb of CM).
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

@@ -1,9 +1,10 @@
-//! Reads-from: which updates made a register hold what an operation found there.
+//! Finds the updates that could have produced the value that an operation read. Such a set of updates is an *explanation*, which
+//! the literature calls the reads-from relation.
 //!
-//! Clients see values, not versions. Where every value is written once, what an operation found
-//! has one explanation; where values repeat or additions lead to the same sum, it has several, and
-//! a guarantee holds if some choice of explanations satisfies it. To find that none does may take
-//! time exponential in the number of repetitions: long histories want values that do not repeat.
+//! Clients see only values, and not the versions behind them. If every value is written only once, each read has one explanation.
+//! If two writes have the same value, or different additions lead to the same sum, a read can have several. A guarantee holds if
+//! some choice of explanations satisfies it. Showing that no choice does can take time that is exponential in the number of
+//! repeated values, so long histories should use unique values.
 
 use std::cmp::Reverse;
 use std::ops::Range;

@@ -1,9 +1,11 @@
-//! A history reduced to what the guarantees judge: facts about registers.
+//! Reduces a history to the *facts* that the guarantees are checked on. A fact says what one operation read from one register,
+//! and how it changed that register.
 //!
-//! Left out, because no guarantee depends on them: operations that concern no register, refused
-//! operations (they have no effect, and a refusal says nothing about a register), and reads that
-//! were not answered. Clearing the store is judged as deleting each register, and a transaction as one
-//! operation on each of its registers: that it is all of that at one moment only `transaction` judges.
+//! Three kinds of operation are omitted, because no guarantee depends on them: operations that involve no register, reads that
+//! got no reply, and refused operations. A refused operation has no effect, and the refusal reveals nothing about the register.
+//!
+//! Clearing the store counts as a deletion of each register, and a transaction counts as one operation on each of its registers.
+//! Only the module `transaction` checks that those parts happen atomically.
 
 use std::collections::{BTreeMap, BTreeSet};
 

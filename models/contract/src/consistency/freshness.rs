@@ -1,8 +1,10 @@
-//! How old a read may be: regular and safe registers, bounded staleness, and effects seen twice.
+//! Checks the guarantees that limit how stale a read may be: regular registers, safe registers and bounded staleness. It also
+//! checks that no update takes effect twice.
 //!
-//! Each observation is judged alone. What it may have found are the results of updates: what a
-//! write or a compare-and-set put, nothing for a deletion, the sum an addition was told. An
-//! unanswered addition adds to any of these, or to what it may have found itself, or not.
+//! Each read is checked on its own, against the values that updates have left in the register. That is the written value for a
+//! write or a compare-and-set, no value for a deletion, and the returned sum for an addition. An addition that got no reply may
+//! or may not have taken effect. Its amount may therefore have been added to any of those values, or to a value that the addition
+//! itself was allowed to read.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! Guarantees (consistency models) by name: what each promises and implies, and whether a history keeps it.
+//! The guarantees (consistency models) by name. For each guarantee, this module says what it means and which other guarantees it
+//! implies, and checks whether a history satisfies it.
 
 use std::fmt;
 use std::str::FromStr;

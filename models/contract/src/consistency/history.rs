@@ -1,4 +1,5 @@
-//! Histories: the requests and replies of clients, and their order.
+//! A history is the record of the requests that clients sent and the replies that they received, in the order in which these
+//! events happened.
 
 use crate::vocabulary::{ClientId, Operation, Outcome, RequestId};
 

@@ -1,4 +1,4 @@
-//! Knowledge of clients: the updates that a client had seen when it sent a request.
+//! Determines which updates a client had already seen when it sent a request.
 
 use super::facts::unanswered;
 use super::register::{Content, Effect};

@@ -1,4 +1,5 @@
-//! Consistency models: clients' histories, and the guarantees that judge them. Knows no protocol.
+//! Consistency models. This module records the history of the clients' requests and replies, and checks whether that history
+//! satisfies a guarantee such as linearizability. It does not depend on any protocol.
 //!
 //! ```text
 //!                           linearizable
@@ -13,28 +14,35 @@
 //!                           exactly once
 //! ```
 //!
-//! A line leads down to a guarantee that the upper one implies. There are no other implications,
-//! and none goes both ways, except that bounded staleness 0 is regular. What follows from a
-//! sequence of lines follows too; where no line leads, some history has the one without the other.
+//! Each line leads from a guarantee down to a weaker one that it implies, and implications are transitive. The diagram is
+//! complete: if no downward path leads from one guarantee to another, some history satisfies the first and violates the second.
+//! The only exception is that bounded staleness 0 and regular are equivalent.
 //!
-//! What all of them share:
+//! All guarantees interpret a history in the same way:
 //!
-//! - An unanswered operation takes effect at any time after its invocation, or never. It
-//!   does not hold back what its session does next. An unanswered read tells nothing.
-//! - A refused operation has no effect, and the refusal tells nothing of the register.
-//! - A register that was never written, or was deleted, holds nothing; nothing counts as 0.
-//! - A compare-and-set that changed the value found what it expected; one that did not found
-//!   something else, and is a read. An addition found its sum less its amount.
-//! - Operations on members of the store concern no register and are ignored.
-//! - A transaction of several registers is one operation on each of them, in no order. That they are one is judged by
-//!   the guarantees about transactions, beside the others: serializable implies snapshot isolation, which implies
-//!   parallel snapshot isolation, which implies exactly once.
+//! - An operation that got no reply may take effect at any time after it was invoked, or never. It need not take effect before
+//!   the session's later operations. A read that got no reply is ignored.
+//! - A refused operation has no effect, and the refusal reveals nothing about the register.
+//! - A register that was never written, or was deleted, has no value. An addition treats that as 0.
+//! - A successful compare-and-set has read the value that it expected. A failed one counts as a read of some other value. An
+//!   addition has read the sum that it returned, minus its own amount.
+//! - Operations that add or remove replicas involve no register, and are ignored.
+//! - For the guarantees in the diagram, a transaction counts as one operation on each of its registers, in no particular order.
+//!   Atomicity is checked by three further guarantees: serializability implies snapshot isolation, which implies parallel
+//!   snapshot isolation, which implies exactly once.
 //!
-//! Read in this order: [`History`] is what is judged and [`Guarantee`] by what. `facts` reduces a
-//! history to what its operations say about registers, `register` says what that can be. `order`
-//! searches for one order of all operations, for `total_order`; `explanation` for the updates that
-//! explain what was found, for `causality`, `sessions` and `freshness`; `transaction` for orders of whole transactions. [`no_dirty_read`] and its
-//! neighbours judge with the help of the store what clients alone cannot. [`Specification`] is for data of a protocol's own.
+//! To read the code, begin with [`History`], which is the input of every check, and with [`Guarantee`], which selects the check.
+//! Then continue in this order:
+//!
+//! 1. `facts` reduces a history to what each operation read from and wrote to a register. `register` defines the possible
+//!    contents and effects.
+//! 2. `order` searches for a single order of all operations. `total_order` uses that search.
+//! 3. `explanation` finds the updates that could have produced the value that an operation read. `causality`, `sessions` and
+//!    `freshness` use it.
+//! 4. `transaction` searches for orders of whole transactions.
+//!
+//! [`no_dirty_read`] and the related functions also inspect the store, to check properties that clients cannot observe. With a
+//! [`Specification`], you can check a data type that your own protocol defines.
 
 mod causality;
 mod explanation;

@@ -1,4 +1,5 @@
-//! Registers: their contents, and what operations observe and change.
+//! The model of a register that the checks use: the values that it can hold, what an operation reads from it, and how an
+//! operation changes it.
 
 use crate::vocabulary::Value;
 

@@ -1,4 +1,4 @@
-//! Relations between the operations of a history: which comes before which.
+//! Binary relations over the operations of a history, which record that one operation has to come before another.
 
 use super::facts::Fact;
 use super::set::OperationSet;

@@ -1,17 +1,17 @@
-//! The session guarantees (Terry et al. 1994), as far as clients can see them.
+//! Checks the four session guarantees (Terry et al. 1994), to the extent that clients can observe them.
 //!
-//! Each observation was shown a set of updates of its register. The guarantees say which updates
-//! that set may not lack; what it contains determines the content, in one order of all updates that
-//! keeps the updates of each session in their order, as visibility and arbitration do in Viotti &
-//! Vukolić (2016). Each session may see another order: one order for all is a stronger guarantee.
+//! Each read sees some set of the updates of its register, and the guarantees say which updates must be in that set. The read's
+//! value results from applying the set in an order of all updates, which has to keep each session's updates in the order in which
+//! they were issued. The set and the order are the visibility and arbitration of Viotti & Vukolić (2016). Each session may use a
+//! different order, because requiring one order for all sessions would be a stronger guarantee.
 //!
-//! Monotonic writes and writes-follow-reads are stated by Terry et al. of servers, which clients do
-//! not see. Here they are stated of sessions: a session that has seen the effect is no longer shown a
-//! store without its cause. A session that moves to a server that lags behind can violate them
-//! although every server applies the updates in a good order.
+//! Terry et al. define monotonic writes and writes-follow-reads in terms of servers, which clients cannot observe. This module
+//! defines them in terms of sessions: once a session has seen an update, its later reads must also see the updates that this
+//! update depends on. A session that moves to a lagging server can therefore violate them, even if every server applies updates
+//! in a correct order.
 //!
-//! An addition and a compare-and-set observe first and update afterwards: what they found is judged
-//! like a read, at any place in the order where it fits, and their effect like a write.
+//! An addition or a compare-and-set counts as a read followed by a write. The read is checked like any other read, and may be at
+//! any place in the order that matches its value. The write is checked like any other write.
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

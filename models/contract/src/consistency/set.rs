@@ -1,4 +1,4 @@
-//! Sets of operations, by their place among the facts of a history.
+//! A set of operations, each of which is identified by its index in the list of a history's facts.
 
 /// A set of numbers below a capacity. Up to 64 of them cost no allocation.
 #[derive(Clone, Debug, PartialEq, Eq)]

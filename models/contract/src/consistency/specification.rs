@@ -1,4 +1,5 @@
-//! Guarantees for data of one's own, from a sequential specification.
+//! Checks linearizability and sequential consistency for a user-defined data type. The user supplies a sequential specification,
+//! which says how a single copy of the data would answer each call.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,8 @@
-//! Survival: whether an acknowledged update is still in the store, which clients cannot see.
+//! Checks whether acknowledged updates are still in the store.
 //!
-//! A client cannot see that its write was lost before it reads. These predicates take what the
-//! store still has, such as the log of its latest leader, as a function of the operation.
+//! A history alone does not show that a write was lost, unless some client happens to read the key afterwards. The predicates in
+//! this module therefore take a function that says whether the store still has a given operation. For example, that function may
+//! look the operation up in the log of the latest leader.
 
 use super::explanation::Explanations;
 use super::facts::{Fact, facts_of};

@@ -1,8 +1,9 @@
-//! Guarantees that one order of all operations explains everything: linearizability, sequential
-//! consistency and consistent prefixes.
+//! Checks the guarantees that require a single order of all operations: linearizability, sequential consistency and consistent
+//! prefixes.
 //!
-//! They share one rule: every settled operation is in the order once, an unanswered one once or not at all,
-//! and each outcome is the one that its place in the order leads to. They differ in what the order must keep.
+//! All three require that every operation that got a reply appears in the order exactly once, and that an operation without a
+//! reply appears at most once. Executing the operations in that order must produce the replies that the clients received. The
+//! three guarantees differ in which constraints the order has to respect, such as real time or the order within each session.
 
 use super::facts::{Fact, registers};
 use super::order::{Precedence, legal_order_exists};

@@ -1,5 +1,5 @@
-//! What nodes run: the configuration that a cluster file leads to. Nodes, `check ask --cluster` and the generated worlds
-//! all take it from here.
+//! Derives the configuration that nodes run from the settings in a cluster file. Nodes, `check ask --cluster` and the generated
+//! scenarios all use this code, so the configuration that is checked is the one that is deployed.
 
 use super::{Configured, Misfit, Setting, Table, Unfit};
 

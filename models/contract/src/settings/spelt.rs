@@ -1,4 +1,4 @@
-//! Values of settings as text.
+//! Converts the values of settings to and from text.
 
 use crate::protocol::Choices;
 use crate::vocabulary::{ReplicaId, ReplicaSet};

@@ -1,4 +1,4 @@
-//! The settings of a configuration, and what follows from them.
+//! The table of a protocol's settings, and the operations that use the table, such as parsing and printing a configuration.
 
 use std::sync::Arc;
 

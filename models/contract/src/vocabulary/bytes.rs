@@ -1,4 +1,4 @@
-//! Byte strings of keys and values.
+//! The byte string type in which keys and values are stored.
 
 use std::cmp::Ordering;
 use std::fmt;

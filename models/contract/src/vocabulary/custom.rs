@@ -1,4 +1,4 @@
-//! Requests and answers of types that only one protocol knows.
+//! Lets a protocol define its own types of requests and replies, which the shared types carry as opaque values.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

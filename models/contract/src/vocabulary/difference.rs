@@ -1,7 +1,8 @@
-//! Differences between two versions of a log or a store, so that a disk need not store the whole.
+//! Differences between two versions of a log or a store. They let a node write only what has changed to disk, instead of the
+//! whole state.
 //!
-//! Versions share what has not changed, so finding the difference takes time in proportion to it.
-//! A difference is exact: applied to the earlier version, it gives the later one.
+//! Two versions share the memory of their unchanged parts, so computing a difference takes time in proportion to the size of the
+//! change. Applying the difference to the earlier version gives exactly the later version.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Changes to a part of what is at a key: to a set, or to a text.
+//! Edits change a part of the value at a key. They add or remove an element of a set, or insert or erase an element of a text.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,5 @@
-//! Executed transactions that do not have their place in the log yet.
+//! A transaction that a replica has executed on its snapshot, and that still has to be checked for conflicts when its log entry
+//! is applied.
 
 use serde::{Deserialize, Serialize};
 

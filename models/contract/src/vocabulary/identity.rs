@@ -1,4 +1,4 @@
-//! Identities and time: replicas, clients, requests, epochs, clock readings.
+//! The types that identify replicas, clients, requests and epochs, and the type of clock readings.
 
 use std::fmt;
 

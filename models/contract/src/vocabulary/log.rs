@@ -1,4 +1,5 @@
-//! The replicated log: positions, entries, and the three ways it changes (append, truncate, compact).
+//! The replicated log, with its positions and entries. A log changes in only three ways: by appending, by truncation and by
+//! compaction.
 
 use std::cmp::Ordering;
 use std::fmt;

@@ -1,6 +1,6 @@
-//! The words that every protocol shares: one word per idea, the field's own.
+//! The types that all protocols share, such as requests, logs and versions. Each concept has one name in all protocols.
 //!
-//! `spec-docs/GLOSSARY.md` lists the names the literature uses for the same ideas.
+//! `spec-docs/GLOSSARY.md` lists the other names that the literature uses for the same concepts.
 
 mod bytes;
 mod custom;

@@ -1,4 +1,4 @@
-//! Operations of clients, and their outcomes.
+//! The operations that clients can request, and the outcomes that they can receive.
 
 use std::fmt;
 

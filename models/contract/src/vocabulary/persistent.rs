@@ -1,9 +1,9 @@
-//! Persistent collections whose hash includes their length.
+//! Persistent (structurally shared) collections whose hash includes their length.
 //!
-//! `im` shares structure between versions, so cloning a store of a million keys is constant time.
-//! Its `Hash` writes the elements and no length, so two neighbouring collections hash alike wherever
-//! the boundary between them lies: a model checker would take different states for one. These two
-//! wrappers write the length first.
+//! The collections of the crate `im` share structure between versions, so cloning a store of a million keys takes constant time.
+//! However, their `Hash` covers only the elements, and not the length. For example, two adjacent fields `[1, 2]` and `[3]` would
+//! hash like `[1]` and `[2, 3]`, and the model checker would treat two different states as one. The wrappers in this module hash
+//! the length first.
 
 mod reading;
 

@@ -1,4 +1,4 @@
-//! Quorums: how many replicas are enough.
+//! Quorums, which define how many replicas have to answer before an operation may proceed.
 
 use super::ReplicaSet;
 

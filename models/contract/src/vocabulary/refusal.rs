@@ -1,4 +1,4 @@
-//! Why an operation did not take effect.
+//! The reasons for which a replica can refuse an operation.
 
 use std::fmt;
 

@@ -1,8 +1,8 @@
-//! Renaming of replicas, clients and the values that they write.
+//! Renames replicas, clients and the values that clients write, for the model checker's symmetry reduction.
 //!
-//! A protocol that treats replicas alike takes the same steps under any names, so states that differ in names
-//! alone need not be distinguished (Ip and Dill, *Better verification through symmetry*, 1996). Types derive
-//! it field by field, so that a new field cannot be forgotten.
+//! If a protocol treats all replicas alike, swapping the ids of two replicas does not change its behaviour. The model checker
+//! therefore needs to explore only one of the states that differ only in such names (Ip and Dill, *Better verification through
+//! symmetry*, 1996). Types implement renaming with a derive macro, so that a newly added field cannot be overlooked.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Requests of clients, and their replies.
+//! The requests that clients send, and the replies that they receive.
 
 use serde::{Deserialize, Serialize};
 

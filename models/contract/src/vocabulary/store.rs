@@ -1,4 +1,5 @@
-//! The store that a log leads to: registers, client table, members.
+//! The key-value state machine to which replicas apply the log. It holds the registers, the last request of each client, and the
+//! cluster's members.
 
 mod absence;
 mod expiry;

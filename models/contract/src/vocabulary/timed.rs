@@ -1,4 +1,4 @@
-//! Updates of keys that have a deadline, or get one.
+//! Updates that set, keep or remove a key's expiry time, optionally together with a new value.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Registers: keys and values.
+//! The types of keys and values. A key with its value is called a register.
 
 use std::fmt;
 

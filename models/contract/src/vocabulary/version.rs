@@ -1,4 +1,5 @@
-//! Versions and causal contexts: which of two values is newer, and whether they are concurrent.
+//! Versions and causal contexts. They determine which of two values of a key is newer, or whether the two were written
+//! concurrently.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

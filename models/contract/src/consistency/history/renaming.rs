@@ -1,4 +1,4 @@
-//! Histories under other names of clients.
+//! Renames the clients of a history, for the model checker's symmetry reduction.
 
 use super::{History, OperationId};
 use crate::renaming::{Rename, Renaming};

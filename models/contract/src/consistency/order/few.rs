@@ -1,5 +1,6 @@
-//! The search over histories of which a model checker judges millions: a set of operations is one
-//! word, and nothing is allocated before the search has failed somewhere with much left to place.
+//! The search for an order in very short histories. The model checker checks millions of these, so the search avoids allocating
+//! memory. A set of operations is a bit mask in one integer, and a failed state is remembered only if many operations were still
+//! left to place.
 
 use std::collections::BTreeSet;
 

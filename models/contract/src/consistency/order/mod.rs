@@ -1,10 +1,11 @@
-//! The search for one order of operations that explains what every client heard.
+//! Searches for a single order of all operations that explains the reply that each client received.
 //!
-//! Deciding linearizability is NP-complete (Gibbons & Korach 1997), so both searches here try
-//! orders, after Wing & Gong (1993), and remember the situations that failed, after Lowe (2017): a
-//! situation is which operations are placed and what the registers hold. What makes them fast on
-//! the histories that stores produce is that operations without effect are placed as soon as they
-//! fit: postponing one never helps, because it changes nothing for the others.
+//! Checking linearizability is NP-complete (Gibbons & Korach 1997). Both searches in this module therefore try orders by
+//! backtracking (Wing & Gong 1993), and remember the search states that have failed (Lowe 2017). A search state consists of the
+//! operations that are already placed in the order, and the resulting values of the registers.
+//!
+//! One rule makes the searches fast on the histories of real stores: an operation that changes nothing, such as a read, is placed
+//! as soon as its reply matches the registers. Placing it later could never help, because it does not affect any other operation.
 
 mod few;
 mod many;

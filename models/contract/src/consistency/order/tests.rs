@@ -1,4 +1,4 @@
-//! The two searches against every permutation, and long histories.
+//! Compares both searches with a brute-force search over all permutations, and tests them on long histories.
 
 use proptest::prelude::*;
 

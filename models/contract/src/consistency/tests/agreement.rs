@@ -1,4 +1,5 @@
-//! The judges agree with the oracles, which follow the definitions and nothing else.
+//! Tests that the optimised checks give the same verdicts as the *oracles*, which are brute-force implementations of the
+//! definitions.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Sets and texts, of which guarantees about registers say nothing.
+//! Tests that the guarantees about registers ignore operations on sets and texts.
 
 use crate::consistency::{Guarantee, History};
 use crate::vocabulary::{Edit, Key, Operation, Outcome, Value};

@@ -1,4 +1,4 @@
-//! Every small history over an alphabet of operations and what may be heard of them.
+//! Enumerates all small histories that can be built from a given list of operations and their possible outcomes.
 
 use super::random::ONE_IN;
 use crate::consistency::{History, OperationId};

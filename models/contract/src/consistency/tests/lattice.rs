@@ -1,4 +1,4 @@
-//! The lattice: what implies what, and nothing else does.
+//! Tests that each guarantee implies exactly those other guarantees that it claims to imply.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! Laws of verdicts: changes of a history that may not affect them, or may only soften them.
+//! Tests how verdicts react when a history is modified. Some modifications must not change any verdict, and others may only turn
+//! a violation into a pass.
 
 use proptest::prelude::*;
 

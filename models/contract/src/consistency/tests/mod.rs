@@ -1,4 +1,5 @@
-//! Laws of the guarantees: histories they permit and forbid, the lattice, and what may not matter.
+//! Tests of the guarantees: which histories each one allows and forbids, which guarantees imply which, and which changes to a
+//! history must not affect a verdict.
 
 mod enumeration;
 pub(super) mod order_oracle;

@@ -1,5 +1,5 @@
-//! The same guarantees once more, as naively as possible: every permutation, on a real store.
-//! Nothing is clever here except that no situation is tried twice.
+//! A brute-force implementation of the guarantees that require a total order, to compare the real checks with. It executes every
+//! permutation of the operations on a real store. Its only optimisation is that it never tries the same search state twice.
 
 use std::collections::BTreeSet;
 

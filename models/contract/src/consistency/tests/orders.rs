@@ -1,4 +1,4 @@
-//! Linearizability, sequential consistency, consistent prefixes, causality.
+//! Example histories for linearizability, sequential consistency, consistent prefixes and causal consistency.
 
 use super::Guarantee::{
     Causal, CausalAcrossNotification, ConsistentPrefix, Linearizable, Sequential,

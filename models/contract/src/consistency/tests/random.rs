@@ -1,4 +1,4 @@
-//! Random executions of a toy store that lags, forgets to answer and sometimes lies.
+//! Generates random histories from a toy store that serves stale data, drops replies, and sometimes returns wrong values.
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

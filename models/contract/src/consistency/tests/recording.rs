@@ -1,5 +1,5 @@
-//! Long histories: of a linearizable store with unanswered operations and perhaps one stale read,
-//! and of a store with followers that are behind.
+//! Generates long histories from two kinds of store. One is linearizable, but leaves some operations unanswered, and can be made
+//! to return one stale read. The other serves reads from followers that lag behind.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Regular and safe registers, bounded staleness, effects seen twice.
+//! Example histories for regular and safe registers, for bounded staleness, and for updates that take effect twice.
 
 use super::Guarantee::{
     self, BoundedStaleness, ConsistentPrefix, ExactlyOnce, Linearizable, Regular, Safe,

@@ -1,14 +1,15 @@
-//! Histories as text, one event a line.
+//! A text notation in which tests write histories, with one event on each line. A and B are clients.
 //!
 //! ```text
-//! A: x = 1 -> done        asks and hears at once
-//! B: x?                   asks, and hears nothing for now
-//! A tells B               outside the store
-//! B: -> nothing           hears
+//! A: x = 1 -> done        A writes x, and gets the reply at once
+//! B: x?                   B begins a read of x, which has no reply yet
+//! A tells B               A notifies B, outside the store
+//! B: -> nothing           B's read returns no value
 //! ```
 //!
-//! Also: `delete x`, `take x -> 1`, `clear`, `x + 1 -> 3` (told the sum), `x nothing => 1 -> changed`, `-> unchanged`,
-//! `-> refused`; and `[x, y, z = 1] -> nothing, 2`, a transaction that reads and writes.
+//! The other operations are written `delete x`, `take x -> 1`, `clear`, `x + 1 -> 3` (an addition that returns the sum 3) and
+//! `x nothing => 1 -> changed` (a compare-and-set). Further outcomes are `-> unchanged` and `-> refused`. A transaction that
+//! reads x and y and writes z is written `[x, y, z = 1] -> nothing, 2`.
 
 use crate::consistency::{History, OperationId};
 use crate::vocabulary::{Key, Operation, Outcome, Refusal, Value};

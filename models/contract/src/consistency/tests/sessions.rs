@@ -1,4 +1,4 @@
-//! Session guarantees.
+//! Example histories for the session guarantees.
 
 use super::Guarantee::{
     Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,

@@ -1,4 +1,4 @@
-//! Survival of updates in the store, against the clients' history.
+//! Tests of the predicates that compare the clients' history with the updates that are still in the store.
 
 use super::script::history;
 use crate::consistency::{

@@ -1,4 +1,5 @@
-//! The guarantees about transactions once more, as their definitions say and as naively as possible.
+//! A brute-force implementation of the guarantees about transactions, which follows their definitions literally. The real checks
+//! are compared with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Transactions: the anomalies of the literature, each with the weakest guarantee that forbids it.
+//! Example histories for the transaction anomalies from the literature, each with the weakest guarantee that forbids it.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,5 @@
-//! Session guarantees and causality once more, by trying all that a session may have been shown.
+//! A brute-force implementation of the session guarantees and of causal consistency, to compare the real checks with. It tries
+//! every set and order of updates that a session could have seen.
 
 use std::collections::BTreeSet;
 

@@ -1,10 +1,12 @@
-//! Guarantees about transactions: what they may see of each other.
+//! Checks the isolation guarantees, which restrict what transactions may see of each other.
 //!
-//! Every operation is a transaction, most of them of one register. Sessions and time play no part here: that a session
-//! sees what it did before is for other guarantees to say. So snapshot isolation is the generalized kind (Elnikety,
-//! Pedone & Zwaenepoel 2005), in which a snapshot may be as old as it likes.
+//! Every operation counts as a transaction, even if it involves only one register. These checks ignore sessions and real time.
+//! For example, it is up to the session guarantees to require that a session sees its own earlier writes. Snapshot isolation
+//! therefore means generalized snapshot isolation (Elnikety, Pedone & Zwaenepoel 2005), in which a snapshot may be arbitrarily
+//! old.
 //!
-//! All three are decided by trying orders of the transactions that write, so histories have to be short.
+//! Serializability, snapshot isolation and parallel snapshot isolation are all checked by trying the possible orders of the
+//! writing transactions, so the histories have to be short.
 
 mod parallel;
 mod snapshot;

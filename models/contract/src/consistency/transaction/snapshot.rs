@@ -1,4 +1,4 @@
-//! The search for one order of commits.
+//! Searches for a single order of all commits that explains what each transaction read.
 
 use super::{Transaction, registers};
 use crate::consistency::facts::Fact;

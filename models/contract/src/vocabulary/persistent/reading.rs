@@ -1,7 +1,7 @@
-//! Reading collections one element after the other.
+//! Deserializes the persistent collections one element at a time.
 //!
-//! What `im` brings for that reserves memory for as many elements as a length announces, so that a
-//! few bytes could ask for any amount of it.
+//! The deserializers of `im` first reserve memory for as many elements as the encoded length claims. With them, a few bytes of
+//! input could make a node allocate an arbitrary amount of memory.
 
 use std::fmt;
 use std::marker::PhantomData;

@@ -1,5 +1,9 @@
-//! Conditions on absent registers. A store keeps no tombstones, so for it any deletion may have been theirs. The log knows
-//! better while it has the entries in question, and a leader that appends to it can say so in the transaction.
+//! Avoids false conflicts on keys that do not exist.
+//!
+//! A transaction can require that a key has not changed since some log position. The store keeps no tombstones, so for an absent
+//! key it has to assume that any later deletion was a deletion of that key. As long as the log still has the entries since that
+//! position, they show whether the key was really touched. If it was not, the leader relaxes the transaction's condition before
+//! it appends the transaction.
 
 use std::collections::BTreeMap;
 

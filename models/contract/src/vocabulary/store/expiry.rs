@@ -1,9 +1,12 @@
-//! Deadlines of keys. A deadline is a register of its own, with a [`Deadline`] as decimal text. It
-//! counts while the same log entry wrote it and the value: after a write of the value alone it counts no longer.
-//! So logs, snapshots and messages have the layout of releases without deadlines, whose replicas apply them alike.
+//! Expiry of keys. The code calls a key's expiry time its *deadline*.
 //!
-//! The deletion of an expired key is in the log, too: replicas never disagree, and a key that was seen gone does not come
-//! back.
+//! A key's [`Deadline`] is stored as decimal text in a separate register. It is valid only while the same log entry has written
+//! both that register and the key, so writing the key alone cancels the deadline. Because a deadline is an ordinary register,
+//! logs, snapshots and messages keep the layout of the releases that had no expiry, and replicas of those releases apply them in
+//! the same way.
+//!
+//! The deletion of an expired key also goes through the log. Replicas therefore never disagree about whether a key exists, and a
+//! key that a client has seen expire cannot reappear.
 
 use std::collections::BTreeMap;
 

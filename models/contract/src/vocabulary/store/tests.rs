@@ -1,4 +1,4 @@
-//! Operations on the store: their effects and outcomes.
+//! Tests of the effect and the outcome of each operation on the store.
 
 use super::*;
 use crate::vocabulary::{Epoch, LogPosition, Refusal};

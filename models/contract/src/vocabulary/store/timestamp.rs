@@ -1,4 +1,5 @@
-//! The register in which leaders log the [cluster time](crate::vocabulary::Clocks).
+//! The reserved register in which leaders record the [cluster time](crate::vocabulary::Clocks), so that the log replicates it to
+//! all replicas.
 
 use super::StateMachine;
 use super::expiry::{AFTER_DEADLINES, from_now};

@@ -1,14 +1,16 @@
-//! The search over histories of any length, such as recorded runs.
+//! The search for an order in histories of any length, such as recordings of real runs.
 //!
-//! Operations that precede each other form chains, one for each session, so that what is placed is
-//! how far each chain has come. The operation that returned first is tried first: where a store
-//! keeps its promise, that is nearly always right. The rest keeps wrong turns short:
+//! The search builds the order by placing one operation after another. Each session's operations form a chain that has to be
+//! placed in order, so the search's progress is one position in each chain. It first tries the operation that returned earliest,
+//! which is nearly always the right choice if the store is correct. Three more rules limit the time that is spent on wrong
+//! choices:
 //!
-//! - A content is not replaced while some operation has yet to find it and nothing left can bring it
-//!   back.
-//! - A write that no operation has yet to find is placed for free before another write.
-//! - An unanswered operation is placed only if that makes a difference. One of several with the same
-//!   effect is enough, and having needed fewer of them is better.
+//! - A value is not overwritten if an unplaced operation still has to read it, and no unplaced update can write it again.
+//! - If no unplaced operation reads a write's value, that write is placed directly before another write that overwrites it. The
+//!   search need not try any other place for it.
+//! - An operation that got no reply is placed only where it makes a difference. If several such operations have the same effect,
+//!   only one is tried. Of two states with the same progress, the search keeps the one that has used up fewer of these
+//!   operations.
 
 mod plan;
 

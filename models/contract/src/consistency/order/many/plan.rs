@@ -1,4 +1,4 @@
-//! Plan of the search over long histories: chains of operations, and which operations need which contents.
+//! Precomputes what the search in long histories needs: the chains of operations, and which operations have to read which values.
 
 use std::collections::BTreeMap;
 
