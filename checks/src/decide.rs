@@ -1,4 +1,6 @@
 //! Keeps the path working under which earlier releases exported [`holdfast_ask::Decision`].
+//!
+//! This is a wrapper and not a re-export, because cargo-semver-checks cannot follow a re-export from another package.
 #![allow(deprecated, missing_docs, reason = "each method is documented where it leads")]
 
 use std::collections::BTreeSet;

@@ -6,6 +6,8 @@
 //! Searching for these counterexamples would use up the time limit of a question, so they are stored in a table. If a stored trace
 //! does not lead to the violation any more, it is searched for again. An outdated table therefore makes answers slower, but never
 //! wrong.
+//!
+//! The command `check ask ways` regenerates the table of known traces, `ways.tsv`.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};

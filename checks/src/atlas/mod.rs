@@ -3,6 +3,9 @@
 //!
 //! Each line or cell is a question that [`crate::decide`] answers in the same way as for `check ask`, and the atlas prints the command
 //! line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies the rules for conflicts.
+//!
+//! Because each cell is an ordinary question, `check ask` can explain it. The flags of a cell's question rule out the faults that other
+//! grids cover. An atlas has no expected results, so tests explore a part of it again to detect an outdated record.
 
 pub mod leaderless;
 pub mod multi_leader;

@@ -10,6 +10,8 @@
 //!
 //! A request selects its scenario by the query parameter `scenario`, either in its own address or in the address of the page that sends
 //! it. Without that parameter, the request refers to the scenario that was named on the command line.
+//!
+//! Stateright's Explorer can serve only one model, so this server is also what lets a user switch between scenarios.
 
 mod model;
 mod plain;

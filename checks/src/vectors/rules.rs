@@ -1,4 +1,7 @@
 //! Determines which rules of a specification a step exercises.
+//!
+//! `check` can determine only the rule that handles a step's input. `seed-faults` records all rules of a step, because its instrumented
+//! copy of the code can see which functions run. The alternative, markers in the handlers, would state each rule a second time.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

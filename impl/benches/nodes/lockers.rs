@@ -28,7 +28,7 @@ impl RedisLocker {
 
 impl Speaker for RedisLocker {
     fn ask(&mut self, key: &str, _: &[u8], out: &mut Vec<u8>) {
-        key.clone_into(&mut self.lock);
+        self.lock = format!("lock:{key}");
         self.acquire(out);
     }
 
@@ -82,7 +82,7 @@ impl EtcdLocker {
 
 impl Speaker for EtcdLocker {
     fn ask(&mut self, key: &str, _: &[u8], out: &mut Vec<u8>) {
-        key.clone_into(&mut self.lock);
+        self.lock = format!("lock:{key}");
         self.send(if self.waits_for.is_some() { Call::Lock } else { Call::Grant }, out);
     }
 

@@ -1,5 +1,9 @@
 //! The operations that are in progress for Redis connections. Each operation has a client id to itself until it is answered or times
 //! out.
+//!
+//! To evict a long result from the replicas' client table, an idle client id deletes an unused key. This avoids an extra rule in five
+//! protocols, and keeps replicas of different releases identical. Each id has its own unused key, because deletions of one shared key
+//! would wait for each other's locks.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap, VecDeque};

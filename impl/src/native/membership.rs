@@ -1,4 +1,7 @@
 //! The client side of membership changes: the procedures behind `kv join`, `kv leave` and `kv replace`.
+//!
+//! `kv replace` adds the new replica before it removes the lost one, so that a failed join changes nothing. This has a price in a
+//! cluster of three: if the new replica is also lost between the two steps, the remaining members have no majority.
 
 use std::time::{Duration, Instant};
 

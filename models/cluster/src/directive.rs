@@ -1,5 +1,7 @@
 //! Directives, which are steps in a client's script that do more than send one request. A directive either prepares the initial state
 //! of the search, or retries a request that was refused.
+//!
+//! A directive is encoded as a custom request, because a new variant of the public enum `Step` would break packages that match on it.
 
 use std::fmt;
 

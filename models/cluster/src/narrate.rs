@@ -1,5 +1,9 @@
 //! The trait by which a protocol describes its messages, timers and state changes in words, for traces. Any text that the protocol
 //! does not provide is derived from `Debug` output.
+//!
+//! A property counts as a guarantee to clients unless `Narrate::RESTATEMENTS` lists it, so that an omission makes a report overstate a
+//! finding and never understate it. The subjects of properties are listed in `Narrate::SUBJECTS`, because a new field would break
+//! packages that build a `Property` from its fields.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;

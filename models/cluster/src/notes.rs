@@ -3,6 +3,8 @@
 //! A property returns only true or false, which keeps the search fast. To explain a violation, [`crate::diagnosis`] evaluates the
 //! property once more, and this time collects notes: which condition was false, and which steps the property tried. During a search,
 //! the functions in this module record nothing.
+//!
+//! Notes are kept in thread-local storage, so that the public types need no extra field for them.
 
 use std::any::Any;
 use std::cell::RefCell;

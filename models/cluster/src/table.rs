@@ -1,5 +1,8 @@
 //! Macros for tables of scenarios. `scenarios!` defines a section of scenarios, and `claims!` defines a list of expected verdicts
 //! that several scenarios can share.
+//!
+//! Scenarios are written with a macro because a scenario then takes about seven lines, compared with sixteen as a struct, and because
+//! `rustfmt` leaves the rows alone.
 
 use super::Verdict;
 

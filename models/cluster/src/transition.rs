@@ -1,4 +1,7 @@
 //! The transition function of the cluster, which computes the state after each action.
+//!
+//! A step that violates a transition property leads to a separate state, which records the violation in `State::broken`. So the search,
+//! which evaluates properties on states, can also check properties of steps.
 
 use super::faults::spend;
 use super::replica_step::Extent;

@@ -6,6 +6,10 @@
 //! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the configuration, and those that repeat
 //! a known way to violate the property. A known way comes from a scenario in the protocol's table that violates the property. The
 //! scenarios are explored in small batches, so that the answer does not depend on the number of threads.
+//!
+//! A configuration of five replicas is explored with fewer, usually three, if the protocol's `enough_replicas` allows it, which it does
+//! where majorities decide or a controller tracks the in-sync replicas. Further replicas would multiply the states without adding a new
+//! way for quorums to intersect. If more than one replica may crash, all five are explored.
 
 mod alike;
 mod race;

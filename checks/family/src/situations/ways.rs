@@ -3,6 +3,10 @@
 //! A handwritten scenario that violates a property shows one *way* to violate it. The way consists of the scenario's clients, network
 //! and faults, reduced to those that the shortest trace uses. The result is small, so a configuration can be explored completely in
 //! every way.
+//!
+//! If a protocol's replicas do not recognise duplicate requests, a client that retries a write at another replica writes twice. Such
+//! retries are explored only if the user asks for them, because otherwise every quorum configuration would be reported as returning
+//! stale reads.
 
 use holdfast_cluster::Ask;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};

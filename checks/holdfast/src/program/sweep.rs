@@ -27,8 +27,8 @@ const SHARES: u32 = 60;
 const WALKS: u64 = 200;
 const STEPS: usize = 60;
 
-const NEVER_SERVED: &str = "The first of the REQUESTS did not succeed at replica 0, even without faults: the promises may \
-    never have been put to the test.\n";
+const NEVER_SERVED: &str = "The first of the REQUESTS did not succeed at replica 0, even without faults: the guarantees may \
+    never have been exercised.\n";
 
 /// A broken promise, or a panic.
 struct Found {
@@ -87,8 +87,8 @@ pub(super) fn sweep<P: Checked>(time: Duration) -> Result<String, String> {
                 format!(", if the digest is complete: {} merges tested", thousands(merges))
             });
             Ok(format!(
-                "No violation in {took} s. The promises hold in the exhausted worlds{condition}.\n{searched}\
-                 {} walks in larger worlds, which prove nothing.\n{doubt}",
+                "No violation in {took} s. The guarantees hold in the exhausted scenarios{condition}.\n{searched}\
+                 {} walks in larger scenarios, which prove nothing.\n{doubt}",
                 thousands(walked)
             ))
         }

@@ -1,5 +1,8 @@
 //! Puts handwritten mutants behind run-time switches. Such a mutant is a text edit. The edited function is compiled in both its
 //! original and its mutated form, and the switch selects one of them.
+//!
+//! A handwritten mutant replaces a piece of text that must occur exactly once in its file, so a refactoring may have to update it. Add
+//! one only for a realistic bug that no mutation operator produces.
 
 use std::ops::Range;
 use std::path::PathBuf;

@@ -49,7 +49,7 @@ mod tests {
 
     #[test]
     fn handlers_are_the_modules_of_a_machine_and_a_missing_one_is_an_error() {
-        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let found = handlers(root).expect("all are there");
         let has = |file: &str| found.contains(&Path::new("models/single-leader/src").join(file));
         assert!(has("machine/replication/leader.rs") && has("machine/step.rs"));

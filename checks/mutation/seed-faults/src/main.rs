@@ -65,7 +65,7 @@ struct CommandLine {
     #[command(flatten)]
     selection: Selection,
     /// The root folder of the Holdfast sources.
-    #[arg(long, value_name = "FOLDER", default_value = concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))]
+    #[arg(long, value_name = "FOLDER", default_value = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))]
     root: PathBuf,
     /// The time limit for exploring one scenario with one mutant.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]

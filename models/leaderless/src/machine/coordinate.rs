@@ -1,4 +1,9 @@
 //! The life of a request at its coordinator: accepting it, resending its messages, timing it out, and replying to the client.
+//!
+//! The coordinator is a replica and not the client, so that all protocols share one kind of client, and so that crashes of the
+//! coordinator are explored. Only the coordinator remembers its answers, so nodes accept a write only at the coordinator that gave it
+//! its request number. A duplicate that another replica coordinated could overwrite a newer value with the old one, because replicas do
+//! not remember each client's last write to each key.
 
 use std::collections::BTreeMap;
 

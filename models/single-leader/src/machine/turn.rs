@@ -1,5 +1,9 @@
 //! `Turn`, the context in which a replica handles one input. It has the operations that all handlers share: changing the epoch or
 //! the role, appending, persisting, sending and replying.
+//!
+//! The handlers of a leader are methods of a separate type, `Leading`, which holds the leader's state while one input is handled. So
+//! the role is tested only once, and these handlers cannot call the functions that adopt a later epoch or follow another leader. A
+//! leader that steps down becomes a follower when its handler returns.
 
 use std::mem;
 

@@ -7,6 +7,9 @@
 //!
 //! Serializability, snapshot isolation and parallel snapshot isolation are all checked by trying the possible orders of the
 //! writing transactions, so the histories have to be short.
+//!
+//! Guarantees about transactions are checked separately from the other guarantees, because trying all orders of the transactions is too
+//! slow for long histories.
 
 mod parallel;
 mod snapshot;

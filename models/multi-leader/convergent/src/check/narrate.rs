@@ -78,10 +78,7 @@ impl Narrate for Convergent {
             durable.cells.iter().map(|(key, cell)| Item::new(format!("{key} = {}", cell.shown())));
         Description::default()
             .with_some("in doubt", durable.doubt.map(|_| "yes"))
-            .with(
-                "has updates",
-                durable.delivered.to_string().replace("-1,", ",").replace("-1}", "}"),
-            )
+            .with("updates", durable.delivered.to_string().replace("-1,", ",").replace("-1}", "}"))
             .with_items("versions", versions)
             .with_items("shows", shown)
     }

@@ -3,6 +3,9 @@
 //!
 //! A replica with too few rights refuses the request, and asks other replicas for some of theirs, so that the client's retry can
 //! succeed (Balegas et al. 2015, *Extending Eventually Consistent Cloud Databases for Enforcing Numeric Invariants*).
+//!
+//! A replica that lacks rights refuses at once instead of waiting for them, because waiting would keep the request open for as long as
+//! a partition lasts. Waiting could be the better choice if replicas often ran out of rights.
 
 use super::event::Change;
 use super::step::Turn;

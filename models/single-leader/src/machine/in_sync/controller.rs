@@ -1,5 +1,9 @@
 //! The controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's ISR). When
 //! the leader fails, the controller appoints a new leader from that set.
+//!
+//! The controller is a participant with the last id, so one state machine type serves both replicas and the controller. It never fails
+//! in scenarios, because it represents a replicated service. It does not answer stale proposals, because its periodic announcement of
+//! the registry repairs any lost message.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,9 @@
 //! The leader's side of the in-sync set, which holds the replicas that must acknowledge each entry. The leader evicts followers
 //! that stop answering, and adds them again when they have caught up.
+//!
+//! Only the in-sync set that the controller has registered counts for the required minimum, because a set that is merely proposed could
+//! acknowledge a write with too few replicas (KIP-966). The registry's version alone is enough to reject the proposals of a deposed
+//! leader, because every appointment increases the version. That would need another look if versions were kept for each key.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;

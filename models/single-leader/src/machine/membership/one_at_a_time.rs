@@ -1,5 +1,9 @@
 //! Membership changes, which are entries of the log. They change one member at a time, unless the settings choose
 //! [joint consensus](super::joint).
+//!
+//! The state machine measures a learner's lag in entries, because measuring it in time would need a new field in the public type
+//! `Progress`. A node additionally refuses the change until the learner is at most one election timeout behind. That refusal is
+//! temporary, and safety does not depend on it.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};

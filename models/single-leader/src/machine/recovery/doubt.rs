@@ -12,6 +12,9 @@
 //! A disk that was restored from a backup may look intact, so the replica does not start a recovery by itself. But the leader knows
 //! what each follower has acknowledged. If a follower reports less than that, the leader sends it a *reminder*, and the follower
 //! detects the loss. This works only until that leader is replaced.
+//!
+//! Recovery ends only with a committed entry of the current epoch. The replica's log then makes it refuse every candidate of that
+//! epoch, so it cannot vote twice in the epoch, and no extra field is needed for that.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;

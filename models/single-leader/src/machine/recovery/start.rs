@@ -1,4 +1,7 @@
 //! How a replica starts, both for the first time and after a crash.
+//!
+//! A replica receives a clock reading when it starts, because a follower that has granted a lease must still honour it after a restart.
+//! Leases are the only reason for this.
 
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
 use crate::machine::turn::Turn;

@@ -1,5 +1,8 @@
 //! Log replication at a follower. The follower appends entries that continue its log, rejects entries that do not, and truncates
 //! its own entries where they conflict with the leader's.
+//!
+//! A follower does not assume that its compacted entries are committed. If a leader acknowledges writes without waiting for followers,
+//! it may compact entries that the next leader never receives. The scenario `lost-update-was-compacted` shows this.
 
 use crate::machine::recovery::replay::apply_to;
 use crate::machine::turn::Turn;

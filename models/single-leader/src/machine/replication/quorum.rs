@@ -1,5 +1,8 @@
 //! Quorum arithmetic: computes how much of the log enough replicas have stored. Read index and leases use the same computation to
 //! count confirmations.
+//!
+//! A leader counts its own disk towards a majority in the same way as it counts a follower. So a slow disk at the leader does not delay
+//! a write that enough followers have stored.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Replica, Safeguard, SingleLeader, Visibility};

@@ -6,6 +6,8 @@
 //!
 //! The first argument of an action is the replica that takes the action. Every guard reads only that replica's own relations, and facts
 //! that stay true once they hold. A step of the real state machine can therefore be checked by looking only at the replica that takes it.
+//!
+//! The theorems about logs share one definition of the state, so that a single mapping from the code's state serves all of them.
 
 pub(super) mod actions;
 pub(super) mod statements;
