@@ -15,7 +15,7 @@ impl Leaderless {
     /// 3. A valid quorum in the `terms` replaces w or r for this request. However, the query phase of an update still waits for
     ///    at least the configured r, because with fewer answers the update could get too low a version.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `agreement conditional`, `agreement everything`: rule 1.3 accepts `Add` and `CompareAndSet`, and refuses every request

@@ -30,7 +30,7 @@ impl Turn<'_> {
     /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
     ///    the key, it then counts its own register as an `Answer`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
@@ -206,7 +206,7 @@ impl Turn<'_> {
     ///    answered that message.
     /// 2. If any request is pending, arm `Resend` again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -266,7 +266,7 @@ impl Turn<'_> {
     ///    For any other request, the reply is the refusal `Unavailable`.
     /// 3. If any request is still pending, arm `Deadline` again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `partial failed`: rule 2.8 also refuses an update in the stage `Storing` with `Unavailable`, although the update may

@@ -36,7 +36,7 @@ impl Turn<'_> {
     /// # Rule 2.2: On message `Ask`
     /// 1. Send `Answer` back, with `m.tag` and this replica's register for the key. The register may be empty.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -64,7 +64,7 @@ impl Turn<'_> {
     ///    the coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted coordinator never
     ///    issues the same version again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: the query phase of this request is already over.

@@ -111,7 +111,7 @@ impl Turn<'_> {
     /// 1. If the given register has a higher version than `registers[key]`, set `registers[key]` to the given register, and
     ///    persist. Otherwise change nothing. An empty register counts as older than any other, and is never put into `registers`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `ties value`, `ties arrival`: these decide between two cells with the same `time` and `tick`. With `value`, the greater

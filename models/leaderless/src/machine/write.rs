@@ -52,7 +52,7 @@ impl Turn<'_> {
     ///    the key, and arm `Resend` and `Deadline`.
     /// 2. If the coordinator is itself a replica of the key, it *holds* the register, and counts that as a `Stored` from itself.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn store(
         &mut self,
         author: Author,
@@ -89,7 +89,7 @@ impl Turn<'_> {
     /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this replica has kept a higher
     ///    version, since the coordinator only needs to know that the replica has nothing older.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         if !self.is_current(from, tag) {
             return;
@@ -109,7 +109,7 @@ impl Turn<'_> {
     /// 2. Once `holders` has w replicas, reply to the client with the remembered outcome. Remove the request from `pending`, and
     ///    record the reply in `answered`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Storing { register, holders, .. })

@@ -13,7 +13,7 @@ impl SingleLeader {
     /// 2. Refuse `Certify` with `Unsupported`, because only replicas may create that operation. Also refuse a `Custom` request,
     ///    unless it is a `Timed` update, which sets a TTL.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;

@@ -73,7 +73,7 @@ impl<'a> Turn<'a> {
     /// 2. If `m.epoch > epoch`, set `epoch := m.epoch`, clear `vote` and `contact`, become a follower, arm `Suspect`, and persist.
     ///    Clear `leader` only if it names this replica.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
         if epoch > self.replica.durable.epoch {
             self.replica.durable.epoch = epoch;
@@ -98,7 +98,7 @@ impl<'a> Turn<'a> {
     ///    candidacy is also over after a restart.
     /// 3. Set `leader` to the sender and `contact := Heard`, and arm `Suspect`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
         if !self.observe_epoch(epoch) {
             return false;

@@ -4,7 +4,7 @@
 //! # Rule 2.5: On message `RequestVote`, unless it is recovering
 //! 1. A step, which may *name* another rule, or give its number (1.3).
 //!
-//! On the first page.
+//! This is one of the core rules, which the specification lists first.
 //!
 //! # Other settings
 //! - `election fenced`: how this setting changes the rules.
@@ -49,7 +49,9 @@ impl<'a> Rules<'a> {
                     all.differences.extend(items(lines).into_iter().map(|item| (item, handler)));
                 } else if let Some((name, title)) = rule_heading(heading) {
                     let next = sections.get(at + 1).and_then(|next| next.first());
-                    let is_on_first_page = next.is_some_and(|it| it == "On the first page.");
+                    let is_on_first_page = next.is_some_and(|it| {
+                        it == "This is one of the core rules, which the specification lists first."
+                    });
                     let rule = Rule { title, steps: items(lines), handler, is_on_first_page };
                     let number =
                         number(name).filter(|_| !title.is_empty() && !rule.steps.is_empty());
@@ -226,7 +228,12 @@ mod tests {
                 "echo off",
                 "`on_pong` has no rule",
             ),
-            ("As 1.10.", "As 1.10.\n///\n/// On the first page.", "echo off", "has a number"),
+            (
+                "As 1.10.",
+                "As 1.10.\n///\n/// This is one of the core rules, which the specification lists first.",
+                "echo off",
+                "has a number",
+            ),
             ("", "", "echo loud", "`echo loud`"),
         ];
         for (from, to, setting, said) in wrong {

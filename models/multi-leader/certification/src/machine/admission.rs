@@ -13,7 +13,7 @@ impl Certification {
     /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`,
     ///    or is a `Custom` operation other than a `Timed` update.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match &request.operation {

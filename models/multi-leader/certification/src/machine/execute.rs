@@ -30,7 +30,7 @@ impl Turn<'_> {
     ///    order. If step 1 deleted or wrote a TTL, or the operation is a `Timed` update, omit the TTL registers that do not exist
     ///    in the snapshot. A new TTL is always written together with its key, so checking the key is enough.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `certificate reads-and-writes`: in rule 2.3, `compared` lists every key that the operation names, including the keys

@@ -23,7 +23,7 @@ impl Turn<'_> {
     /// 1. If a leader is known, resend `Submit` to it for the first `batch` transactions in `pending`. With `snapshot barrier`,
     ///    also resend `End` for the first `batch` requests in `asked` that have no `end` yet. Arm the timer again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_repeat(&mut self) {
         let at_once = usize::from(self.policy.log.batch);
         let pending = self.replica.pending.iter().take(at_once);
@@ -46,7 +46,7 @@ impl Turn<'_> {
     ///    it applies the entry: the outcome is `Conflict` if a key in `compared` was written after `snapshot`, or if a condition
     ///    in `unchanged` fails.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
@@ -82,7 +82,7 @@ impl Turn<'_> {
     ///    request from `ends`, and unless the reply is a refusal, send `EndsAt` with the reply's token to each replica that was
     ///    waiting for it. Drop any other reply.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         let Some(asking) = self.replica.ends.remove(&author) else { return };

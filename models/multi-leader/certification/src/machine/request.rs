@@ -19,7 +19,7 @@ impl Turn<'_> {
     ///    remove the client's earlier requests from both, because the client no longer waits for them.
     /// 2. Add the request to `asked`, and set its `seen` to the request's token.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `snapshot barrier`: rule 2.1 also sends `End` to the leader, whose answer becomes the request's `end`. Rule 2.2 executes
@@ -124,7 +124,7 @@ impl Turn<'_> {
     ///    the request's `seen`. If it is, remove the request from `asked`, and *execute* it. This wait ensures that a client
     ///    never reads an older state than it has already seen.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;

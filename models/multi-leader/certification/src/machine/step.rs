@@ -31,7 +31,7 @@ impl Protocol for Certification {
     /// # Rule 1.1: On start
     /// 1. Start the log, as the single-leader specification describes. Arm `Repeat`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,
@@ -143,12 +143,12 @@ impl<'a> Turn<'a> {
     ///    timers in `Log`. The log's replies to clients are an exception: the rule "When the log replies to a request" handles
     ///    them. If this replica is not the leader afterwards, clear `ends`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 1.3: On timer `Log`
     /// 1. Pass the wrapped timer to the log, and continue as for the message `Log`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas, which is also the number of replicas of the log.

@@ -12,7 +12,7 @@ impl Convergent {
     /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose `terms` ask for a
     ///    read or write quorum.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - Any rule but `register keep-all`: rule 1.4 also refuses a `Write`, `Delete` or `Take` whose context is not empty,

@@ -26,7 +26,7 @@ impl Turn<'_> {
     /// 3. If any event was applied, persist. If in addition the message had at least `batch` events, the sender may have more, so
     ///    answer with `Have(delivered)`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `delivery fifo`, `delivery any`: with `fifo`, an event waits only for earlier events of the same origin. With `any`, it
@@ -110,7 +110,7 @@ impl Turn<'_> {
     ///    later one.
     /// 4. If the cluster has other replicas, keep the event in `events` for retransmission.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
         let keeps = self.policy.propagation == Propagation::Events

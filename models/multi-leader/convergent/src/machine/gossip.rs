@@ -8,7 +8,7 @@ impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
     /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `propagation states`: rules 1.3 and 2.3 send the complete state in a `State` message (rule 5.1) instead of `Events` and
@@ -50,7 +50,7 @@ impl Turn<'_> {
     /// 3. If any events were chosen, send them back in `Events`, sorted by dot.
     /// 4. Remove from `events` each event that every other replica has, according to `known`. Persist if any event was removed.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: in this topology, the sender gets its updates from other replicas.

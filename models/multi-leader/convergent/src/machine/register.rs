@@ -87,7 +87,7 @@ impl Register {
     /// 4. Skip the new version if it is already a sibling, or if a sibling supersedes it. Otherwise remove the siblings that it
     ///    supersedes, and add it. Keep the siblings sorted by dot.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: the last writer wins, so a register keeps only

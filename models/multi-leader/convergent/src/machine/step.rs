@@ -27,7 +27,7 @@ impl Protocol for Convergent {
     /// 1. If this is the replica's first start, persist the empty state.
     /// 2. Arm the timer `Gossip`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,

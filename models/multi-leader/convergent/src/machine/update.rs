@@ -34,7 +34,7 @@ impl Turn<'_> {
     /// 4. The reply has a context only if the request has one. That context is empty for a counter or a set, and `delivered` in
     ///    all other cases.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -69,7 +69,7 @@ impl Turn<'_> {
     ///    date on this key: reply with `delivered` instead. Otherwise, for a register, remove from the context every dot that is
     ///    not the dot of a sibling.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&client)

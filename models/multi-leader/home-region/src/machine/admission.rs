@@ -11,7 +11,7 @@ impl HomeRegion {
     /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or contain a causal context that is not empty.
     /// 2. Refuse every operation with `Unsupported`, except `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` and `Take`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match request.operation {

@@ -16,7 +16,7 @@ impl Turn<'_> {
     /// 2. Answer `Found` with the value of the key's latest version, and with that version's time as the token. If the key has no
     ///    version, the token is 0.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `read home`: only the key's home answers a read. Other regions forward it as they forward an update, but a read never

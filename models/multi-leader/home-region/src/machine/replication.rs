@@ -42,7 +42,7 @@ impl Turn<'_> {
     ///    or a later one of the same client is already there. A `Move` carries a whole client table: record each of its rows
     ///    under the same condition.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -95,7 +95,7 @@ impl Turn<'_> {
     /// 2. If any entry was applied, persist. If in addition the message had at least `batch` entries, the sender may have more,
     ///    so send it the same `Have` that the timer `Gossip` would send.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `batch N`: the maximum number of entries in one message.
@@ -126,7 +126,7 @@ impl Turn<'_> {
     /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`, `m.made := applied[me]` and `m.time := time`.
     /// 2. Arm the timer again.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
@@ -153,7 +153,7 @@ impl Turn<'_> {
     ///    `entries` has changed.
     /// 4. If `entries` has entries with numbers above `m.applied`, send the first `batch` of them back in `Entries`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));

@@ -30,7 +30,7 @@ impl Protocol for HomeRegion {
     /// 1. If this is the region's first start, persist the empty state.
     /// 2. Arm the timer `Gossip`. If there are at least three regions, also arm the timer `Silence` for each other region.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,
@@ -123,12 +123,12 @@ impl Turn<'_> {
     /// 1. Handle the forwarded request as if the client had sent it here. Send any reply in an `Answer` message to the region
     ///    `m.by`, which the client contacted. If `m.by` is this region, reply to the client directly.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 1.6: On message `Answer`
     /// 1. Pass the reply on to the client.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
             // ignored: the sender is not another region of this cluster.

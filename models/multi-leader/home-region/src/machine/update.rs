@@ -23,7 +23,7 @@ impl Turn<'_> {
     /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set `epoch` to the key's epoch, and `by` to the
     ///    region that the client contacted.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `disaster take-over`: a region that suspects the key's home (rule 4.1) does not forward an update. It appends a `Move`
@@ -71,7 +71,7 @@ impl Turn<'_> {
     ///    all other regions in `Entries`.
     /// 4. Answer the client, with the entry's time as the token.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `homing follows-writers`: after deciding a forwarded update (rule 1.4), the home also appends a `Move` entry. That entry

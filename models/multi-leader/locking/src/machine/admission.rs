@@ -13,7 +13,7 @@ impl Locking {
     /// 2. Refuse the request with `Unsupported` unless its operation is `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` or
     ///    `Take`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match request.operation {

@@ -21,7 +21,7 @@ impl Turn<'_> {
     ///    this replica's id) to `pending`, and send `Lock` only to this replica itself. Taking the local lock first makes this
     ///    coordinator's transactions for one key reach the other replicas one at a time.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if let Some(outcome) = self.known_outcome(client, request.id) {
             if let Some(outcome) = outcome {
@@ -111,7 +111,7 @@ impl Turn<'_> {
     ///    the outcome and the resulting value, which is the old value if the operation writes nothing. Send `Prepare` to each
     ///    replica, with the grant number from that replica's `Granted`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         if pending.change.is_some() {
@@ -176,7 +176,7 @@ impl Turn<'_> {
     ///    `pending` to `decided`, persist, answer the client with the outcome of the change, and send all replicas `Decided` with
     ///    `commit = true`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_prepared(&mut self, from: ReplicaId, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         pending.prepared = pending.prepared.with(from);
@@ -200,7 +200,7 @@ impl Turn<'_> {
     /// # Rule 2.4: On message `Refused`, for a pending transaction
     /// 1. *Abort* the transaction, and refuse its request with `Locked`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
         self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
     }
@@ -213,7 +213,7 @@ impl Turn<'_> {
     ///    `commit = false`. Do not persist, because a transaction that is neither in `pending` nor in `decided` counts as aborted
     ///    (presumed abort).
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {
         let Some(pending) = self.replica.pending.remove(&transaction) else { return };
         if let Some(outcome) = outcome {

@@ -18,7 +18,7 @@ impl Turn<'_> {
     /// 4. Otherwise add the transaction to `waiting` if it is older than the key's holder, and answer `Refused` if it is younger.
     ///    Because only older transactions wait for younger ones, no deadlock can form (wait-die).
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `conflict wait`, `conflict die`: these replace wait-die in rules 3.1 and 3.2. With the first, a transaction always waits
@@ -108,7 +108,7 @@ impl Turn<'_> {
     ///    other transactions in the queue are younger than the new holder, so they may not wait for it. Remove them from
     ///    `waiting`, and send `Refused` to their coordinators.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn pass_on(&mut self, key: &Key) {
         let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
         let Some(next) = waiting.pop_first() else { return };

@@ -15,7 +15,7 @@ impl Turn<'_> {
     ///    lost in a crash or released after a timeout, and the key may have changed since. If the transaction does hold that
     ///    lock, remove the lock from `locks`, add the transaction and its change to `prepared`, persist, and answer `Prepared`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_prepare(
         &mut self,
         transaction: Transaction,
@@ -53,7 +53,7 @@ impl Turn<'_> {
     ///    lock, remove that lock and *pass the key on*.
     /// 3. If `m.commit` is true, answer `Applied`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_decided(&mut self, transaction: Transaction, key: &Key, commit: bool) {
         let durable = &mut self.replica.durable;
         let is_prepared = durable.is_prepared(transaction, key);

@@ -18,7 +18,7 @@ impl Turn<'_> {
     /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then of each one in `locks`, and then of each one
     ///    in `waiting`. An abort is announced only once, so this is how a participant learns of an abort that it has missed.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_repeat(&mut self) {
         let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
         for (transaction, pending) in pending {
@@ -63,7 +63,7 @@ impl Turn<'_> {
     /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
     /// 1. Answer `Decided`, with `commit = true` if the transaction is in `decided`, and with `commit = false` otherwise.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
             // ignored: the transaction is not decided yet, and the participant will ask again.
@@ -80,7 +80,7 @@ impl Turn<'_> {
     /// 1. Add the sender to the transaction's set in `heard`. If that set contains all replicas, remove the transaction from
     ///    `decided` and from `heard`, and persist.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
             // ignored: all replicas have already applied the transaction, and its commit record is deleted.
@@ -110,7 +110,7 @@ impl Turn<'_> {
     ///    and that is not prepared here. First release those in `locks`, and then those that were in `waiting` when the timer
     ///    fired. A prepared transaction keeps its key, because it may have committed.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
         self.effects.arm.push(Timer::Silence(silent));
         for (transaction, key) in self.involved() {

@@ -32,7 +32,7 @@ impl Protocol for Locking {
     /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm one `Silence` timer for each other
     ///    replica.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas. Every update needs all of them.
@@ -140,7 +140,7 @@ impl<'a> Turn<'a> {
     /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator. Drop `Granted`, `Prepared`,
     ///    `Refused`, `Applied` and `Inquire` unless this replica is the transaction's coordinator.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -197,7 +197,7 @@ impl<'a> Turn<'a> {
     /// 1. If the key is in `prepared`, refuse the request with `Locked`, because the prepared transaction may have committed and
     ///    the local value may be stale. Otherwise answer `Found` with the key's value.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `read heedless`: rule 1.3 answers with the local value even if the key is in `prepared`, so reads may be stale.

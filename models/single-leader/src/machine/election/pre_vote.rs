@@ -42,7 +42,7 @@ impl Turn<'_> {
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and `m.last` is at least its own last log id.
     ///    Otherwise send nothing.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         self.tell_epoch(from, epoch);
         if !self.policy.elects_by_majority()
@@ -67,7 +67,7 @@ impl Turn<'_> {
     /// 1. If `contact` is `Missed`, add the sender to its set of pre-votes. If that set, which includes this replica, is a
     ///    majority, *start an election*.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
         if !self.observe_epoch(epoch) {
             return;
@@ -101,7 +101,7 @@ impl Leading<'_> {
     /// 2. Otherwise step down: become a follower, clear `leader`, and arm `Suspect`. Without this step, followers that still
     ///    receive heartbeats would refuse every pre-vote, although the leader cannot commit.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_check_quorum(&mut self) {
         let heard = std::mem::replace(&mut self.leader.heard, ReplicaSet::EMPTY).with(self.me);
         if self.can_decide(heard) || !self.policy.has(Safeguard::UnheardLeaderLeaves) {

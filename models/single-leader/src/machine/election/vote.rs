@@ -20,7 +20,7 @@ impl Turn<'_> {
     ///    win does not depose a working leader.
     /// 3. If this replica is the only member, *start an election* at once.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an election.
@@ -87,7 +87,7 @@ impl Turn<'_> {
     /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
     /// 3. If this replica is the only member, it has already won. Continue as a candidate does when `Vote` completes its majority.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.become_candidate(electorate);
         let epoch = self.replica.durable.epoch;
@@ -133,7 +133,7 @@ impl Turn<'_> {
     /// 3. Unlike in Raft, granting a vote does not arm `Suspect`. That timer was already restarted when this replica adopted the
     ///    candidate's epoch.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.has_left(from, last) {
             // ignored: a removed replica would otherwise depose the leader again and again.
@@ -232,7 +232,7 @@ impl Turn<'_> {
     ///    `epoch_start := last_position + 1`, and *append* the no-op `NewEpoch`. Committing that entry also commits all entries of
     ///    earlier epochs.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
         if !self.observe_epoch(epoch) {
             return;
@@ -308,7 +308,7 @@ impl Turn<'_> {
     /// 2. Create a `Progress` for each other member, with `next := last_position + 1`.
     /// 3. Arm `Heartbeat` and `CheckQuorum`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
         let last = self.replica.durable.log.last_position();
         let exposed = &self.replica.exposed;

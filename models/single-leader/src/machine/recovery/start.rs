@@ -18,7 +18,7 @@ impl Turn<'_> {
     ///    *become leader* with `epoch_start := 0`, but append no entry and send no message. At every other replica, *follow*
     ///    replica 0.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -38,7 +38,7 @@ impl Turn<'_> {
     /// 1. Start as a follower with an empty `leader`. Set `exposed := snapshot`, and set `commit_position` to the position of that
     ///    snapshot. Arm `Suspect`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:

@@ -22,7 +22,7 @@ impl Turn<'_> {
     ///    `commit_position := max(commit_position, min(m.commit, p))`, and apply the log to `exposed` up to `commit_position`.
     /// 4. Answer `Appended` with `position = p`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_append(
         &mut self,
         from: ReplicaId,
@@ -198,7 +198,7 @@ impl Turn<'_> {
     /// 2. As an exception, leave `resume` empty if `m.previous` is at the position of the base. The follower cannot go back
     ///    further, so it needs a snapshot.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `truncation high-watermark`: in 3.5, unless its log merely ends before `m.previous`, the follower removes all entries

@@ -83,7 +83,7 @@ impl Leading<'_> {
     /// 4. Refuse an `Edit` with `Unsupported`, because this protocol has no sets or texts. Add any other update to `pending`, and
     ///    *append* it as an `Update` command.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         let known = self.leader.tip.answered(client).filter(|last| last.request >= request.id);
         if let Some(last) = known
@@ -169,7 +169,7 @@ impl Leading<'_> {
     ///    another reason, set `synced` to the entry's position.
     /// 3. *Commit*, and then *replicate* to every other member.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `persistence before-ack`: in 3.2, the leader syncs the entry before it sends anything. In 3.7, it therefore counts itself
@@ -236,7 +236,7 @@ impl Leading<'_> {
     /// 2. Add the number of entries sent to `next`. Unlike in basic Raft, the leader does not wait for the answer, so that several
     ///    messages can be in flight.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `batch N`: one `Append` carries at most N entries (3.3).
@@ -274,7 +274,7 @@ impl Leading<'_> {
     ///    `next := max(next, matched + 1)`. If `matched` has grown and `next ≤ last_position`, *replicate* to that follower.
     /// 3. *Commit*.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
         let last = self.replica.durable.log.last_position();
         let Some(progress) = self.heard_from(from, incarnation) else { return };
@@ -327,7 +327,7 @@ impl Leading<'_> {
     /// 4. Remove the committed updates from `pending`. Reply to each with the outcome and token from the client table of `tip`.
     ///    Send no reply if that table already has a later request of the same client.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `visibility appended`: leaders and followers apply every entry to `exposed` as soon as it is in their log, so reads see
@@ -390,7 +390,7 @@ impl Leading<'_> {
     /// 1. Set `next := matched + 1` for each follower, so that entries whose message was lost are sent again.
     /// 2. *Replicate* to every other member, and arm `Heartbeat`.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `election appointed`: on each heartbeat (3.9), the leader also sends `Propose` to the controller. The message repeats the
@@ -421,7 +421,7 @@ impl Leading<'_> {
     ///    follower of what it has acknowledged, as [the section on lost disks](#lost-disks) describes.
     /// 3. Otherwise set `next := min(m.resume, last_position) + 1`, and *replicate* to the follower.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_not_appended(
         &mut self,
         from: ReplicaId,
@@ -449,7 +449,7 @@ impl Leading<'_> {
     /// 1. If the sender is another replica, add it to `heard`. Then drop the message if the leader has no `Progress` for that
     ///    replica.
     ///
-    /// On the first page.
+    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 6.8: Track a follower's incarnation, at a leader
     /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` if `m.incarnation` is less than the `incarnation` in the sender's
