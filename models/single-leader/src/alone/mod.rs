@@ -1,8 +1,9 @@
-//! The single-replica check: runs one replica in isolation, against every message that correct peers could send it.
+//! Implements the single-replica check, which runs one replica in isolation, against every message that correct peers could send
+//! it.
 //!
-//! `past` defines the cluster histories that the simulated peers assume, `peers` derives from a history the inputs that the replica
-//! may receive, and `worlds` lists the combinations that are explored. A step passes if the theorem allows it, if it omits no
-//! required action, and if it satisfies the postconditions in `duties`.
+//! `past` defines what the simulated peers assume has happened, such as earlier leaders and their logs. From that, `peers` derives
+//! the inputs that the replica may receive. `worlds` lists the combinations that are explored. A step passes if the configuration's
+//! safety theorem allows it, if it omits no required action, and if it satisfies the postconditions in `duties`.
 
 mod duties;
 mod past;

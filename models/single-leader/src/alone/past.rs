@@ -1,5 +1,6 @@
-//! The cluster histories (*pasts*) that the simulated peers assume. A history says which replicas have been leader, with which
-//! logs, and which entries are committed. Each history is a small state of the abstract model that the theorems are about.
+//! Defines the cluster histories (*pasts*) that the simulated peers of a replica under test assume. A history says which replicas
+//! have been leader, with which logs, and which entries are committed. Each history is a small state of the abstract model that the
+//! theorems are about.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The inputs that the other replicas, the controller and the clients may send to the replica under test.
+//! Lists the inputs that the other replicas, the controller and the clients may send to the replica under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;

@@ -1,5 +1,5 @@
-//! The scenarios (*worlds*) of the single-replica check. They combine each role with the cluster histories that matter to that
-//! role, and with each cluster size and setting.
+//! Lists the scenarios (*worlds*) in which one replica is checked in isolation. Each scenario combines the replica's role, a
+//! cluster size, the settings, and an assumed history of earlier leaders and their logs.
 
 mod generated;
 

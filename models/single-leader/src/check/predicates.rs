@@ -1,4 +1,4 @@
-//! Predicates about replicas and their logs, from which the properties are built.
+//! Defines the predicates about replicas and their logs, from which the properties are built.
 
 use crate::machine::recovery::replay::apply_to;
 use crate::{

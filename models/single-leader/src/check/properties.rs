@@ -1,4 +1,4 @@
-//! The properties of replicas: invariants of states, invariants of transitions, and liveness.
+//! Defines the properties that the model checker verifies: invariants of states, invariants of transitions, and liveness.
 
 use super::predicates::{
     agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_anywhere,

@@ -1,5 +1,5 @@
-//! Properties that check how nodes split and merge messages, and change the pace of compaction. Each such change is tried in every
-//! state.
+//! Checks that a node may safely split and merge messages, and compact the log earlier or later. Each such change is tried in every
+//! explored state.
 
 use super::predicates::{replica, state_at};
 use crate::machine::turn::Turn;

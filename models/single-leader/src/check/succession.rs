@@ -1,4 +1,4 @@
-//! Properties of the transition from one leader to the next.
+//! Checks the properties of the transition from one leader to the next.
 
 use super::predicates::{hears_its_leader, leaders, leads, replica, replica_of};
 use super::probe::{can_do_without, leaves_unheard};

@@ -1,5 +1,5 @@
-//! The settings of single-leader nodes: their defaults, the combinations that nodes refuse, and the guarantees that weaker settings
-//! give up.
+//! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse, and the guarantees that weaker
+//! settings give up.
 
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,

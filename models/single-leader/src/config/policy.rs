@@ -1,5 +1,5 @@
-//! The configuration, with one setting (a *policy*) for each design decision. Policies are plain values, so that two configurations
-//! can be compared that differ in a single decision.
+//! Defines the configuration, with one setting (a *policy*) for each design decision. Policies are plain values, which makes it
+//! easy to compare two configurations that differ in a single decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;

@@ -1,4 +1,4 @@
-//! Safeguards: the mechanisms of the protocol that a scenario can switch off, to show why each one is needed.
+//! Defines the safeguards, which are the mechanisms of the protocol that a scenario can switch off, to show why each one is needed.
 
 holdfast_contract::safeguards! {
     /// A replica rejects messages of an earlier epoch.

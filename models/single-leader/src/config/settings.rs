@@ -1,4 +1,4 @@
-//! The names and help texts of the single-leader settings, as used on command lines, in cluster files and in reports.
+//! Defines the names and help texts of the single-leader settings, as used on command lines, in cluster files and in reports.
 
 use super::spelling::{ELECTIONS, ack_rule, ack_rule_spelt, read_rule, read_rule_spelt};
 use crate::{

@@ -1,4 +1,4 @@
-//! How the values of settings are written on command lines and in cluster files.
+//! Defines how the values of settings are written on command lines and in cluster files.
 
 use crate::{
     Accepting, AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Leaving,

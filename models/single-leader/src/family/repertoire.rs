@@ -1,4 +1,4 @@
-//! The building blocks from which the checker generates scenarios for this protocol.
+//! Lists the building blocks from which the checker generates scenarios for this protocol.
 
 use crate::{Election, ReadRule, SingleLeader};
 use holdfast_contract::vocabulary::ReplicaSet;

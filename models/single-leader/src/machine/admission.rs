@@ -1,4 +1,5 @@
-//! Which requests a node accepts from clients. Scenarios also send other requests, to show what would go wrong without this check.
+//! Decides which requests a node accepts from clients. Scenarios also send other requests, to show what would go wrong without this
+//! check.
 
 use holdfast_contract::vocabulary::{Operation, Request, Timed};
 
@@ -10,8 +11,8 @@ impl SingleLeader {
     /// # Rule 1.5: Before the rule of any request
     /// 1. Refuse the request with `Unsupported` if its options (`terms`) have a quorum or a non-empty causal context, which belong
     ///    to other protocols. The one exception is `RemoveReplica` with `read_quorum = 1`, by which an operator forces a removal.
-    /// 2. Refuse `Certify` with `Unsupported`, because only replicas may create that operation. Also refuse a `Custom` request,
-    ///    unless it is a `Timed` update, which sets a TTL.
+    /// 2. Refuse `Certify` with `Unsupported`. That operation logs a result that a replica has already computed, so only replicas
+    ///    may create it. Also refuse a `Custom` request, unless it is a `Timed` update, which sets a TTL.
     ///
     /// This is one of the core rules, which the specification lists first.
     #[must_use]

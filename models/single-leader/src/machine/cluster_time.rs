@@ -1,4 +1,4 @@
-//! Cluster time, the shared clock in which TTLs are measured. See [`Clocks`].
+//! Tracks the cluster time, the shared clock in which TTLs are measured. See [`Clocks`].
 
 use crate::machine::turn::Turn;
 use crate::{Replica, Role, Safeguard, SingleLeader};
@@ -36,9 +36,9 @@ impl Turn<'_> {
     /// so the replica's cluster time is never ahead of the writer's, and no key expires early.
     ///
     /// # Rule 5.7: Track the cluster time, after every input and every start
-    /// 1. The *timestamp* is the number in the register `\0expires;`. A leader reads it from `tip`, and any other replica from
-    ///    `exposed`. Whenever a different entry has written that register, set `offset := clock − timestamp`, where `clock` is this
-    ///    replica's own clock.
+    /// 1. The *timestamp* is the cluster time that a leader last wrote to the reserved key `\0expires;`. A leader reads it from
+    ///    `tip`, and any other replica from its applied state (`exposed`). The replica remembers which log entry wrote the
+    ///    timestamp. Whenever that entry changes, set `offset := clock − timestamp`, where `clock` is this replica's own clock.
     /// 2. The replica's *cluster time* is `clock − offset`. While there is no timestamp, `offset` is 0.
     /// 3. Also compute `offset` again after a restart, after installing a snapshot from the leader, and after truncating the entry
     ///    that wrote the timestamp.

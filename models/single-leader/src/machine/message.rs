@@ -1,4 +1,4 @@
-//! The messages between replicas, and between replicas and the controller.
+//! Defines the messages between replicas, and between replicas and the controller.
 //!
 //! ```text
 //! replication  leader     --Append-->           follower    new entries; also sent on each heartbeat
@@ -21,7 +21,7 @@
 //!
 //! The first field of every message between replicas is the sender's epoch. A message of a later epoch makes its receiver a
 //! follower in that epoch. There are two main exceptions: with `election best-reachable` a vote request changes nothing at the
-//! voter, and a replica ignores candidates while its lease promise lasts.
+//! voter, and a replica ignores candidates for a fixed time after it has confirmed a leader's lease.
 //!
 //! A message of an earlier epoch is dropped without an answer. Raft answers such a message, so that its sender steps down sooner
 //! (§5.1). Here the sender instead hears from the new leader, or its followers time out. The benefit is that a stale message has no
@@ -59,8 +59,8 @@ pub enum Message {
         epoch: Epoch,
         /// The position up to which the two logs match.
         position: LogPosition,
-        /// The follower's incarnation. The leader discards acknowledgements of earlier incarnations, whose entries may have been
-        /// lost.
+        /// The follower's incarnation, which grows whenever it may have lost entries. The leader discards acknowledgements of
+        /// earlier incarnations, whose entries may have been lost.
         incarnation: u64,
     },
     /// A follower rejects an `Append` that does not continue its log, and asks for the entries after `resume`.
@@ -135,8 +135,8 @@ pub enum Message {
     },
     /// The controller sends a replica the current registry.
     Announce(Registry),
-    /// A recovering follower reports that its log matches up to `position`, which does not count as an acknowledgement; with the
-    /// nonce 0, the leader instead reminds a follower of what it has acknowledged.
+    /// A recovering follower reports that its log matches up to `position`, which does not count as an acknowledgement. With the
+    /// nonce 0, the message is instead a *reminder* from the leader to a follower.
     ///
     /// A reminder says that the follower has acknowledged `position` in `incarnation`. A follower that has less than that has lost
     /// data.

@@ -55,8 +55,8 @@ fn is_past(
     if epoch != replica.durable.epoch {
         return epoch < replica.durable.epoch;
     }
-    // A replica that has been leader or follower in an epoch never becomes a candidate in that epoch. If leaders are elected by
-    // binding votes, a leader that restarts also never leads the same epoch again.
+    // A replica that has been leader or follower in an epoch never becomes a candidate in that epoch. If each replica has only one
+    // vote in an epoch, a leader that restarts also never leads the same epoch again.
     let leads_once = policy.elects_by_majority() || policy.election == Election::Fenced;
     // A repeated acknowledgement is obsolete only if acknowledgements do nothing but advance the commit index. For example, a
     // leader that keeps entries after a snapshot compacts in several steps, and any acknowledgement may trigger the next step.

@@ -1,4 +1,4 @@
-//! Reads: which replicas may answer a read, and what they check first. By default only the leader answers, using Raft's read index.
+//! Decides which replicas may answer a read, and what they check first. By default only the leader does, using Raft's read index.
 
 use super::turn::Leading;
 use super::turn::Turn;
@@ -87,15 +87,15 @@ impl Leading<'_> {
     ///
     /// # Rule 4.1: On request to read
     /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
-    /// 2. If `served` has the reply to this request, send that reply again, and stop. If `served` has a later request of the same
-    ///    client, or this request is already in `reads`, drop the request.
-    /// 3. Add the read to `reads`, to wait for round `round + 1`. It cannot use the current round, whose confirmations may have
-    ///    been sent before the read arrived. Then *serve reads*.
+    /// 2. `served` caches the reply to each client's latest read. If it has the reply to this request, send that reply again, and
+    ///    stop. If `served` has a later request of the same client, or this request is already in `reads`, drop the request.
+    /// 3. Add the read to the queue `reads`, where it waits for the next round of `Confirm` messages, `round + 1`. The read cannot
+    ///    use the current round, whose confirmations may have been sent before the read arrived. Then *serve reads*.
     ///
     /// # Other settings
-    /// - `read follower`: every replica answers a read at once from its own `exposed`, which may be stale.
-    /// - `read token`: like `read follower`, but a replica refuses with `Behind` if the request's token is greater than the
-    ///   position of `exposed`.
+    /// - `read follower`: every replica answers a read at once from its own applied state (`exposed`), which may be stale.
+    /// - `read token`: like `read follower`, but a replica refuses with `Behind` if it has not yet applied the log up to the
+    ///   request's token. The token is the latest position that the client has seen.
     fn await_confirmation(&mut self, client: ClientId, request: RequestId, operation: Operation) {
         if let Some(last) = self.leader.served.get(&client).filter(|last| last.request >= request) {
             if last.request == request {
@@ -142,7 +142,8 @@ impl Leading<'_> {
     /// Handles a member's confirmation that this replica is still the leader.
     ///
     /// # Rule 4.3: On message `Confirmed`, at a leader
-    /// 1. Add the sender to `heard`. In the sender's `Progress`, set `round := max(round, m.round)`. Then *serve reads*.
+    /// 1. Record that the sender has answered, by adding it to `heard`. In the sender's `Progress`, set
+    ///    `round := max(round, m.round)`. Then *serve reads*.
     pub(crate) fn on_confirmed(&mut self, from: ReplicaId, round: u64, asked_at: Timestamp) {
         let Some(progress) = self.leader.followers.get_mut(&from) else { return };
         progress.round = progress.round.max(round);
@@ -156,21 +157,22 @@ impl Leading<'_> {
     /// committed an entry of its own epoch (Ongaro, *Consensus*, 2014, §6.4).
     ///
     /// # Rule 4.4: *Serve reads*, which also runs after each *commit*
-    /// 1. If `commit_position ≥ epoch_start`, answer each read in `reads` whose round a majority has confirmed. A follower has
-    ///    confirmed all rounds up to the `round` in its `Progress`, and the leader counts as having confirmed every round. Answer
-    ///    from `exposed`, in the order of arrival. Remove each answered read from `reads`, and record its reply in `served`.
+    /// 1. Do this step only if the leader has committed an entry of its own epoch (`commit_position ≥ epoch_start`). Answer each
+    ///    read in `reads` whose round a majority has confirmed. A follower has confirmed all rounds up to the `round` in its
+    ///    `Progress`, and the leader counts as having confirmed every round. Answer from the applied state (`exposed`), in the
+    ///    order of arrival. Remove each answered read from `reads`, and record its reply in `served`.
     /// 2. If reads remain, and all of them wait for round `round + 1`, start that round: set `round := round + 1`, and send
     ///    `Confirm` with `asked_at = 0` to the other members.
     /// 3. While `reads` is not empty, each `Heartbeat` also sends `Confirm` with the current `round` to the other members, after
     ///    its `Append` messages. This repeats a round whose messages were lost.
     ///
     /// # Other settings
-    /// - `read leader`: in 4.4, the leader neither sends `Confirm` nor waits for confirmations, so a deposed leader can return
-    ///   stale values.
+    /// - `read leader`: the leader serves reads (rule 4.4) without sending `Confirm` or waiting for confirmations, so a deposed
+    ///   leader can return stale values.
     /// - `read lease=D/P`: every heartbeat (3.9) sends `Confirm`, with the leader's clock as `asked_at`. The leader holds a lease
-    ///   while a majority has answered a `Confirm` that was sent less than D ticks ago, and 4.4 answers reads during that time. For
-    ///   P ticks after it has answered a `Confirm` (4.2), and after it starts, a replica ignores `PreVote` and `RequestVote`, and
-    ///   starts no election.
+    ///   while a majority has answered a `Confirm` that was sent less than D ticks ago. During that time it answers reads without a
+    ///   further round (rule 4.4). For P ticks after answering a `Confirm` (rule 4.2), a replica ignores `PreVote` and
+    ///   `RequestVote`, and starts no election. It does the same for P ticks after it starts.
     pub(crate) fn serve_reads(&mut self) {
         let knows_all = self.replica.commit_position >= self.leader.epoch_start;
         if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {
@@ -187,7 +189,7 @@ impl Leading<'_> {
         }
     }
 
-    /// The last round whose reads may be answered.
+    /// The last round of leadership confirmations whose reads may be answered.
     fn served_round(&self) -> u64 {
         match self.policy.read {
             ReadRule::LeaderLocal => u64::MAX,
@@ -258,8 +260,8 @@ fn answer(
 ) -> Reply {
     let shown = store.shown_to(operation, clocks);
     let store = shown.as_ref().unwrap_or(store);
-    // The leader has already checked for expired keys, against `tip`. `store` may still have a TTL register that is no longer
-    // valid. Settling at time 0 hides such a register, and lets no key expire.
+    // The leader has already checked for expired keys, against its whole log. But `store` may still contain a TTL that is no longer
+    // valid. Evaluating TTLs at time 0 hides such a TTL, and lets no key expire.
     let settled = store.settled(operation, Timestamp(0));
     let outcome = settled.map_or_else(|| store.after(operation).1, |executed| executed.outcome);
     Reply { request, outcome, token: Token(store.applied.position), context: None }

@@ -1,4 +1,4 @@
-//! The state of replicas and of the controller, and the part of it that is saved to disk.
+//! Defines the state of replicas and of the controller, and the part of it that is saved to disk.
 
 use std::collections::BTreeMap;
 
@@ -78,7 +78,7 @@ pub struct Durable {
     pub epoch: Epoch,
     /// The candidate that the replica voted for in `epoch` (Raft's `votedFor`).
     pub vote: Option<ReplicaId>,
-    /// The store that results from all entries up to the base of the log, initially an empty store.
+    /// The key-value state that results from all compacted entries. It is empty at first.
     pub snapshot: StateMachine,
     /// The log entries that follow the snapshot.
     pub log: Log,
@@ -113,20 +113,21 @@ pub struct Replica {
     /// The highest position that the replica knows to be committed (Raft's `commitIndex`).
     #[doc(alias("commit_index", "commitIndex", "high watermark"))]
     pub commit_position: LogPosition,
-    /// The applied state, which is the store that reads are answered from.
+    /// The key-value state that results from the applied entries. Reads are answered from it.
     pub exposed: StateMachine,
-    /// Values derived from the log: the store that was replayed at the last restart, and the offset of the cluster time.
+    /// Two values derived from the log: the state that was replayed at the last restart, and the offset between this replica's
+    /// clock and the cluster's shared clock.
     pub replayed: Replayed,
-    /// A copy of `exposed` that becomes the next `snapshot` once enough further entries have been applied.
+    /// A copy of the applied state that becomes the next `snapshot` once enough further entries have been applied.
     pub compacts_to: Option<StateMachine>,
     /// The last leader that the replica knows of, to which it redirects clients. That leader may have been replaced since.
     pub leader: Option<ReplicaId>,
     /// Whether the replica has heard from this epoch's leader (`Heard`), or has timed out and collects pre-votes (`Missed`). Only
     /// [`crate::Election::PreVote`] uses it.
     pub contact: Contact,
-    /// The time at which the replica last promised the leader not to vote for a while. Only leases use it.
+    /// The time at which the replica last confirmed the leader's lease, and so agreed not to vote for a while. Only leases use it.
     pub promised_at: Timestamp,
-    /// The nonce of the current recovery, or none if the replica is not recovering.
+    /// The number that identifies the replica's current recovery from lost data, or none if the replica is not recovering.
     pub doubt: Option<u64>,
     /// Whether the replica is a follower, a candidate or the leader.
     pub role: Role,
@@ -175,8 +176,8 @@ pub struct Leader {
     /// resumes its epoch after a restart uses its last position instead. Once this position is committed, the leader's commit index
     /// covers everything that was committed earlier.
     pub epoch_start: LogPosition,
-    /// The store with the whole log applied, including uncommitted entries. The leader uses it to compute the outcome of an update,
-    /// and to recognise a retried request.
+    /// The key-value state with the whole log applied, including uncommitted entries. The leader uses it to compute the outcome of
+    /// an update, and to recognise a retried request.
     pub tip: StateMachine,
     /// The position up to which the leader's own disk has synced the log. Only [`crate::Persistence::InParallel`] uses it.
     pub synced: LogPosition,
@@ -189,8 +190,9 @@ pub struct Leader {
     pub in_sync: ReplicaSet,
     /// The updates whose clients are waiting for a reply, in log order.
     pub pending: Vec<PendingUpdate>,
-    /// The followers that have answered since `CheckQuorum` last fired. Without [`crate::Election::PreVote`], the set covers the
-    /// time since the last heartbeat if [`crate::Joining::AsLearner`] is set, and is empty otherwise.
+    /// The followers that have answered since `CheckQuorum` last fired. Without [`crate::Election::PreVote`], that timer never
+    /// fires. The set then covers the time since the last heartbeat if [`crate::Joining::AsLearner`] is set, and is empty
+    /// otherwise.
     pub heard: ReplicaSet,
     /// The replicas that are copying the log before they become members. The set is not replicated, so a new leader starts without
     /// learners.
@@ -253,7 +255,7 @@ pub struct Progress {
     /// The position of the next entry to send to the follower (Raft's `nextIndex`).
     #[doc(alias("next_index", "nextIndex"))]
     pub next: LogPosition,
-    /// The highest incarnation of the follower that the leader has seen.
+    /// The highest incarnation that the follower has reported. That counter grows whenever the follower may have lost entries.
     pub incarnation: u64,
     /// The latest round of `Confirm` messages that the follower has answered.
     pub round: u64,

@@ -1,5 +1,5 @@
-//! `Turn`, the context in which a replica handles one input. It has the operations that all handlers share: changing the epoch or
-//! the role, appending, persisting, sending and replying.
+//! Defines `Turn`, the context in which a replica handles one input. It has the operations that all handlers share: changing the
+//! epoch or the role, appending, persisting, sending and replying.
 //!
 //! The handlers of a leader are methods of a separate type, `Leading`, which holds the leader's state while one input is handled. So
 //! the role is tested only once, and these handlers cannot call the functions that adopt a later epoch or follow another leader. A
@@ -80,7 +80,7 @@ impl<'a> Turn<'a> {
             self.replica.durable.vote = None;
             self.replica.contact = Contact::None;
             if self.policy.controller().is_some() {
-                // Sync even if the disk is lazy, so that the replica cannot lose an epoch that the controller has announced.
+                // Sync even with `persistence lazy`, so that the replica cannot lose an epoch that the controller has announced.
                 self.keep(SyncPolicy::BeforeRelease);
             }
             self.replica.leader = self.replica.leader.filter(|leader| *leader != self.me);
@@ -96,7 +96,8 @@ impl<'a> Turn<'a> {
     /// 1. If this replica is a leader, drop the message.
     /// 2. If it is a candidate, it has lost the election. Become a follower, set `vote` to the sender, and persist, so that the
     ///    candidacy is also over after a restart.
-    /// 3. Set `leader` to the sender and `contact := Heard`, and arm `Suspect`.
+    /// 3. Set `leader` to the sender, and record that this replica has heard from it (`contact := Heard`). Restart the election
+    ///    timeout by arming `Suspect`.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
@@ -104,10 +105,10 @@ impl<'a> Turn<'a> {
             return false;
         }
         match self.replica.role {
-            // An epoch can have two leaders if the election setting needs no binding votes.
+            // An epoch can have two leaders if the election setting does not limit each replica to one vote in an epoch.
             Role::Leader(_) => return false,
             Role::Candidate(_) => {
-                // Replace the vote for itself, so that the candidacy is also over after a restart.
+                // Replace the candidate's vote for itself, so that the candidacy is also over after a restart.
                 self.replica.durable.vote = Some(leader);
                 self.become_follower();
                 self.persist(SyncPolicy::BeforeRelease);

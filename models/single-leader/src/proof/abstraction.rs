@@ -1,5 +1,5 @@
-//! Maps a state of the real state machine to the relations of the [`proof`], so that `check prove NAME --try` can evaluate statements in
-//! it.
+//! Translates a state of the real state machine into the logical relations that the [`proof`] uses. With that translation,
+//! `check prove NAME --try` can evaluate a theorem's statements in real states.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! Five theorems that a replicated log is safe for any number of replicas, epochs (Raft's terms) and entries, and their link to the real
-//! code.
+//! Proves in five theorems that a replicated log is safe for any number of replicas, epochs (Raft's terms) and entries. It also
+//! links the theorems to the real code.
 //!
 //! The theorems share the state in `log/`, and most of its actions and statements. They differ in which replicas a leader depends on:
 //!

@@ -1,4 +1,4 @@
-//! The glossary and the headings with which `check prove` prints the theorems of this folder. Neither affects a proof.
+//! Defines the glossary and the headings with which `check prove` prints the theorems of this folder. Neither affects a proof.
 //!
 //! All theorems share both lists. Each theorem prints only the terms and headings that its own statements use.
 

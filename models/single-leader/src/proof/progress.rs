@@ -1,5 +1,5 @@
-//! Proves that Raft makes progress for any number of replicas: from every state of `raft`, the required actions (`obliged` in the code)
-//! elect a leader and commit an entry.
+//! Proves that Raft makes progress for any number of replicas: from every state that the theorem `raft` allows, a leader is elected
+//! and commits an entry. Only the actions that replicas are required to take (`obliged` in the code) are needed for that.
 //!
 //! The theorem assumes that a majority of the members is *up*, and that the candidate has the most up-to-date log among these replicas.
 //! It also makes two assumptions about timers. The candidate's election timer fires once the candidate knows the latest epoch, and no

@@ -1,4 +1,4 @@
-//! Scenarios of asynchronous replication, in which the leader waits for no follower.
+//! These scenarios cover asynchronous replication, in which the leader waits for no follower.
 
 use super::*;
 use crate::Persistence;

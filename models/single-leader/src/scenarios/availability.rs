@@ -1,4 +1,4 @@
-//! Scenarios of availability: which operations still complete when some replicas are down or unreachable.
+//! These scenarios cover availability: which operations still complete when some replicas are down or unreachable.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Scenarios of log compaction, in which a snapshot has replaced the beginning of a log.
+//! These scenarios cover log compaction, in which a snapshot has replaced the beginning of a log.
 
 use super::*;
 use crate::Visibility;

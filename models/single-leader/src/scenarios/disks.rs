@@ -1,4 +1,4 @@
-//! Scenarios in which a disk loses synced data: the end of its log is missing, or it was restored from an older copy.
+//! In these scenarios, a disk loses synced data: the end of its log is missing, or it was restored from an older copy.
 
 use super::*;
 use crate::{Notice, Rejoin};

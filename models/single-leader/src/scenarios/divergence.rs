@@ -1,4 +1,4 @@
-//! Scenarios in which the replicas' logs diverge, and have to be repaired.
+//! In these scenarios, the replicas' logs diverge, and have to be repaired.
 
 use super::*;
 use crate::Truncation;

@@ -1,4 +1,4 @@
-//! Scenarios in which a request is sent more than once, and must take effect only once.
+//! In these scenarios, a request is sent more than once, and must take effect only once.
 
 use super::*;
 

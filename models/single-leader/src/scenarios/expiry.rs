@@ -1,4 +1,4 @@
-//! Scenarios with keys that expire after a TTL.
+//! These scenarios have keys that expire after a TTL.
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};

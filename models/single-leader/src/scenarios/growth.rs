@@ -1,4 +1,4 @@
-//! Scenarios in which a cluster grows beyond its initial members.
+//! In these scenarios, a cluster grows beyond its initial members.
 
 use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;

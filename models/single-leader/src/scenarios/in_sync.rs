@@ -1,4 +1,4 @@
-//! Scenarios with an in-sync set, as in Kafka. The leader waits for every replica in the set, and a controller records the set and
+//! These scenarios have an in-sync set, as in Kafka. The leader waits for every replica in the set, and a controller records the set and
 //! appoints leaders from it.
 
 use super::*;

@@ -1,4 +1,4 @@
-//! Scenarios of joint consensus, in which two members change at the same time.
+//! These scenarios cover joint consensus, in which two members change at the same time.
 
 use super::growth::{NEW_ONES_ANSWER, TWO_JOIN};
 use super::membership::{MEMBERSHIP_HOLDS, ZERO_REACHES_ONE, add_replica, remove};

@@ -1,4 +1,4 @@
-//! Scenarios with learners, which are replicas that copy the log before they become members.
+//! These scenarios have learners, which are replicas that copy the log before they become members.
 
 use super::membership::add_replica;
 use super::*;

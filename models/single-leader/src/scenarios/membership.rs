@@ -1,4 +1,4 @@
-//! Scenarios in which members are added or removed.
+//! In these scenarios, members are added or removed.
 
 use super::*;
 use crate::{Eviction, Visibility};

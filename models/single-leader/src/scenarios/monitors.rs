@@ -1,4 +1,4 @@
-//! Scenarios about the monitors that detect a failed leader and appoint the next one: there are two monitors, one of them is out of
+//! These scenarios cover the monitors that detect a failed leader and appoint the next one: there are two monitors, one of them is out of
 //! date, or none is running.
 
 use super::availability::{WRITES, down};

@@ -1,4 +1,4 @@
-//! Scenarios of reads at the leader, under majority replication.
+//! These scenarios cover reads at the leader, under majority replication.
 
 use super::*;
 use crate::Visibility;

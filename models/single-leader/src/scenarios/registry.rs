@@ -1,4 +1,4 @@
-//! Scenarios in which messages to and from the controller are delayed or lost.
+//! In these scenarios, messages to and from the controller are delayed or lost.
 
 use super::in_sync::{controlled, in_sync, lazy};
 use super::*;

@@ -1,4 +1,4 @@
-//! Scenarios in which a replica restarts and continues from its durable state.
+//! In these scenarios, a replica restarts and continues from its durable state.
 
 use super::*;
 use crate::{AckMeans, Persistence};

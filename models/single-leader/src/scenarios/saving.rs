@@ -1,4 +1,5 @@
-//! Scenarios in which a replica crashes in the middle of a save, between writing the snapshot, its applied position and the log.
+//! In these scenarios, a replica crashes in the middle of a save. Of the snapshot, its applied position and the log, only some have
+//! then reached the disk.
 
 use super::*;
 use crate::Notice;

@@ -1,4 +1,4 @@
-//! Scenarios of semi-synchronous replication, in which the leader waits for some of the followers.
+//! These scenarios cover semi-synchronous replication, in which the leader waits for some of the followers.
 
 use super::*;
 use crate::AckMeans;

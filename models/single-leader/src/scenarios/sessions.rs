@@ -1,4 +1,4 @@
-//! Scenarios of session guarantees, and of causality between two clients. In the *red packet* scenarios, one client writes and then
+//! These scenarios cover session guarantees, and of causality between two clients. In the *red packet* scenarios, one client writes and then
 //! notifies another client, which expects to read that write.
 
 use super::*;

@@ -1,4 +1,4 @@
-//! Scenarios of synchronous replication, in which the leader waits for every follower.
+//! These scenarios cover synchronous replication, in which the leader waits for every follower.
 
 use super::*;
 use crate::{AckMeans, Eviction};

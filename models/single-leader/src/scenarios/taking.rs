@@ -1,4 +1,4 @@
-//! Scenarios of the operations `Take`, which reads and deletes a key, and `Clear`, which deletes all keys.
+//! These scenarios cover two operations: `Take` reads and deletes a key, and `Clear` deletes all keys.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Tests of snapshots and log compaction.
+//! These tests cover snapshots and log compaction.
 
 use super::bench::{Bench, Effects, Roles, compacted, remembered};
 use super::messages::{append, appended, at, done, mark, not_appended, opened, to, vote, written};

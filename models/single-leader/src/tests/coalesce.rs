@@ -1,4 +1,4 @@
-//! Tests of message coalescing, which merges two consecutive messages into one.
+//! These tests cover message coalescing, which merges two consecutive messages into one.
 
 use holdfast_laws::Generate;
 use proptest::collection::vec;

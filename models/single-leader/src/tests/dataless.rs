@@ -1,4 +1,4 @@
-//! Tests of witnesses and arbiters, the members that store no data.
+//! These tests cover witnesses and arbiters, the members that store no data.
 
 use super::bench::{Bench, Roles, compacted};
 use super::messages::{append, appended, at, mark, refused, request_vote, to, vote};

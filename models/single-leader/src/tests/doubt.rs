@@ -1,4 +1,4 @@
-//! Tests of recovering replicas (`doubt` in the code). They copy the log, but neither vote nor acknowledge until their recovery
+//! These tests cover recovering replicas (`doubt` in the code). They copy the log, but neither vote nor acknowledge until their recovery
 //! entry is committed.
 
 use super::bench::{Bench, Effects, Roles, remembered};

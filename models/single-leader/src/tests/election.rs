@@ -1,4 +1,4 @@
-//! Tests of elections: which members a candidate asks, which candidate may win, and which state is persisted before a message is
+//! These tests cover elections: which members a candidate asks, which candidate may win, and which state is persisted before a message is
 //! sent.
 
 use super::bench::{Bench, Effects, Roles, compacted, log, remembered};

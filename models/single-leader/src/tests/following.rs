@@ -1,4 +1,4 @@
-//! Tests of log replication at a follower: how it extends its log, and from which leader it accepts entries.
+//! These tests cover log replication at a follower: how it extends its log, and from which leader it accepts entries.
 
 use super::bench::{Bench, Effects, Roles, compacted, remembered};
 use super::messages::{append, appended, mark, opened, to, written};

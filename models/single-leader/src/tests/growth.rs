@@ -1,4 +1,4 @@
-//! Tests of clusters whose members have changed: restarts of added replicas, changes that would leave too few members, and recovery
+//! These tests cover clusters whose members have changed: restarts of added replicas, changes that would leave too few members, and recovery
 //! from lost data.
 
 use super::bench::{Bench, Roles, remembered};

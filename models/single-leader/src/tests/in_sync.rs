@@ -1,4 +1,4 @@
-//! Tests of the in-sync set at the leader: when replicas leave and join the set, and how the controller's registry is involved.
+//! These tests cover the in-sync set at the leader: when replicas leave and join the set, and how the controller's registry is involved.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Tests of joint consensus.
+//! These tests cover joint consensus.
 
 use super::bench::{Bench, Roles};
 use super::messages::{append, appended, asked, at, mark, opened};

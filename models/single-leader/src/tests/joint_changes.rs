@@ -1,4 +1,4 @@
-//! Tests of joint changes during which the leader is replaced.
+//! These tests cover joint changes during which the leader is replaced.
 
 use super::messages::{at, write};
 use crate::{Changing, Safeguard, Safeguards, SingleLeader, Timer};

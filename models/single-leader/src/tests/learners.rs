@@ -1,4 +1,4 @@
-//! Tests of learners, which are replicas that copy the log before they become members.
+//! These tests cover learners, which are replicas that copy the log before they become members.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, at, done, mark, refused, to};

@@ -1,4 +1,4 @@
-//! Tests of leases: how long the leader relies on a lease, and how long the followers refuse to vote.
+//! These tests cover leases: how long the leader relies on a lease, and how long the followers refuse to vote.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{

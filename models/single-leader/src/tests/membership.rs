@@ -1,4 +1,4 @@
-//! Tests of adding and removing members.
+//! These tests cover adding and removing members.
 
 use super::bench::{Bench, Effects, Roles, log, remembered};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! Tests of the second monitor, which appoints leaders from its own copy of the registry.
+//! These tests cover the second monitor, which appoints leaders from its own copy of the registry.
 
 use super::bench::Bench;
 use super::messages::{read, refused};

@@ -1,4 +1,4 @@
-//! Tests of obsolete messages, which can never again affect their receiver, and of messages that only look obsolete.
+//! These tests cover obsolete messages, which can never again affect their receiver, and of messages that only look obsolete.
 
 use super::bench::{Bench, Roles};
 use super::messages::{

@@ -1,4 +1,4 @@
-//! Tests of a leader that waits for its own disk as it waits for a follower.
+//! These tests cover a leader that waits for its own disk as it waits for a follower.
 
 use super::bench::{Bench, Effects, Roles, remembered};
 use super::messages::{appended, done};

@@ -1,4 +1,4 @@
-//! Tests of reads: which replicas answer them, and what those replicas check first.
+//! These tests cover reads: which replicas answer them, and what those replicas check first.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{

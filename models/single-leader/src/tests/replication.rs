@@ -1,4 +1,4 @@
-//! Tests of log replication at the leader: which entries it sends, when it resends them, and when it goes back to an earlier
+//! These tests cover log replication at the leader: which entries it sends, when it resends them, and when it goes back to an earlier
 //! position.
 
 use super::bench::{Bench, Effects, Roles};

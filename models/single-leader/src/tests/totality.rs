@@ -1,4 +1,4 @@
-//! Tests that the state machine obeys the laws that every protocol must obey, for any configuration and any inputs.
+//! Tests that the state machine obeys the general rules that every protocol must obey, for any configuration and any inputs.
 
 use holdfast_laws::{Event, Life, happen, lives};
 use proptest::prelude::*;

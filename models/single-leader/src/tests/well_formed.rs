@@ -1,4 +1,4 @@
-//! The invariants that a replica must satisfy after every step. They are the inequalities in the documentation of `state`.
+//! Checks the invariants that a replica must satisfy after every step. They are the inequalities in the documentation of `state`.
 
 use crate::{Durable, Leader, Replica, Role};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, StateMachine};

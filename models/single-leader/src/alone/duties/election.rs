@@ -1,4 +1,4 @@
-//! The postconditions (`duties` in the code) of a replica's steps during an election by majority.
+//! Checks what a replica must have done after each step of an election by majority. The code calls these postconditions `duties`.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

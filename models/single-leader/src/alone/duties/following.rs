@@ -1,4 +1,4 @@
-//! The postconditions (`duties` in the code) of a follower's steps.
+//! Checks what a follower must have done after each of its steps. The code calls these postconditions `duties`.
 
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{LogEntry, LogMark, LogPosition, ReplicaId};

@@ -1,4 +1,4 @@
-//! The postconditions (`duties` in the code) of a leader's steps.
+//! Checks what a leader must have done after each of its steps. The code calls these postconditions `duties`.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

@@ -1,4 +1,5 @@
-//! The single-replica scenarios whose requests are generated, and those that combine a read with every change of members.
+//! Builds two kinds of scenarios for checking one replica in isolation. The first kind has generated client requests, and the
+//! second combines a read with every membership change.
 
 use holdfast_cluster::Tier;
 use holdfast_cluster::requests::{on_data, operations};

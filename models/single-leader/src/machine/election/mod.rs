@@ -1,4 +1,4 @@
-//! Leader election.
+//! Implements leader election, including pre-vote and leadership transfer.
 
 mod vote;
 mod pre_vote;

@@ -1,4 +1,5 @@
-//! Pre-vote and check-quorum. Together they keep a leader in place exactly as long as it can exchange messages with a majority.
+//! Implements pre-vote and check-quorum. Together they keep a leader in place exactly as long as it can exchange messages with a
+//! majority.
 //!
 //! With pre-vote, a replica whose election timeout fires first asks the others whether they would vote for it, and only then
 //! increments its epoch (Ongaro, *Consensus*, 2014, §9.6). A replica that still hears from the leader does not agree. So a leader
@@ -39,8 +40,9 @@ impl Turn<'_> {
     /// does not track `contact`, so it agrees even if it hears from the leader. That lets both settings work in one cluster.
     ///
     /// # Rule 2.2: On message `PreVote`
-    /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and `m.last` is at least its own last log id.
-    ///    Otherwise send nothing.
+    /// 1. Answer `PreVoted` if three conditions hold. This replica is not a leader. It has not recently heard from a leader
+    ///    (`contact ≠ Heard`). The sender's log is up to date, so `m.last` is at least this replica's last log id. Otherwise send
+    ///    nothing.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
@@ -64,8 +66,8 @@ impl Turn<'_> {
     /// Counts a pre-vote that another member has granted.
     ///
     /// # Rule 2.3: On message `PreVoted`
-    /// 1. If `contact` is `Missed`, add the sender to its set of pre-votes. If that set, which includes this replica, is a
-    ///    majority, *start an election*.
+    /// 1. If this replica is collecting pre-votes (`contact` is `Missed`), count the sender's pre-vote. If the pre-votes, including
+    ///    its own, are a majority, *start an election*.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
@@ -97,7 +99,8 @@ impl Leading<'_> {
     /// that the followers time out and can elect another leader.
     ///
     /// # Rule 2.8: On timer `CheckQuorum`, at a leader
-    /// 1. If the leader and the followers in `heard` are a majority, clear `heard` and arm `CheckQuorum`.
+    /// 1. `heard` lists the followers that have answered since the last check. If they and the leader are a majority, clear `heard`
+    ///    and arm `CheckQuorum`.
     /// 2. Otherwise step down: become a follower, clear `leader`, and arm `Suspect`. Without this step, followers that still
     ///    receive heartbeats would refuse every pre-vote, although the leader cannot commit.
     ///

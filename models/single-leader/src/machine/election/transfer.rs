@@ -1,5 +1,5 @@
-//! Leadership transfer. A leader that is about to shut down asks a follower to start an election at once, so that the cluster does
-//! not wait for an election timeout (Ongaro, *Consensus*, 2014, §3.10).
+//! Implements leadership transfer. A leader that is about to shut down asks a follower to start an election at once, so that the
+//! cluster does not wait for an election timeout (Ongaro, *Consensus*, 2014, §3.10).
 //!
 //! The leader steps down in the same step in which it asks. So it appends no further entries that its successor would lack, and it
 //! answers no more reads under its lease. The election itself is an ordinary one. If the request is lost or late, that costs time
@@ -28,8 +28,8 @@ impl Leading<'_> {
     ///    successor, and become a follower.
     ///
     /// # Other settings
-    /// - `leaving hands-over`: if leaders are elected by a majority, 2.7 arms a `HandOver` timer for each follower. A node fires
-    ///   one of these timers before it shuts down (7.1).
+    /// - `leaving hands-over`: if leaders are elected by a majority, a new leader arms a `HandOver` timer for each follower (rule
+    ///   2.7). A node fires one of these timers before it shuts down (7.1).
     pub(crate) fn on_hand_over(&mut self, successor: ReplicaId) {
         let successors = self.others().difference(self.policy.without_data());
         if !self.policy.hands_over() || !successors.contains(successor) {
@@ -51,8 +51,8 @@ impl Turn<'_> {
     /// Handles the leader's request that this replica take over.
     ///
     /// # Rule 6.6: On message `TakeOver`
-    /// 1. *Start an election*, without a pre-vote, if this replica is a follower, is neither an outsider (5.4) nor recovering
-    ///    (6.1), and its last log id is at least `m.last`.
+    /// 1. *Start an election* without a pre-vote, if this replica is a follower and its last log id is at least `m.last`. Do not
+    ///    start one if this replica is outside the cluster (an outsider, rule 5.4) or is recovering from lost data (rule 6.1).
     pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
         if !self.policy.elects_by_majority() || !self.observe_epoch(epoch) {
             return;

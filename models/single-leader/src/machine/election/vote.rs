@@ -1,4 +1,4 @@
-//! Leader election: the election timeout, requesting and granting votes, and becoming leader.
+//! Implements leader election. It handles the election timeout, requests and grants votes, and makes the winner the leader.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,8 @@ impl Turn<'_> {
     /// Handles the election timeout: a follower has not heard from its leader, or a candidate has not received enough votes.
     ///
     /// # Rule 2.1: On timer `Suspect`, at a follower or candidate
-    /// 1. Become a follower, and set `contact := Missed`, with a set of pre-votes that holds only this replica.
+    /// 1. Become a follower, and record that contact with the leader is lost: set `contact := Missed`. That value carries the set
+    ///    of pre-votes, which begins with only this replica's own.
     /// 2. Send `PreVote` to the other members, and arm `Suspect`. The message carries the current epoch, so a replica that cannot
     ///    win does not depose a working leader.
     /// 3. If this replica is the only member, *start an election* at once.
@@ -24,12 +25,13 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an election.
-    /// - `election majority`: there is no pre-vote and no check-quorum. 2.1 starts an election at once (2.4), `contact` stays
-    ///   empty, and `CheckQuorum` is never armed. Each heartbeat (3.9) clears `heard`.
-    /// - `election anyone`: in 2.1, the replica increments `epoch`, votes for itself, persists, and becomes leader as in 2.6,
-    ///   without asking any other replica.
-    /// - `election fenced`: 2.1 starts an election at once. The candidate needs the vote of every member except the leader that it
-    ///   has timed out on. A voter that refuses answers `Vote` with `granted = false`, and the candidate then becomes a follower.
+    /// - `election majority`: there is no pre-vote and no check-quorum. The election timeout (rule 2.1) starts an election at once
+    ///   (rule 2.4), `contact` stays empty, and `CheckQuorum` is never armed. Each heartbeat (3.9) clears `heard`.
+    /// - `election anyone`: on an election timeout (rule 2.1), the replica increments `epoch`, votes for itself, and persists.
+    ///   Without asking any other replica, it then becomes leader as if it had won an election (rule 2.6).
+    /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The candidate needs the vote of every
+    ///   member except the leader that it has timed out on. A voter that refuses answers `Vote` with `granted = false`, and the
+    ///   candidate then becomes a follower.
     /// - `election best-reachable`: like `fenced`, except that a voter only compares the logs, and changes none of its state. The
     ///   candidate also arms `Decide`, which limits how long it waits for answers (7.2).
     pub(crate) fn on_suspect(&mut self) {
@@ -38,8 +40,8 @@ impl Turn<'_> {
             return;
         }
         if self.is_outsider() {
-            // An outsider must not start an election. But it may have been added without knowing it, so it clears `contact` to be
-            // able to grant pre-votes.
+            // A replica outside the cluster must not start an election. But it may have been added without knowing it, so it
+            // forgets its contact with the leader, which allows it to grant pre-votes.
             self.replica.contact = Contact::None;
             return;
         }
@@ -68,8 +70,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica is not a member, and any removal of it is committed. A replica whose removal is uncommitted is not an
-    /// outsider yet, because it may have to become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2).
+    /// Whether this replica is an *outsider*: it is not a member, and no uncommitted entry removes it. A replica whose removal is
+    /// uncommitted is not an outsider yet, because it may have to become leader to commit that removal (Ongaro, *Consensus*, 2014,
+    /// §4.2.2).
     pub(crate) fn is_outsider(&self) -> bool {
         let known = self.voters().union(self.replica.exposed.members);
         let may_stand = self.policy.has(Safeguard::LeavingMembersStand);
@@ -83,7 +86,8 @@ impl Turn<'_> {
     /// Starts an election in the next epoch, and asks the members in `electorate` for their votes.
     ///
     /// # Rule 2.4: *Start an election*
-    /// 1. Set `epoch := epoch + 1`, set `vote` to this replica, clear `contact`, become a candidate, and persist.
+    /// 1. Set `epoch := epoch + 1`, and set `vote` to this replica. Clear `contact`, which records contact with the leader and any
+    ///    pre-votes. Become a candidate, and persist.
     /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
     /// 3. If this replica is the only member, it has already won. Continue as a candidate does when `Vote` completes its majority.
     ///
@@ -144,7 +148,8 @@ impl Turn<'_> {
             || self.has_promised()
             || self.keeps_back(Safeguard::NoVoteInDoubt)
         {
-            // ignored: the epoch is over, a lease promise still holds, or this replica is recovering and may have voted already.
+            // ignored: the epoch is over, this replica may not vote during the leader's lease, or this replica is recovering and
+            // may have voted already.
             return;
         }
         let (granted, tells_refusal) = match self.policy.election {
@@ -165,7 +170,8 @@ impl Turn<'_> {
     /// §4.2.3). A candidate may also be unknown here because it was added recently. That candidate has a more up-to-date log, and
     /// must not be ignored, since it may be the only replica that can win.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
-        // A witness does not know the members. With `best-reachable`, ignoring a candidate would help it to win.
+        // A witness stores no entries, so it does not know the members. With `best-reachable`, ignoring a candidate would help it
+        // to win.
         self.policy.has(Safeguard::HeardLeaderKept)
             && !self.keeps_no_data()
             && self.policy.election != Election::BestReachable
@@ -178,12 +184,13 @@ impl Turn<'_> {
     /// Normally such a candidate learns the epoch from this replica's own vote requests. But this replica sends it none if it has
     /// missed the entry that added the candidate, or the entry that added this replica itself.
     ///
-    /// # Rule 2.9: Vote requests that involve a non-member, before 1.3
+    /// # Rule 2.9: Vote requests that involve a non-member, before the epochs are compared (1.3)
     /// 1. Drop a `RequestVote` if the sender is not a member according to this replica's log, and `m.last` is less than this
     ///    replica's last log id. A removed replica could otherwise depose the leader again and again.
-    /// 2. This step applies only if the configuration has more replicas than initial members. If a `PreVote` or `RequestVote` has
-    ///    `m.epoch < epoch`, and either this replica is an outsider (5.4) or the sender is not a member according to this replica's
-    ///    log, answer `Vote` with `granted = false`. The sender might never learn the current epoch otherwise.
+    /// 2. This step applies only if replicas can be added, because the configuration has more replicas than initial members. It
+    ///    concerns a `PreVote` or `RequestVote` with `m.epoch < epoch`. Answer `Vote` with `granted = false` if this replica is
+    ///    outside the cluster (an outsider, rule 5.4), or if its log does not list the sender as a member. The sender might never
+    ///    learn the current epoch otherwise.
     pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
@@ -271,8 +278,8 @@ impl Turn<'_> {
     /// Ends the candidate's wait for answers, with `election best-reachable`.
     ///
     /// # Rule 7.2: On timer `Decide`, at a candidate
-    /// 1. The candidate has won, and continues as in 2.6. No member has refused it, and the members that have not answered count as
-    ///    unreachable.
+    /// 1. The candidate has won, and continues as if it had a majority of the votes (rule 2.6). No member has refused it, and the
+    ///    members that have not answered count as unreachable.
     pub(crate) fn on_decide(&mut self) {
         if matches!(self.replica.role, Role::Candidate(_)) {
             self.become_leader(self.replica.members);
@@ -303,8 +310,8 @@ impl Turn<'_> {
     /// The leader does not know yet which entries the followers have, so it first assumes that they have its whole log.
     ///
     /// # Rule 2.7: *Become leader*
-    /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the store with the whole log applied, and
-    ///    `synced := last_position`.
+    /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the key-value state that results from
+    ///    applying the whole log. Set `synced := last_position`, because the whole log is on this replica's disk.
     /// 2. Create a `Progress` for each other member, with `next := last_position + 1`.
     /// 3. Arm `Heartbeat` and `CheckQuorum`.
     ///
@@ -343,7 +350,8 @@ impl Turn<'_> {
         self.others().iter().for_each(|follower| self.may_hand_over(follower));
     }
 
-    /// Whether this replica's promise not to vote, which it gave for the leader's lease, still holds.
+    /// Whether this replica must still refuse to vote. By confirming the leader's lease, it has agreed not to vote for a fixed
+    /// time.
     pub(crate) fn has_promised(&self) -> bool {
         match self.policy.read {
             ReadRule::Lease { promise, .. } => {

@@ -1,5 +1,5 @@
-//! The controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's ISR). When
-//! the leader fails, the controller appoints a new leader from that set.
+//! Implements the controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's
+//! ISR). When the leader fails, the controller appoints a new leader from that set.
 //!
 //! The controller is a participant with the last id, so one state machine type serves both replicas and the controller. It never fails
 //! in scenarios, because it represents a replicated service. It does not answer stale proposals, because its periodic announcement of
@@ -169,8 +169,9 @@ impl Controller {
     /// 2. The message shows that the leader is alive, so arm `Appoint` for each replica. Stop if `m.in_sync` equals the registry's
     ///    `in_sync`.
     /// 3. Set `in_sync := m.in_sync`. If the new set has fewer than the N replicas of `ack in-sync=N`, nothing can be committed, so
-    ///    add the replicas that have left the set to `eligible`. Otherwise clear `eligible`. A replica in `in_sync` is never also
-    ///    in `eligible`. Publish the registry (7.9).
+    ///    the replicas that have left the set still have every committed entry. Add them to `eligible`, the other replicas that may
+    ///    become leader. Otherwise clear `eligible`. A replica in `in_sync` is never also in `eligible`. Save the registry and
+    ///    announce it to the replicas (rule 7.9).
     fn on_propose(
         &mut self,
         policy: &SingleLeader,
@@ -200,7 +201,7 @@ impl Controller {
     /// 2. If `m.unclean` is true, the sender may have lost entries, so remove it from `in_sync` and `eligible`.
     /// 3. If the sender is the registry's leader, increment the registry's epoch. The sender stays leader if it is still in
     ///    `in_sync`, and otherwise the new epoch has no leader.
-    /// 4. Publish the registry (7.9).
+    /// 4. Save the registry and announce it to the replicas (rule 7.9).
     fn on_register(
         &mut self,
         policy: &SingleLeader,
@@ -230,12 +231,13 @@ impl Controller {
     /// # Rule 7.8: On timer `Appoint`, at the controller
     /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the leader, or is in neither `in_sync`
     ///    nor `eligible`.
-    /// 2. Remove the old leader from `in_sync` and add the replica, updating `eligible` as in 7.6. Increment the registry's epoch,
-    ///    make the replica its leader, and publish the registry (7.9).
+    /// 2. Remove the old leader from `in_sync` and add the replica, updating `eligible` as for a leader's proposal (rule 7.6).
+    ///    Increment the registry's epoch, make the replica its leader, and publish the registry (7.9).
     ///
     /// # Other settings
-    /// - `election appointed-unclean`: like `appointed`, but 7.8 also appoints a replica that is in neither `in_sync` nor
-    ///   `eligible`, which can lose committed entries. That replica becomes the only one in `in_sync`, and `eligible` is cleared.
+    /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a replica that is in neither `in_sync`
+    ///   nor `eligible` (rule 7.8). This can lose committed entries. That replica becomes the only one in `in_sync`, and `eligible`
+    ///   is cleared.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,

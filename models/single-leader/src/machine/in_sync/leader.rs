@@ -1,5 +1,5 @@
-//! The leader's side of the in-sync set, which holds the replicas that must acknowledge each entry. The leader evicts followers
-//! that stop answering, and adds them again when they have caught up.
+//! Maintains the leader's in-sync set, which lists the replicas that must acknowledge each entry. The leader evicts followers that
+//! stop answering, and adds them again when they have caught up.
 //!
 //! Only the in-sync set that the controller has registered counts for the required minimum, because a set that is merely proposed could
 //! acknowledge a write with too few replicas (KIP-966). The registry's version alone is enough to reject the proposals of a deposed
@@ -31,15 +31,17 @@ impl Leading<'_> {
     /// 1. The timer names a follower. The leader arms it when it becomes leader (2.7), on each acknowledgement from that follower,
     ///    and each time it fires. When it fires, remove the follower from `in_sync`, in the way that the setting `eviction`
     ///    specifies.
-    /// 2. In 3.6, add a member back to `in_sync` in the same way, once its `matched ≥ max(commit_position, epoch_start)`.
+    /// 2. When an evicted member acknowledges entries (rule 3.6), check whether it has caught up:
+    ///    `matched ≥ max(commit_position, epoch_start)`. If so, add it back to `in_sync`, again in the way that `eviction`
+    ///    specifies.
     ///
     /// # Other settings
     /// - `eviction deposed`: a new leader leaves its predecessor out of `in_sync`. `Evict` is never armed.
-    /// - `eviction local`: in 7.4, the leader changes `in_sync` at once, without asking any other participant, and then commits
-    ///   (3.7).
-    /// - `eviction registered`: in 7.4, the leader sends the new set to the controller in `Propose`, unless an earlier proposal is
-    ///   still unanswered. Until the answer arrives (7.5), the leader waits for the replicas of both the old and the new set. Only
-    ///   the old set counts towards the minimum size of `ack in-sync=N`.
+    /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes `in_sync` at once, without asking any other
+    ///   participant, and then commits (3.7).
+    /// - `eviction registered`: to evict or add a follower (rule 7.4), the leader sends the new set to the controller in `Propose`,
+    ///   unless an earlier proposal is still unanswered. Until the answer arrives (7.5), the leader waits for the replicas of both
+    ///   the old and the new set. Only the old set counts towards the minimum size of `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
         if !self.leader.in_sync.contains(follower) {
@@ -93,11 +95,13 @@ impl Turn<'_> {
     ///
     /// # Rule 7.5: On message `Announce`, at a replica
     /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller has missed a restart. Send it
-    ///    `Register`, and stop. Otherwise apply 1.3 with the registry's epoch.
+    ///    `Register`, and stop. Otherwise treat the registry's epoch like the epoch of any message (rule 1.3): drop the message if
+    ///    that epoch is earlier, and adopt the epoch if it is later.
     /// 2. If this replica is a leader, and the registry's version is later than the one that it knows, adopt the registry: take
     ///    over its version, its `in_sync` and the followers' incarnations, and clear the unanswered proposal. Then *commit*.
-    /// 3. If this replica is not a leader, but the registry names it as the leader, become leader as in 2.6, and adopt the registry
-    ///    in the same way. Any other follower or candidate sets `leader` to the registry's leader.
+    /// 3. If this replica is not a leader, but the registry names it as the leader, become leader as if it had won an election
+    ///    (rule 2.6). Then adopt the registry's version, `in_sync` and incarnations. Any other follower or candidate sets `leader`
+    ///    to the registry's leader.
     ///
     /// # Other settings
     /// - `election appointed`: there are no elections. A controller, which has the highest id, keeps the registry and appoints the

@@ -1,5 +1,5 @@
-//! In-sync sets, as in Kafka. The leader proposes changes to the set, and a controller records them and appoints leaders from the
-//! set.
+//! Implements in-sync sets, like Kafka's in-sync replicas (ISR). The leader proposes changes to the set, and a controller records
+//! them and appoints leaders from the set.
 
 mod leader;
 mod controller;

@@ -1,4 +1,4 @@
-//! A second monitor, which watches the leader and appoints a new one based on its own copy of the registry.
+//! Implements a second monitor, which watches the leader and appoints a new one based on its own copy of the registry.
 //!
 //! The controller keeps the registry, and is the first monitor. The second monitor's copy may be out of date. So the monitor sends
 //! its appointment as the next version of the registry, and the controller accepts it only if that version directly follows the
@@ -89,9 +89,9 @@ impl Controller {
     /// the version.
     ///
     /// # Other settings
-    /// - `monitors two`: a second monitor applies 7.8 to the latest registry that it has received, and sends the result to the
-    ///   controller in `Announce`. The controller adopts and announces that registry only if its version is the current version
-    ///   plus 1, and its epoch is not earlier than the current epoch.
+    /// - `monitors two`: a second monitor appoints a leader as the controller would (rule 7.8), but in its own latest copy of the
+    ///   registry. It sends the changed copy to the controller in `Announce`. The controller adopts and announces that registry
+    ///   only if its version is the current version plus 1, and its epoch is not earlier than the current epoch.
     pub(crate) fn on_replacement(
         &mut self,
         policy: &SingleLeader,

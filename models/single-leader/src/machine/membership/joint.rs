@@ -1,4 +1,4 @@
-//! Joint consensus, which changes any number of members at once (Ongaro, *Consensus*, 2014, §4.3).
+//! Implements joint consensus, which changes any number of members at once (Ongaro, *Consensus*, 2014, §4.3).
 //!
 //! A *joint change* begins with the first entry that adds or removes a member. The members before that entry are the *outgoing*
 //! members. During the change, commits, elections and read confirmations need a majority of the outgoing members and a majority of
@@ -133,7 +133,8 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// Appends the end of a joint change, if all entries of that change are committed. Returns whether it appended one.
+    /// Appends the no-op entry that ends a joint change, if all entries of that change are committed. Returns whether it appended
+    /// one.
     ///
     /// # Other settings
     /// - `changing jointly`: members change by joint consensus. From the first entry that changes the members, every majority has
@@ -159,14 +160,15 @@ impl Leading<'_> {
         true
     }
 
-    /// Whether the members that count may have changed since the commit index was `known`. If so, the commit index has to be
-    /// computed again.
+    /// Whether the set of members that form quorums may have changed since the commit index was `known`. If so, the commit index
+    /// has to be computed again.
     pub(crate) fn counts_others_since(&self, known: LogPosition) -> bool {
         self.policy.changing == Changing::JointlyOnceCommitted
             && self.replica.commit_position > known
     }
 
-    /// Whether a joint change is committed, but its end is not. The outgoing members are still needed until the end is committed.
+    /// Whether a joint change is committed, but the no-op entry that ends it is not. Until that entry is committed, the old members
+    /// are still needed.
     pub(crate) fn awaits_end(&self) -> bool {
         self.policy.is_joint(self.replica, self.replica.commit_position)
     }

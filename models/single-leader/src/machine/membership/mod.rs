@@ -1,4 +1,4 @@
-//! Membership: how members are added and removed, and members that store no data.
+//! Adds and removes members, and implements the members that store no data.
 
 mod one_at_a_time;
 mod joint;

@@ -1,5 +1,5 @@
-//! Membership changes, which are entries of the log. They change one member at a time, unless the settings choose
-//! [joint consensus](super::joint).
+//! Implements membership changes, which are entries of the log. They change one member at a time, unless the settings choose [joint
+//! consensus](super::joint).
 //!
 //! The state machine measures a learner's lag in entries, because measuring it in time would need a new field in the public type
 //! `Progress`. A node additionally refuses the change until the learner is at most one election timeout behind. That refusal is
@@ -17,8 +17,8 @@ impl SingleLeader {
         matches!(self.joining, Joining::AsLearner)
     }
 
-    /// Whether replicas can be added, so that a voter may not know that it or a candidate is a member. Rule 2.9 then answers vote
-    /// requests of earlier epochs.
+    /// Whether replicas can be added, so that a voter may not know that it or a candidate is a member. A replica then answers some
+    /// vote requests of earlier epochs (rule 2.9).
     pub(crate) fn tells_epochs(&self) -> bool {
         self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
     }
@@ -56,11 +56,14 @@ impl Leading<'_> {
     ///    a removed follower.
     ///
     /// # Other settings
-    /// - `joining at-once`: 5.3 skips steps 2 and 4, so a replica is added without first copying the log.
-    /// - `arbiters`: 5.3 skips step 2 when an arbiter is added, because an arbiter acknowledges no entries.
-    /// - `ack k=N`, `ack all`, `ack in-sync=N`: in step 4 of 5.3, the responsive members must also be enough to commit (3.7). With
-    ///   `ack k=N`, they must include N followers. With the other two settings, they must include all of `in_sync` as it will be
-    ///   after the change, and with `ack in-sync=N` that set must have at least N replicas.
+    /// - `joining at-once`: a replica is added without first copying the log. The leader also does not check that a majority of the
+    ///   resulting members is responsive (steps 2 and 4 of rule 5.3).
+    /// - `arbiters`: an arbiter is added without first copying the log (step 2 of rule 5.3), because an arbiter acknowledges no
+    ///   entries.
+    /// - `ack k=N`, `ack all`, `ack in-sync=N`: the leader accepts a membership change only if the responsive members are also
+    ///   enough to commit (step 4 of rule 5.3). With `ack k=N`, they must include N followers. With the other two settings, they
+    ///   must include all of `in_sync` as it will be after the change, and with `ack in-sync=N` that set must have at least N
+    ///   replicas.
     /// - `members`: the initial members. The other replicas take no part until they are added.
     /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {

@@ -1,4 +1,4 @@
-//! Members that store no data. A *witness* acknowledges entries and votes, and an *arbiter* only votes.
+//! Implements the members that store no data. A *witness* acknowledges entries and votes, and an *arbiter* only votes.
 //!
 //! A witness saves only the log id (epoch and position) of the latest entry that it has acknowledged. That is enough to refuse a
 //! candidate whose log ends before that entry. An arbiter saves no log id. It therefore votes for any candidate, and so it must not

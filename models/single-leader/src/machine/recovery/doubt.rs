@@ -1,4 +1,4 @@
-//! Recovery of a replica whose disk may have lost synced data. The code calls such a replica *in doubt*.
+//! Recovers a replica whose disk may have lost synced data. The code calls such a replica *in doubt*.
 //!
 //! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may have lost some of them. So it
 //! copies the log like any follower, but it does not acknowledge, vote or confirm reads. The leader appends a *recovery entry* for
@@ -24,7 +24,7 @@ use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
 
-/// The nonce that identifies no recovery. A [`Message::AppendedInDoubt`] with this nonce goes from the leader to a follower, and
+/// The reserved nonce that no recovery uses. A [`Message::AppendedInDoubt`] with this nonce goes from the leader to a follower, and
 /// reminds the follower of what it has acknowledged. Earlier releases ignore a reminder, because to them it is an answer sent to a
 /// replica that is not the leader.
 pub(crate) const REMINDER: u64 = 0;
@@ -62,7 +62,8 @@ impl SingleLeader {
     ///
     /// # Other settings
     /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the leader sends no reminders
-    ///   (6.4). Whatever `rejoin` is, 6.1 applies only if commits and elections need a majority, and all members store data.
+    ///   (6.4). Whatever `rejoin` is, a replica starts a recovery (rule 6.1) only if commits and elections need a majority, and all
+    ///   members store data.
     /// - `rejoin always-in-doubt`: a replica starts a recovery (6.1) at every restart, even if its disk looks intact.
     pub(crate) fn doubts(
         &self,
@@ -93,7 +94,8 @@ impl Turn<'_> {
     /// Handles the leader's reminder that this replica has acknowledged the log up to `position`.
     ///
     /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0, which is a reminder
-    /// 1. As an exception to 1.3, do not adopt a later epoch. Drop the message unless `m.epoch = epoch`.
+    /// 1. Do not adopt a later epoch from this message, unlike from other messages (rule 1.3). Drop the message unless
+    ///    `m.epoch = epoch`.
     /// 2. If `(incarnation, last_position) < (m.incarnation, m.position)`, comparing incarnations first, this replica has lost
     ///    data. *Start a recovery* with the nonce `m.incarnation + 1`.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
@@ -138,16 +140,18 @@ impl Turn<'_> {
     /// such an entry makes it refuse every candidate of that epoch.
     ///
     /// # Rule 6.2: While recovering, instead of answering `Appended`
-    /// 1. The recovery is complete if two conditions hold. First, the recovery entry (6.3) is applied: the client table of
-    ///    `exposed` has the nonce as the request of the client with the id 2⁶³ plus this replica's id. Second, the entry at
-    ///    `commit_position` has the current `epoch`. If both hold, clear `doubt`, persist, and answer `Appended`.
+    /// 1. The recovery is complete if two conditions hold. First, this replica has applied the entry that the leader appended for
+    ///    this recovery (rule 6.3). To check that, look up the client id 2⁶³ plus this replica's id in the client table of
+    ///    `exposed`: its request must be the nonce. Second, the entry at `commit_position` has the current `epoch`. If both hold,
+    ///    clear `doubt`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt`, with the same position and with the nonce.
     ///
     /// # Rule 6.7: While recovering, do not vote or confirm
     /// 1. On `Suspect`, start no election. Instead, send `Vote` with `granted = false` to the other members, so that a leader of an
     ///    earlier epoch steps down. Arm `Suspect` again.
     /// 2. On `Confirm`, *follow* the sender, but do not answer.
-    /// 3. On `PreVote` or `RequestVote`, apply 2.9, and then drop the message without adopting its epoch.
+    /// 3. On `PreVote` or `RequestVote`, first apply the checks for vote requests that involve a non-member (rule 2.9). Then drop
+    ///    the message without adopting its epoch.
     pub(crate) fn end_doubt(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -168,7 +172,7 @@ impl Leading<'_> {
     /// Sends `follower` a reminder if it has acknowledged more than it reports. The follower has reported that its log ends at
     /// `position` in `incarnation`.
     ///
-    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before 6.8 compares incarnations
+    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before the incarnations are compared (6.8)
     /// 1. If `m.resume` is not empty, compare the message with the follower's `Progress`. If
     ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the follower may have lost data. Send
     ///    it `AppendedInDoubt` with that `incarnation`, with `matched` as the position, and with the nonce 0.
@@ -191,7 +195,8 @@ impl Leading<'_> {
     /// acknowledgement. The leader appends the follower's recovery entry, unless the log already has it.
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
-    /// 1. Handle the message like a follower's `Appended` (3.6), but update `held` instead of `matched`, and do not commit.
+    /// 1. Handle the message like a follower's `Appended` (3.6), but do not commit. Record the position in `held` instead of
+    ///    `matched`, so that it does not count towards a majority.
     /// 2. The *recovery entry* is an `Update` with an empty `Transact`. Its client id is 2⁶³ plus the sender's id, and its request
     ///    id is `m.nonce`. Unless the client table of `tip` already has that request, *append* this entry, which also commits and
     ///    replicates.

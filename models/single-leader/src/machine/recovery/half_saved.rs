@@ -46,8 +46,8 @@ fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable 
     Durable { snapshot, log, ..is.clone() }
 }
 
-/// The snapshot that is on disk after the crash, normally the new one. Without `position-not-ahead` or `position-not-behind`, the
-/// applied position and the data are in separate files, and only one of them is new.
+/// The snapshot that is on disk after the crash, normally the new one. Without the safeguard `position-not-ahead` or
+/// `position-not-behind`, the applied position and the data are in separate files, and only one of them is new.
 fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> StateMachine {
     let (data, applied) = if !policy.has(Safeguard::PositionNotAhead) {
         (was, is.applied)
@@ -62,8 +62,8 @@ fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> Sta
 }
 
 /// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the log ends before that entry,
-/// begins after it, or has a different entry at that position. Without `snapshot-continued`, the entry at that position is not
-/// compared.
+/// begins after it, or has a different entry at that position. Without the safeguard `snapshot-continued`, the entry at that
+/// position is not compared.
 fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     let is_same = |epoch| epoch == applied.epoch || !policy.has(Safeguard::SnapshotContinued);
     if !log.epoch_at(applied.position).is_some_and(is_same) {
@@ -74,9 +74,9 @@ fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     Log::new(applied, log.entries().clone())
 }
 
-/// Whether `durable` can only result from an interrupted save. That is the case if the snapshot's data is newer than its applied
-/// position, if the log has entries of a later epoch than the replica's, or if the entries that compaction keeps after a snapshot
-/// are missing.
+/// Whether `durable` can only result from an interrupted save. There are three signs of that. The snapshot's data may be newer than
+/// its applied position. The log may have entries of a later epoch than the replica's. Or the entries that compaction keeps after a
+/// snapshot may be missing.
 pub(crate) fn is_half_saved(policy: &SingleLeader, durable: &Durable) -> bool {
     let Durable { epoch, snapshot, log, .. } = durable;
     let applied = snapshot.applied.position;

@@ -1,4 +1,4 @@
-//! Starting and restarting a replica, what its disk holds after a crash, and recovery from the loss of synced data.
+//! Starts and restarts a replica, models what is on its disk after a crash, and recovers from the loss of synced data.
 
 mod start;
 pub(crate) mod replay;

@@ -9,8 +9,8 @@ use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine};
 /// Values that a replica has derived from its log since it started. They are not saved to disk.
 #[derive(Clone, Debug, Default)]
 pub struct Replayed {
-    /// The store that resulted from replaying the log at the restart, kept until `exposed` reaches it. It is only a cache, so
-    /// comparing and hashing states ignores it.
+    /// The key-value state that resulted from replaying the log at the restart. It is kept until the applied state has caught up
+    /// with it. It is only a cache, so comparing and hashing states ignores it.
     store: Option<StateMachine>,
     /// The offset between the replica's clock and the cluster time.
     pub(crate) anchor: Option<Anchor>,

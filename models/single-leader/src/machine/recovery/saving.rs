@@ -1,4 +1,5 @@
-//! The order in which the snapshot and the log are written to disk, which decides what a crash in between leaves behind.
+//! Defines the order in which the snapshot and the log are written to disk. That order decides what a crash in between leaves
+//! behind.
 //!
 //! Appending to the log is atomic: each record is either written completely or not at all, and includes the epoch and the vote.
 //! Replacing a part of the log by a new snapshot takes two writes. Nodes do them in [`SAVING_ORDER`], which a test of their disk

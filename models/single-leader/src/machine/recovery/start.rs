@@ -1,4 +1,4 @@
-//! How a replica starts, both for the first time and after a crash.
+//! Starts a replica, both for the first time and after a crash.
 //!
 //! A replica receives a clock reading when it starts, because a follower that has granted a lease must still honour it after a restart.
 //! Leases are the only reason for this.
@@ -31,12 +31,12 @@ impl Turn<'_> {
         self.keep(SyncPolicy::BeforeRelease);
     }
 
-    /// Restarts a replica from its durable state, normally as a follower. If the election setting needs no binding votes, a replica
-    /// that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
+    /// Restarts a replica from its durable state, normally as a follower. With `election never`, `anyone` or `best-reachable`, a
+    /// replica that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
     ///
     /// # Rule 1.2: On start, after a crash
-    /// 1. Start as a follower with an empty `leader`. Set `exposed := snapshot`, and set `commit_position` to the position of that
-    ///    snapshot. Arm `Suspect`.
+    /// 1. Start as a follower with an empty `leader`. Reset the applied state to the snapshot (`exposed := snapshot`), and set
+    ///    `commit_position` to the position of that snapshot. Arm `Suspect`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
@@ -44,8 +44,8 @@ impl Turn<'_> {
     /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:
     ///   with any of these, a restart (1.2) first sets `incarnation := incarnation + 1` and syncs it. The leader can then discard
     ///   acknowledgements from before the restart.
-    /// - `election never`, `election anyone`, `election best-reachable`: in 1.2, a replica that was the leader of its epoch becomes
-    ///   leader of that epoch again (2.7), with `epoch_start := last_position`.
+    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule 1.2), a replica that was the leader
+    ///   of its epoch becomes leader of that epoch again (2.7), with `epoch_start := last_position`.
     /// - `truncation high-watermark`: every save sets `checkpoint := commit_position`, and a restart (1.2) removes all entries
     ///   after `checkpoint`.
     pub(crate) fn start_again(&mut self) {

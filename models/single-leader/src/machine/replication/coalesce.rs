@@ -1,4 +1,4 @@
-//! Message coalescing: merges consecutive messages to the same replica.
+//! Merges consecutive messages to the same replica into one message.
 //!
 //! A leader sends each entry as soon as it appends it, and a follower answers each message. When a node handles many inputs in one
 //! batch, a message therefore often continues the previous one, and the two can be merged. That is safe because the protocol could

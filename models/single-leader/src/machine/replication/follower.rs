@@ -1,5 +1,5 @@
-//! Log replication at a follower. The follower appends entries that continue its log, rejects entries that do not, and truncates
-//! its own entries where they conflict with the leader's.
+//! Implements log replication at a follower. The follower appends entries that continue its log, rejects entries that do not, and
+//! truncates its own entries where they conflict with the leader's.
 //!
 //! A follower does not assume that its compacted entries are committed. If a leader acknowledges writes without waiting for followers,
 //! it may compact entries that the next leader never receives. The scenario `lost-update-was-compacted` shows this.
@@ -81,13 +81,14 @@ impl Turn<'_> {
         self.send(to, message);
     }
 
-    /// Whether `entries` that end before the base of this log match the entries that this replica has compacted. Returns `None` if
-    /// that cannot be determined. Entries that reach the base pass this check, because they are compared with the base later.
+    /// Whether `entries` match the entries that this replica has compacted. The last compacted entry is the *base* of the log.
+    /// Returns `None` if that cannot be determined. Entries that reach the base always pass this check, because they are compared
+    /// with the base later.
     ///
     /// # Rule 5.6: Compare an `Append` with a compacted log, if `m.previous` is before the base
-    /// 1. The entries before the base are gone, so their log ids are compared with the base. Such a log id *matches* if it is
-    ///    (0, 0) or has the same epoch as the base. It *conflicts* if its epoch is later than that of the base. Otherwise it is
-    ///    *undecided*.
+    /// 1. The *base* is the last entry that the snapshot covers. The entries before it are gone, so their log ids are compared with
+    ///    the base. Such a log id *matches* if it is (0, 0) or has the same epoch as the base. It *conflicts* if its epoch is later
+    ///    than that of the base. Otherwise it is *undecided*.
     /// 2. If the message's entries end before the base, and the epoch of the base is not `m.epoch`, check the message's last log
     ///    id. If it conflicts, answer `NotAppended` with an empty `resume`, and stop. If it is undecided, answer `NotAppended` with
     ///    the position of the base as `resume`, and stop.
@@ -131,13 +132,14 @@ impl Turn<'_> {
     /// the follower has acknowledged since (Raft, §5.3).
     ///
     /// # Other settings
-    /// - `ack-means received`: in 3.4, the follower persists lazily, so it acknowledges entries before they are synced.
+    /// - `ack-means received`: when a follower appends entries (rule 3.4), it acknowledges them without waiting for its disk to
+    ///   sync them.
     /// - `ack-means applied`: a follower applies its whole log to `exposed` before it acknowledges, and again after a restart
     ///   (1.2).
-    /// - `truncation never`: in 3.4, the follower does not compare epochs, and keeps every entry that it has, even one that
-    ///   conflicts with the leader's.
-    /// - `truncation snapshot`: a follower asks for a snapshot wherever 3.4 would truncate its log. It also asks for a snapshot in
-    ///   3.5, unless its log merely ends before `m.previous`.
+    /// - `truncation never`: when a follower appends entries (rule 3.4), it does not compare epochs. It keeps every entry that it
+    ///   has, even one that conflicts with the leader's.
+    /// - `truncation snapshot`: a follower asks for a snapshot instead of truncating conflicting entries (rule 3.4). It also asks
+    ///   for a snapshot when it rejects an `Append` (rule 3.5), unless its log merely ends before `m.previous`.
     fn append_entries(
         &mut self,
         previous: LogPosition,
@@ -192,17 +194,17 @@ impl Turn<'_> {
     /// match.
     ///
     /// # Rule 3.5: *Reject* an `Append`
-    /// 1. Answer `NotAppended`. Its `resume` is the last position in this log that is before `m.previous` and whose epoch is at
-    ///    most that of `m.previous`, or the position of the base if there is none. Raft goes back one entry at a time; this hint
-    ///    lets the leader skip all entries that cannot match.
+    /// 1. Answer `NotAppended`. Its `resume` is the last position before `m.previous` whose entry in this log has at most the epoch
+    ///    of `m.previous`. If there is none, `resume` is the position of the base, the last entry that the snapshot covers. Raft
+    ///    goes back one entry at a time; this hint lets the leader skip all entries that cannot match.
     /// 2. As an exception, leave `resume` empty if `m.previous` is at the position of the base. The follower cannot go back
     ///    further, so it needs a snapshot.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `truncation high-watermark`: in 3.5, unless its log merely ends before `m.previous`, the follower removes all entries
-    ///   after `commit_position`, and answers with that position as `resume`.
+    /// - `truncation high-watermark`: a follower that rejects an `Append` (rule 3.5) removes all entries after `commit_position`,
+    ///   and answers with that position as `resume`. It does not do so if its log merely ends before `m.previous`.
     pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;
@@ -244,7 +246,7 @@ impl Turn<'_> {
         self.send(leader, Message::NotAppended { epoch, resume, incarnation });
     }
 
-    /// Removes the entries after `position`. If some of them were already applied, it rebuilds `exposed` without them.
+    /// Removes the entries after `position`. If some of them were already applied, it rebuilds the applied state without them.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
         let replica = &mut *self.replica;
         let position = position.max(replica.durable.log.base().position);

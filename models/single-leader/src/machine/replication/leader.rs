@@ -1,5 +1,5 @@
-//! Log replication at the leader. The functions follow a write from top to bottom: request, append, replicate, acknowledgements,
-//! commit and reply. After them come the handlers for a write that stalls: heartbeats, rejections and timeouts.
+//! Implements log replication at the leader. The functions follow a write from top to bottom: request, append, replicate,
+//! acknowledgements, commit and reply. After them come the handlers for a write that stalls: heartbeats, rejections and timeouts.
 //!
 //! With [`crate::Persistence::InParallel`], the leader sends entries while its own disk is still syncing them. The disk then
 //! acknowledges the entries as a follower would (Ongaro, *Consensus*, 2014, §10.2.1).
@@ -20,28 +20,31 @@ impl Leading<'_> {
     /// once that deletion is committed. So no later read finds the key again, even at a leader whose clock is behind.
     ///
     /// # Rule 5.5: Resolve TTLs, at a leader, before each request
-    /// 1. Avoid false conflicts. The store keeps no tombstones, so any deletion seems to have changed every absent key. Take each
-    ///    condition (key, position) in the operation's `unchanged` whose key is absent from `tip` and whose position is less than
-    ///    `deleted` of `tip`. If the log still has all entries after that position, and none of them updates the key or is a
-    ///    `Clear` that removed it, replace the position by `last_position`. In a `Certify`, also remove from `compared` each key
-    ///    that passes this test with the operation's `snapshot` as the position.
+    /// 1. Avoid false conflicts between transactions. The store keeps no tombstones, so any deletion seems to have changed every
+    ///    absent key. A condition (key, position) in the operation's `unchanged` requires that the key has not changed since that
+    ///    position. Take each condition whose key is absent from `tip`, and whose position is before the latest deletion (`deleted`
+    ///    of `tip`). Check that the log still has all entries after that position, and that none of them updates the key or is a
+    ///    `Clear` that removed it. If so, replace the position by `last_position`. In a `Certify`, apply the same check to each key
+    ///    in `compared`, with the operation's `snapshot` as the position, and remove the keys that pass.
     /// 2. Find the keys that the operation *concerns*. A `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update concerns its key.
-    ///    A `Transact` concerns every key that it names, and every key whose TTL register it names. Steps 3 and 4 work on a copy of
-    ///    `tip`, as if they were the next entry.
-    /// 3. Delete each concerned key that has expired, together with its TTL register. That register holds either a cluster time
-    ///    (5.7), or 5 × 10¹⁸ plus a time that is compared with the leader's own clock. Also delete each TTL register that the
-    ///    operation names and that is no longer valid. Then execute the operation. A `Transact` that reads the register
-    ///    `\0expires;` gets the current cluster time.
+    ///    A key's expiry time is stored under a companion key, its *TTL register*. A `Transact` concerns every key that it names,
+    ///    and every key whose TTL register it names. The next two steps work on a copy of `tip`, as if their changes were the next
+    ///    entry of the log.
+    /// 3. Delete each concerned key that has expired, together with its TTL register. That register contains the expiry time in one
+    ///    of two forms: a time on the cluster's shared clock (rule 5.7), or 5 × 10¹⁸ plus a time on the leader's own clock. Also
+    ///    delete each TTL register that the operation names and that is no longer valid. Then execute the operation. A `Transact`
+    ///    that reads the reserved key `\0expires;` gets the current cluster time.
     /// 4. If `Add` or `CompareAndSet` has written a key that has a TTL, write the TTL register again, so that it stays valid. If
     ///    the operation has written a key with a TTL of N ticks from now, write its TTL register twice: first the text `+N`, and
     ///    then the cluster time plus N.
-    /// 5. If step 3 deleted something before it executed the operation, or step 4 wrote a TTL, or the operation is a `Timed`
-    ///    update, replace the operation by a `Certify`. Handle that as an update (3.1), even if the request was a read. The
-    ///    `Certify` has the position of `tip` as its `snapshot`, no conditions, and the outcome from step 3. Its writes are the
-    ///    registers that changed, in ascending order of keys, with each key before its TTL register.
-    /// 6. In any `Certify` or `Transact`, replace each pair of writes of the form in step 4 by one write of this leader's cluster
-    ///    time plus N. If there was such a pair, or a write to `\0expires;`, the operation's last write sets `\0expires;` to the
-    ///    cluster time.
+    /// 5. Replace the operation by a `Certify`, which logs its computed result, in any of three cases. These are: a key or TTL
+    ///    register was deleted before the operation ran (step 3), a TTL was written (step 4), or the operation is a `Timed` update.
+    ///    Handle the `Certify` as an update (rule 3.1), even if the request was a read. The `Certify` has the position of `tip` as
+    ///    its `snapshot`, no conditions, and the outcome of executing the operation. It writes the keys and TTL registers that
+    ///    changed, in ascending order of keys, with each key before its TTL register.
+    /// 6. A `Certify` or `Transact` may write a TTL register twice, first with the text `+N` and then with an expiry time. Replace
+    ///    each such pair by one write of this leader's cluster time plus N. If there was such a pair, or a write to the reserved
+    ///    key `\0expires;`, end the operation with a write of the cluster time to `\0expires;`.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         let Durable { snapshot, log, .. } = &self.replica.durable;
         self.leader.tip.discount_deletions(snapshot, log, &mut request.operation);
@@ -65,8 +68,8 @@ impl Leading<'_> {
         }
     }
 
-    /// The result that the leader has to log in place of `operation`, if the operation involves a TTL. The leader decides by `tip`,
-    /// because an entry that is not yet committed may have extended the TTL.
+    /// The result that the leader has to log in place of `operation`, if the operation involves a TTL. The leader decides by its
+    /// whole log (`tip`), because an entry that is not yet committed may have extended the TTL.
     fn settled(&self, operation: &Operation) -> Option<Executed> {
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
         let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
@@ -77,7 +80,8 @@ impl Leading<'_> {
     ///
     /// # Rule 3.1: On request to update
     /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
-    /// 2. Look up the client in the client table of `tip`. If the table has a later request of that client, drop this request.
+    /// 2. Look up the client in the client table, which records each client's latest request. Use the table in `tip`, the state
+    ///    with the whole log applied. If the table has a later request of that client, drop this request.
     /// 3. If the table has this same request, the client is retrying. If the request's entry is committed, reply with the recorded
     ///    outcome and token. Otherwise add the request to `pending`, unless it is there already. In both cases, stop.
     /// 4. Refuse an `Edit` with `Unsupported`, because this protocol has no sets or texts. Add any other update to `pending`, and
@@ -124,8 +128,9 @@ impl Leading<'_> {
     /// The reason to refuse the update, or `None` if the leader can append it now.
     ///
     /// # Other settings
-    /// - `lag-limit N`: 3.1 refuses updates with `Unavailable` while any follower has `last_position − matched ≥ N`.
-    /// - `accepting while-leased`: 3.1 refuses updates with `Unavailable` unless the leader holds a valid lease.
+    /// - `lag-limit N`: the leader refuses updates with `Unavailable` (rule 3.1) while any follower lags by N entries or more
+    ///   (`last_position − matched ≥ N`).
+    /// - `accepting while-leased`: the leader refuses updates with `Unavailable` (rule 3.1) unless it holds a valid lease.
     pub(crate) fn refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if let AckRule::InSync { at_least } = self.policy.ack
             && self.leader.surely_in_sync().len() < usize::from(at_least)
@@ -172,10 +177,10 @@ impl Leading<'_> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `persistence before-ack`: in 3.2, the leader syncs the entry before it sends anything. In 3.7, it therefore counts itself
-    ///   with `last_position` instead of `synced`.
-    /// - `persistence while-sending`: in 3.7, the leader counts itself with `last_position` instead of `synced`. To make that safe,
-    ///   it persists whenever `commit_position` grows.
+    /// - `persistence before-ack`: the leader syncs a new entry before it sends anything (rule 3.2). When it commits (rule 3.7), it
+    ///   therefore counts itself with `last_position` instead of `synced`.
+    /// - `persistence while-sending`: when the leader commits (rule 3.7), it counts itself with `last_position` instead of
+    ///   `synced`. To make that safe, it persists whenever `commit_position` grows.
     pub(crate) fn append(&mut self, command: Command) -> LogPosition {
         let entry = LogEntry { epoch: self.replica.durable.epoch, command };
         let before = self.replica.members;
@@ -305,8 +310,8 @@ impl Leading<'_> {
     /// followers.
     ///
     /// # Other settings
-    /// - `notice at-once`: if `commit_position` grows in 3.6, the leader replicates to all followers, so that they learn of the
-    ///   commit without waiting for the next heartbeat.
+    /// - `notice at-once`: if an acknowledgement advances `commit_position` (rule 3.6), the leader replicates to all followers, so
+    ///   that they learn of the commit without waiting for the next heartbeat.
     pub(crate) fn advance_and_notify(&mut self) {
         let known = self.replica.commit_position;
         self.advance_commit_index();
@@ -446,14 +451,14 @@ impl Leading<'_> {
     /// incarnation is dropped, because the follower may since have lost the entries that it acknowledged (Kafka, KIP-903).
     ///
     /// # Rule 3.10: Before the rule of `Appended` or `NotAppended`, at a leader
-    /// 1. If the sender is another replica, add it to `heard`. Then drop the message if the leader has no `Progress` for that
-    ///    replica.
+    /// 1. If the sender is another replica, record that it has answered, by adding it to `heard`. Then drop the message if the
+    ///    leader has no `Progress` for that replica.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 6.8: Track a follower's incarnation, at a leader
-    /// 1. Drop an `Appended`, `AppendedInDoubt` or `NotAppended` if `m.incarnation` is less than the `incarnation` in the sender's
-    ///    `Progress`.
+    /// 1. A follower's *incarnation* is a counter that grows whenever the follower may have lost entries. Drop an `Appended`,
+    ///    `AppendedInDoubt` or `NotAppended` if `m.incarnation` is less than the `incarnation` in the sender's `Progress`.
     /// 2. If `m.incarnation` is greater, the follower may have lost entries. In its `Progress`, set `incarnation := m.incarnation`,
     ///    `matched := 0` and `held := 0`.
     /// 3. On `Heartbeat` (3.9), set `next := max(matched, held) + 1`, so that a recovering follower is not sent the same entries
@@ -478,9 +483,11 @@ impl Leading<'_> {
     ///    do what the setting `ack-timeout` specifies.
     ///
     /// # Other settings
-    /// - `ack-timeout degrade`: 7.3 sets `degraded`, and the leader falls back to asynchronous replication: 3.7 counts only the
-    ///   leader's own log. The leader clears `degraded` once the whole log has the acknowledgements that `ack` requires.
-    /// - `ack-timeout indeterminate`: 7.3 replies `Indeterminate` to every update in `pending`, and removes it from there.
+    /// - `ack-timeout degrade`: when acknowledgements time out (rule 7.3), the leader sets `degraded` and falls back to
+    ///   asynchronous replication. It then commits entries as soon as they are in its own log (rule 3.7). The leader clears
+    ///   `degraded` once the whole log has the acknowledgements that `ack` requires.
+    /// - `ack-timeout indeterminate`: when acknowledgements time out (rule 7.3), the leader replies `Indeterminate` to every update
+    ///   in `pending`, and clears `pending`.
     /// - `ack-timeout expose`: like `indeterminate`, but the leader also applies its whole log to `exposed`, so reads see those
     ///   updates. A leader that resumes its epoch after a crash applies its whole log too.
     pub(crate) fn on_ack_timeout(&mut self) {

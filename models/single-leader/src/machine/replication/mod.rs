@@ -1,4 +1,4 @@
-//! Log replication: everything that happens to a write between the client's request and the reply.
+//! Implements log replication, which is everything that happens to a write between the client's request and the reply.
 
 mod leader;
 mod follower;

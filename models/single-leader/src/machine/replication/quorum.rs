@@ -1,5 +1,4 @@
-//! Quorum arithmetic: computes how much of the log enough replicas have stored. Read index and leases use the same computation to
-//! count confirmations.
+//! Computes how much of the log enough replicas have stored. Read index and leases use the same computation to count confirmations.
 //!
 //! A leader counts its own disk towards a majority in the same way as it counts a follower. So a slow disk at the leader does not delay
 //! a write that enough followers have stored.
@@ -49,12 +48,12 @@ impl Leading<'_> {
     /// The last position that has the acknowledgements that the `ack` setting requires.
     ///
     /// # Other settings
-    /// - `ack async`: the position p in 3.7 is the leader's `last_position`, whether or not the leader has synced it.
-    /// - `ack k=N`: the position p in 3.7 is the highest that the leader and at least N followers have stored.
-    /// - `ack all`: the position p in 3.7 is the highest that every replica in `in_sync` has stored. Initially, `in_sync` holds all
-    ///   members.
-    /// - `ack in-sync=N`: like `ack all`, with a minimum size of the set. While the registry lists fewer than N replicas as in
-    ///   sync, nothing is committed, and 3.1 refuses updates with `Unavailable`.
+    /// - `ack async`: the leader commits (rule 3.7) up to its own `last_position`, whether or not it has synced that entry.
+    /// - `ack k=N`: the leader commits (rule 3.7) up to the highest position that it and at least N followers have stored.
+    /// - `ack all`: the leader commits (rule 3.7) up to the highest position that every replica in `in_sync` has stored. Initially,
+    ///   `in_sync` holds all members.
+    /// - `ack in-sync=N`: like `ack all`, with a minimum size of the set. While the controller's registry lists fewer than N
+    ///   replicas as in sync, nothing is committed, and the leader refuses updates with `Unavailable` (rule 3.1).
     pub(crate) fn held_by_rule(&self) -> LogPosition {
         match self.policy.ack {
             AckRule::Asynchronous => self.replica.durable.log.last_position(),
@@ -68,20 +67,20 @@ impl Leading<'_> {
         }
     }
 
-    /// The last position that a majority of the members holds.
+    /// The last position that a majority of the members has stored.
     fn held_by_majority(&self) -> LogPosition {
         let uncounted = self.policy.has(Safeguard::LearnersUncounted);
         let learners = if uncounted { ReplicaSet::EMPTY } else { self.leader.learners };
         self.policy.reached_by_majority(self.replica, learners, |id| self.held(id))
     }
 
-    /// The last position that the whole in-sync set holds.
+    /// The last position that the whole in-sync set has stored.
     fn held_in_sync(&self) -> LogPosition {
         let followers = self.leader.in_sync.without(self.me);
         self.held_by(followers.len(), followers)
     }
 
-    /// The last position that this replica and at least `count` of `followers` hold.
+    /// The last position that this replica and at least `count` of `followers` have stored.
     fn held_by(&self, count: usize, followers: ReplicaSet) -> LogPosition {
         reached_by(count + 1, followers.with(self.me), |id| self.held(id))
     }

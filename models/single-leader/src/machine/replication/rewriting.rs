@@ -1,9 +1,9 @@
-//! How a node may adapt messages and compaction. Unlike the state machine, a node knows the sizes of messages and which ones are
-//! still in flight.
+//! Lets a node (the server process that runs a replica) adapt the replica's messages and log compaction. Unlike the state machine,
+//! a node knows the sizes of messages and which ones are still in flight.
 //!
 //! A node may shorten or split a message. The result is always a message that the leader could have sent itself, with other values
 //! of `next` and `batch`; the property `messages-copy-the-log` checks that. A node may also change the *pace* of compaction, which
-//! only decides when rule 5.1 acts; `every-pace-compacts-alike` checks that.
+//! only decides when the log is compacted (rule 5.1); `every-pace-compacts-alike` checks that.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{LogMark, LogPosition};
@@ -56,15 +56,15 @@ impl Message {
 
 /// Variants of a configuration that a node uses for single steps, to change the pace of replication and compaction.
 impl SingleLeader {
-    /// This configuration with large batches, for a follower that lags.
+    /// Returns this configuration with large batches of entries, for a follower that lags.
     #[must_use]
     pub fn with_long_batches(self) -> Self {
         Self { batch: self.batch.max(TOLD_AT_ONCE), ..self }
     }
 
-    /// This configuration with large batches and delayed compaction, for the time while a follower catches up. With the usual
-    /// compaction, a busy leader would drop the next entries before the follower has installed its snapshot, and the follower would
-    /// need another one.
+    /// Returns this configuration with large batches of entries and delayed compaction, for the time while a follower catches up.
+    /// With the usual compaction, a busy leader would drop the next entries before the follower has installed its snapshot, and the
+    /// follower would need another one.
     #[must_use]
     pub fn keeping_entries(self) -> Self {
         Self {
@@ -73,13 +73,14 @@ impl SingleLeader {
         }
     }
 
-    /// This configuration for a step that should set `compacts_to` as soon as there is any entry to compact.
+    /// Returns a configuration with which a step chooses the next snapshot (`compacts_to`) as soon as there is any entry to
+    /// compact.
     #[must_use]
     pub fn marking(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| 1), ..self }
     }
 
-    /// This configuration for a step that should compact the log up to `compacts_to` at once.
+    /// Returns a configuration with which a step compacts the log at once, up to the snapshot already chosen (`compacts_to`).
     #[must_use]
     pub fn compacting(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| u64::MAX), compact_keeping: 0, ..self }

@@ -1,4 +1,4 @@
-//! Snapshots: compacting the log, and sending a snapshot to a follower that needs entries which the leader has compacted.
+//! Compacts the log into a snapshot, and sends a snapshot to a follower that needs entries which the leader has compacted.
 
 use crate::machine::turn::{Leading, Turn};
 use crate::{Message, Replayed};
@@ -37,17 +37,18 @@ impl Turn<'_> {
     /// installing the old snapshot would remove them.
     ///
     /// # Rule 5.2: On message `Snapshot`
-    /// 1. A leader sends this message instead of `Append` if position `next − 1` is before the base of its log. The message carries
-    ///    its `snapshot`, its whole log and its `commit_position`. The leader then sets `next := last_position + 1`. The remaining
-    ///    steps are the receiver's.
+    /// 1. A leader sends this message instead of `Append` if position `next − 1` is before the base of its log, which is the last
+    ///    entry that its snapshot covers. The message carries its `snapshot`, its whole log and its `commit_position`. The leader
+    ///    then sets `next := last_position + 1`. The remaining steps are the receiver's.
     /// 2. *Follow* the sender. The log in the message has `m.snapshot.applied` as its base. Let L be the last log id of that log,
     ///    and p the position of L.
-    /// 3. Install the snapshot if L is at or after this replica's base and its log does not contain L, or if L is before the base
-    ///    and conflicts (5.6). To install it, set `snapshot` and `exposed` to `m.snapshot`, replace the log by the message's log,
-    ///    and clear `compacts_to`. Then clamp `commit_position` to the range from the new base to p, and persist.
-    /// 4. If L is before the base and undecided (5.6), and the epoch of the base is not `m.epoch`, answer `NotAppended` with the
-    ///    position of the base as `resume`, and stop.
-    /// 5. Update `commit_position`, apply the log and answer, as 3.4 does for an `Append` that ends at p.
+    /// 3. Install the snapshot in either of two cases. In the first, L is at or after this replica's base, and its log does not
+    ///    contain L. In the second, L is before the base and conflicts with the compacted entries (rule 5.6). To install it, set
+    ///    `snapshot` and `exposed` to `m.snapshot`, replace the log by the message's log, and clear `compacts_to`. Then clamp
+    ///    `commit_position` to the range from the new base to p, and persist.
+    /// 4. If L is before the base, the comparison with the compacted entries may be undecided (rule 5.6). If it is, and the epoch
+    ///    of the base is not `m.epoch`, answer `NotAppended` with the position of the base as `resume`, and stop.
+    /// 5. Update `commit_position`, apply the log and answer, as for an `Append` that ends at p (rule 3.4).
     pub(crate) fn on_snapshot(
         &mut self,
         from: ReplicaId,
@@ -99,14 +100,15 @@ impl<L> Turn<'_, L> {
     /// applied. Only committed entries are compacted, because the others may still have to be truncated.
     ///
     /// # Rule 5.1: Compact the log, each time it has been applied to `exposed`, and also on `Heartbeat` if the leader is the only member
-    /// 1. If `compacts_to` is empty, and `exposed` is at least `compact-after` entries beyond the base of the log, set
-    ///    `compacts_to := exposed`.
+    /// 1. `compacts_to` is the state that will become the next snapshot. If it is empty, and the applied state (`exposed`) is at
+    ///    least `compact-after` entries beyond the base of the log, set `compacts_to := exposed`.
     /// 2. If `exposed` is at least `compact-keeping` entries beyond `compacts_to`, set `snapshot := compacts_to`, clear
     ///    `compacts_to`, drop the entries that the new snapshot covers, and persist. A leader persists lazily here, because the
     ///    dropped entries stay on its disk until the snapshot is synced.
     ///
     /// # Other settings
-    /// - `compact-after N`, `compact-keeping N`: these set the two numbers of entries that 5.1 waits for.
+    /// - `compact-after N`, `compact-keeping N`: a replica chooses its next snapshot once it has applied `compact-after` entries
+    ///   since the last one. It compacts the log after applying `compact-keeping` further entries (rule 5.1).
     pub(crate) fn compact(&mut self, sync: SyncPolicy) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;

@@ -1,4 +1,4 @@
-//! The statements that the theorem `in-sync-set` adds to the shared statements about logs.
+//! Defines the statements that the theorem `in-sync-set` adds to the shared statements about logs.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,5 @@
-//! The actions that all theorems share, and building blocks for the actions in which the theorems differ, such as winning and committing.
+//! Defines the actions (steps of the abstract protocol) that all theorems share. It also has building blocks for the actions in
+//! which the theorems differ, such as winning an election and committing.
 
 use holdfast_prove::prelude::*;
 

@@ -1,5 +1,5 @@
-//! The abstract protocol that all theorems share. It has a log with snapshots, a leader that writes to its disk in parallel with its
-//! followers, and crashes that lose unsynced entries (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
+//! Defines the abstract protocol that all theorems share. It has a log with snapshots, a leader that writes to its disk in parallel
+//! with its followers, and crashes that lose unsynced entries (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
 //!
 //! A snapshot is modelled as the entries that it replaces. Pre-vote, check-quorum and learners need no actions of their own. They only
 //! prevent a replica from taking steps, or make it move to a later epoch or step down, and the abstract protocol allows both at any time.

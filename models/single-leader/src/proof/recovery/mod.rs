@@ -1,10 +1,12 @@
-//! Proves that Raft with fixed members is safe however many disks lose synced data. The condition is that a replica with such a disk
-//! stays in recovery (`doubt` in the code) until the other replicas have committed a fresh entry without it. Compare Michael and others,
-//! *Recovering Shared Objects Without Stable Storage*, 2017.
+//! Proves that Raft with fixed members stays safe even if any number of disks lose synced data. A replica with such a disk must
+//! neither vote nor acknowledge while it recovers (`doubt` in the code). Its recovery ends once the other replicas have committed a
+//! new entry, without counting the recovering replica. Compare Michael and others, *Recovering Shared Objects Without Stable
+//! Storage*, 2017.
 //!
-//! The difficulty is that a voter can lose the record of its vote, and then vote for a second candidate in the same epoch. But the voter
-//! leaves recovery only through a committed entry that the first candidate's log lacks. The first candidacy is then *doomed*, because the
-//! majority that has this entry never votes for it.
+//! The difficulty is that a voter can lose the record of its vote, and then vote for a second candidate in the same epoch. But the
+//! voter can vote again only after its recovery, for which a majority has stored a new entry. The first candidate asked for votes
+//! before that entry existed, so its log lacks the entry. That majority therefore never votes for the first candidate, whose
+//! candidacy is called *doomed*.
 //!
 //! Two votes in one epoch are therefore harmless, provided that each vote counts only for the candidacy that asked for it. The contract
 //! between a protocol and its node ensures this: between two boots, a replica starts at most one election in an epoch, and an answer is

@@ -1,5 +1,5 @@
-//! Finds the last joint change of members in a log. The theorem covers only one change, so a later change is checked as if it were the
-//! first.
+//! Finds the last membership change by joint consensus in a log. The theorem `joint-consensus` covers only a single change. So each
+//! change is checked on its own, with the members just before it as the theorem's initial members.
 
 use holdfast_contract::vocabulary::{Command, LogMark, ReplicaSet, is_majority};
 

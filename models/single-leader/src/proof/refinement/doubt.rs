@@ -1,5 +1,5 @@
-//! The part of the refinement mapping that only `raft-recovery` needs: the start and end of a recovery (`doubt` in the code), and votes
-//! together with the candidate's log for which they were granted.
+//! Translates the steps of a recovery from lost data (`doubt` in the code) into actions of the theorem `raft-recovery`. It covers
+//! the start and the end of a recovery, and links each vote to the candidate's log for which it was granted.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;

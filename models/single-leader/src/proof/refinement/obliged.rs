@@ -1,5 +1,5 @@
-//! Lists the required actions (`obliged` in the code) that the input of a step calls for, but that the step does not take. Omitting such
-//! an action is allowed only if its guard in the theorem is false.
+//! Finds the actions that a replica is required to take on an input (`obliged` in the code), but has not taken in its step. A
+//! replica may omit such an action only if the action's precondition (its guard) is false.
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId};

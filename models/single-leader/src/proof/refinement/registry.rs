@@ -1,5 +1,5 @@
-//! The refinement mapping for in-sync sets. It maps the steps and the messages of the registry, and of the leaders that the registry
-//! appoints.
+//! Translates steps and messages into actions of the theorem `in-sync-set`. It covers the controller, which keeps the registry of
+//! the leader and the in-sync replicas, and the leaders that the controller appoints.
 //!
 //! In the theorem, the registry has a single list of the replicas that may lead. That list corresponds to the in-sync set together with
 //! the eligible leader replicas.
