@@ -1,4 +1,4 @@
-//! Limits that replicas, clients and cluster files share.
+//! Defines the limits on which replicas, clients and cluster files have to agree.
 
 use holdfast_models::vocabulary::ClientId;
 

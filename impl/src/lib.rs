@@ -1,6 +1,6 @@
 //! Nodes, which run the model-checked state machines on a real network and disk, and their clients.
 //!
-//! | Speaks to | Module |
+//! | To talk to | Module |
 //! |---|---|
 //! | Redis clients | [`redis`]: their protocol and commands; [`gateway`]: their connections |
 //! | native clients | [`native`] |

@@ -1,4 +1,5 @@
-//! The interface between gateways, which talk to clients, and the driver, which owns the state machine.
+//! Defines how requests pass from the code that talks to clients (a *gateway*) to the event loop that owns the state machine (the
+//! *driver*).
 //!
 //! A gateway submits a request together with a callback for the answer. The callback runs at most once, on the driver's thread, and
 //! must not block. A state machine may never answer a request. The callback is then dropped without being called, which is why

@@ -1,5 +1,5 @@
-//! The clocks that gateways and starting nodes read. They are the machine's clocks, unless a simulation has replaced them for the
-//! current thread.
+//! The clocks that a node reads while it starts and when it serves clients. They are the machine's clocks, unless a simulation has
+//! replaced them for the current thread.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};

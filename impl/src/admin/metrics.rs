@@ -1,4 +1,4 @@
-//! Metrics in the text format of Prometheus.
+//! Formats a node's metrics in the text format of Prometheus.
 
 use std::fmt::Write;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -1,8 +1,9 @@
-//! The canonical text of a configuration, which depends neither on the layout of the file nor on whether defaults are written out.
+//! Writes a configuration as canonical text. That text depends neither on the layout of the cluster file, nor on whether the file
+//! spells out default values.
 //!
-//! Replicas exchange messages only if the digests of their texts are equal, and that has to work during a rolling upgrade. So the
-//! lists of names below must never change. A newer policy is written only if it differs from its default, and that default is how
-//! older replicas behave.
+//! Two replicas exchange messages only if their canonical texts have the same digest. The digests have to match during a rolling
+//! upgrade too, so the lists of names below must never change. A setting that a later release adds appears in the text only if it
+//! differs from its default. That default has to be the behaviour of the older releases.
 
 use holdfast_models::multi_leader::locking::{LockLife, Locking};
 use holdfast_models::settings::Configured;

@@ -1,4 +1,5 @@
-//! The interface to the protocol that a cluster file chooses, and the loading of cluster files for a user's own protocol.
+//! Defines the interface to the protocol that a cluster file selects. This module also loads cluster files for a protocol that a
+//! user has written.
 
 use std::collections::BTreeMap;
 use std::path::Path;

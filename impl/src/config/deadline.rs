@@ -1,4 +1,5 @@
-//! `deadline` under `[clients]`: the time within which a node answers a Redis command.
+//! Reads the setting `deadline` in the section `[clients]` of a cluster file. It is the time within which a node answers a Redis
+//! command.
 //!
 //! Adding a field to [`Cluster`](super::Cluster) would break the released API, so this setting is read separately.
 

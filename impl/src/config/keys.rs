@@ -1,4 +1,4 @@
-//! Key files: one secret for the cluster, or one for each pair of replicas.
+//! Handles the files with encryption keys. A cluster has either one shared secret, or one secret for each pair of replicas.
 
 use std::collections::BTreeMap;
 use std::fmt;

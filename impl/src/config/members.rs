@@ -1,4 +1,4 @@
-//! Names, ids and addresses in a cluster file.
+//! Handles the names, ids and addresses of the replicas that a cluster file lists.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The cluster file: replicas, policies, timers, limits and access.
+//! Loads the cluster file, which configures a cluster's replicas, protocol settings, timers, limits and access control.
 //!
 //! Every error is reported with file, line and field before any socket or disk is opened.
 

@@ -1,5 +1,8 @@
-//! Converts the policies of a cluster file into the settings of its protocol, with the defaults that the protocol's package defines
-//! for deployment. Safeguards are not policies: a file cannot switch them off, so a node always has all of them.
+//! Converts the policies (design choices) in a cluster file into the settings of its protocol. A policy that the file omits gets
+//! the protocol's default for deployment.
+//!
+//! A cluster file cannot switch off a safeguard, which is a safety mechanism that the model checker can disable. A node always runs
+//! with all safeguards.
 
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment, GivenUp};

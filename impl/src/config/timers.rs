@@ -1,4 +1,4 @@
-//! Durations of timers. The driver measures time; state machines only see ticks.
+//! Defines how long each timer runs. The node's event loop measures that time; the state machines see only ticks.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Errors of a replica's disk. A replica that cannot persist its state must not send messages.
+//! Defines the errors that a replica's disk can cause. A replica that cannot persist its state must not send messages.
 
 use std::{fmt, io};
 

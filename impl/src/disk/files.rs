@@ -1,4 +1,4 @@
-//! Names of files, and the content of those that are neither log segments nor snapshots.
+//! Defines the names of the files in a data folder, and the contents of the files that are neither log segments nor snapshots.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

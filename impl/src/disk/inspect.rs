@@ -1,4 +1,4 @@
-//! Reading a disk's content without changing it.
+//! Reads the contents of a replica's disk without changing them.
 
 use std::fmt;
 

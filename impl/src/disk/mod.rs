@@ -1,9 +1,9 @@
-//! Durable storage of a replica: a write-ahead log with snapshots.
+//! Stores a replica's durable state as a write-ahead log with snapshots. A data folder contains these files:
 //!
 //! ```text
 //! identity             the cluster and the replica that own this disk
 //! boot                 how many times the replica has started on it
-//! protocol             the protocol that wrote it, the initial members, and the peers heard so far
+//! protocol             the protocol that wrote it, the initial members, and the peers that have ever sent a message
 //! synced               how many records were synced
 //! log-0000000000000003 segment 3 of the log: one record for each change since the segment began
 //! snapshot-…0003       the whole state when segment 3 began; the first segment has no snapshot

@@ -1,4 +1,4 @@
-//! Records of a log segment.
+//! Encodes and decodes the records of the write-ahead log. A record has the following fields, with their sizes in bytes:
 //!
 //! ```text
 //! magic 4  length 4  sequence 8  synced 8  checksum of the payload 4  checksum of all before 4

@@ -1,4 +1,4 @@
-//! The durable state of one replica on its disk.
+//! Keeps the durable state of one replica on its disk.
 
 mod saved;
 mod size;

@@ -1,4 +1,4 @@
-//! Admission control: decides which client requests the driver passes to the state machine, and which it refuses.
+//! Admission control: decides which client requests the node's event loop passes to the state machine, and which it refuses.
 
 use holdfast_models::protocol::Input;
 use holdfast_models::vocabulary::{ClientId, Operation, Outcome, Refusal, Reply, Request};

@@ -1,5 +1,5 @@
-//! Group commit: writes the changes of all steps since the last commit as one record, and releases the messages and replies whose
-//! state is on disk by then.
+//! Implements group commit. The changes of all steps since the last commit are written to disk as one record. Messages and replies
+//! are then sent if the state that they depend on is already on disk.
 
 use holdfast_models::protocol::{Input, SyncPolicy};
 use holdfast_models::vocabulary::ReplicaId;

@@ -1,14 +1,15 @@
-//! Transfers a message that contains a large store, in the protocols without a common log. Only the [differences](super::ranges)
-//! from the store of the receiver are sent. Background jobs compute them outside the event loop.
+//! Transfers a message that contains a large copy of the sender's key-value data, in the protocols that have no replicated log.
+//! Only the [key ranges that differ](super::ranges) from the receiver's data are sent. Background jobs find those ranges, outside
+//! the event loop.
 //!
 //! ```text
-//! sender    --Page-->     receiver   digests of the next ranges, and the keys of the last ranges that differed
-//! receiver  --Wanted-->   sender     the next piece, and which ranges differ
-//! sender    --Rest-->     receiver   the message without its store; this is the last piece
+//! sender    --Page-->     receiver   digests of some key ranges, and the data that the previous `Wanted` asked for
+//! receiver  --Wanted-->   sender     names the ranges whose digests differ, and asks the sender to continue
+//! sender    --Rest-->     receiver   the original message without its key-value data; this ends the transfer
 //! sender    --Poll-->     receiver   repeated while no answer comes
 //! ```
 //!
-//! The receiving state machine gets the whole message after the last piece has arrived. To the protocol, the transfer is just a slow
+//! The receiving state machine gets the whole message once `Rest` has arrived. To the protocol, the transfer is just a slow
 //! message.
 
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
 //! Keeps a leader's heartbeats going while its messages wait for the disk.
 //!
-//! A sync may take longer than the election timeout, and followers would then depose a healthy leader. So the driver resends the
-//! last heartbeats. This is safe because they were sent before and the network may duplicate any message, so they claim nothing that
-//! is not on disk.
+//! A sync may take longer than the election timeout, and followers would then depose a healthy leader. So the node resends its last
+//! heartbeats. This is safe because the network may duplicate any message anyway. The heartbeats were sent before, so they claim
+//! nothing that is not on disk.
 //!
-//! After a while the driver stops sending these heartbeats and all other messages, so that a leader whose disk hangs is deposed.
+//! After a while the node stops sending these heartbeats and all other messages, so that a leader whose disk hangs is deposed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! Timers that are held back for `check reenact`: each one fires only after the node has received its name.
+//! Holds timers back while real nodes reproduce a counterexample of `check reenact`. A timer fires only after the node has been
+//! sent that timer's name.
 //!
 //! A held timer can fire late, as on a slow machine, but never early. So every run with held timers is also possible without them.
 

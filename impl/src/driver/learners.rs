@@ -1,9 +1,10 @@
-//! Decides whether a learner has caught up. If a lagging replica became a member, every commit that needs it would stall.
+//! Decides whether a learner (a new replica that does not vote yet) has caught up. If a lagging replica became a member, every
+//! commit that needs it would stall.
 //!
 //! A learner has caught up once it has every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014, §4.2.1).
-//! The driver checks this, because the state machine does not measure that time. The state machine guarantees only the property
-//! `new-members-hold-the-log`. That property follows from the driver's rule if the cluster is older than ten election timeouts and
-//! clients write at a steady rate.
+//! The node's event loop checks this condition, because the state machine does not measure that time. The state machine guarantees
+//! only the property `new-members-hold-the-log`. That property follows from the condition above if the cluster is older than ten
+//! election timeouts and clients write at a steady rate.
 
 use std::collections::VecDeque;
 

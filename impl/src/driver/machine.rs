@@ -1,8 +1,9 @@
-//! A wrapper that hides the state machine from the rest of the driver, so that protocol logic cannot end up in the driver.
+//! Hides the state machine from the rest of the node's event loop (the *driver*), so that protocol logic cannot end up in the event
+//! loop.
 //!
 //! Only [`Machine::step`] has access to both the replica's state and an input. The rest of the driver cannot access the replica
-//! directly, and none of the accessors here takes a message, a request or a reply. So code that handles an input depending on the
-//! replica's state compiles only inside the protocol, where `check` explores it.
+//! directly, and none of the accessors here takes a message, a request or a reply. So any code that needs both an input and the
+//! replica's state has to be part of the protocol, where the model checker explores it.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,4 @@
-//! Counters of protocol messages.
+//! Counts the protocol's messages.
 
 /// Numbers of messages, by the name of their kind.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

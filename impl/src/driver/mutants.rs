@@ -1,5 +1,5 @@
-//! Tests with deliberately buggy drivers. Replaying the replicas' traces has to reveal each bug, even though the state machines are
-//! correct.
+//! Tests with deliberately buggy event loops. Replaying the replicas' traces has to reveal each bug, even though the state machines
+//! are correct.
 
 use std::time::Duration;
 

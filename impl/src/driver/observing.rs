@@ -1,4 +1,4 @@
-//! The driver's reports on the state of its replica and on its own counters, for the admin pages and the gateway.
+//! Reports the replica's state and the event loop's counters to the admin pages and to the code that serves clients.
 
 use std::time::{Duration, Instant};
 

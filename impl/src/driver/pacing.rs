@@ -1,5 +1,5 @@
-//! Triggers log compaction by size. The state machines count only entries, but a few large entries take as much memory as many small
-//! ones, and a compaction is written to disk all at once. So the driver also counts bytes.
+//! Triggers log compaction by size. The state machines count only entries, but a few large entries take as much memory as many
+//! small ones, and a compaction is written to disk all at once. So the node also counts bytes.
 
 use crate::hosted::Pace;
 

@@ -1,9 +1,9 @@
-//! Transfers a message that contains one page of the sender's store, for example during the recovery of a leaderless replica. The
-//! receiver often has the same page already, so the sender first sends only a digest.
+//! Transfers a message that contains a batch of the sender's keys and values (a *page*), for example during the recovery of a
+//! leaderless replica. The receiver often has the same data already, so the sender first sends only a digest.
 //!
 //! ```text
 //! sender    --Offered-->  receiver   the digest of the whole message, and the message without its page
-//! receiver  --Wanted-->   sender     only if the message has another digest with the receiver's own page
+//! receiver  --Wanted-->   sender     sent only if filling in the receiver's own data gives a different digest
 //! sender    --message-->  receiver
 //! ```
 //!

@@ -1,8 +1,10 @@
-//! Copies a store onto a similar store by comparing digests of key ranges, as rsync does with the blocks of a file.
+//! Copies one replica's key-value data to a replica that has similar data. It compares digests of key ranges, as rsync does with
+//! the blocks of a file.
 //!
-//! The sender lists its ranges with their digests, one page at a time. The receiver computes the digests of the same ranges in a
-//! clone of its own store, and replies with the ranges that differ. The next page carries the keys of those ranges. The resulting
-//! store shares the memory of all other keys with the receiver's store, so merging the two takes time only for the differences.
+//! The sender lists its key ranges with their digests, one batch at a time. The receiver computes the digests of the same ranges in
+//! a clone of its own data, and replies with the ranges that differ. The next batch carries the contents of those ranges. The
+//! finished copy shares the memory of all other keys with the receiver's data, so merging the two takes time only for the
+//! differences.
 
 use holdfast_models::vocabulary::{Key, Map};
 use ring::digest::{SHA256, digest};

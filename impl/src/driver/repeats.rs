@@ -1,5 +1,5 @@
 //! Avoids resending log entries that are still in flight. A leader's state machine repeats all unacknowledged entries with each
-//! heartbeat, and the driver leaves out the entries that it has sent only a moment ago.
+//! heartbeat, and this module leaves out the entries that it has sent only a moment ago.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;

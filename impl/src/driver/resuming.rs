@@ -1,5 +1,6 @@
-//! Work that a node does once per boot, as soon as its replica is not recovering from a lost or restored disk: it skips boot numbers
-//! that were already used, and repeats any saved writes.
+//! Does the work that is due once after each boot: skips boot numbers that were already used, and repeats any writes that were
+//! saved before a recovery. If the replica is recovering from a lost or restored disk, this work waits until the recovery has
+//! ended.
 
 use holdfast_models::protocol::Input;
 

@@ -1,4 +1,4 @@
-//! The main loop of a node: the driver with real sockets and a real clock.
+//! Runs a node's event loop with real sockets and a real clock.
 
 use std::collections::BTreeMap;
 use std::fmt;

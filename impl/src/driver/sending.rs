@@ -1,4 +1,4 @@
-//! Sends released messages to the network, and released replies to the waiting clients.
+//! Sends messages to the network and replies to the waiting clients, once they no longer have to wait for the disk.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
 use postcard::experimental::serialized_size;

@@ -1,8 +1,8 @@
-//! Transfer of snapshots, one [piece](super::pieces) at a time.
+//! Transfers a snapshot to another replica in [chunks](super::pieces), which the code calls *pieces*.
 //!
 //! ```text
-//! sender    --Piece-->   receiver   again until it is answered
-//! receiver  --Wanted-->  sender     the next one; after the last, once the snapshot is on its disk
+//! sender    --Piece-->   receiver   one chunk, resent until it is answered
+//! receiver  --Wanted-->  sender     asks for the next chunk; the last chunk is answered once the snapshot is on disk
 //! ```
 //!
 //! Both sides remember their progress, so a transfer resumes after a pause. The receiving state machine gets one message when all

@@ -1,4 +1,4 @@
-//! Clients that wait for an answer.
+//! Keeps track of the clients that are waiting for an answer.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

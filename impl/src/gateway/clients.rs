@@ -1,13 +1,14 @@
-//! Allocates client ids and request numbers. Each pair of them is unique across the cluster and across restarts, although there are
-//! only few ids.
+//! Allocates client ids and request numbers. Although there are only a few ids, no combination of an id and a request number is
+//! ever used twice, even by another node or after a restart.
 //!
 //! Replicas remember the last update of every client id, so ids are reused to keep that table small. Each replica has a fixed range
-//! of ids. One half is for the operations of its Redis connections. These take the lowest free id, so that the table grows only to
-//! the highest number of concurrent operations. The other half is handed out to native clients in rotation.
+//! of ids. One half of the range is for the operations of its Redis connections. Each such operation takes the lowest free id, so
+//! that the table grows only to the highest number of concurrent operations. The other half is handed out to native clients in
+//! rotation.
 //!
 //! ```text
-//! client id        replica << 32 | place in its range
-//! request number   start of the replica: 20 bits | turn of the id: 20 bits | count: 24 bits
+//! client id        replica << 32 | index within the replica's range
+//! request number   boot number: 20 bits | how often the id was reassigned: 20 bits | count: 24 bits
 //! ```
 //!
 //! The request numbers of an id only increase, even when the id passes to another client. If a native client still uses an id that

@@ -1,4 +1,4 @@
-//! One Redis connection: requests in, responses out.
+//! Handles one Redis connection: reads its requests, and writes its responses.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{IpAddr, SocketAddr};

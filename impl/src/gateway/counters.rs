@@ -1,4 +1,4 @@
-//! Counters of a gateway, for operators.
+//! Defines the counters that show operators how a node is serving its clients.
 
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 

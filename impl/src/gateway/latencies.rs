@@ -1,4 +1,4 @@
-//! Histogram of latencies, in the form of Prometheus.
+//! Records latencies in a histogram of the form that Prometheus expects.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Messages from the driver to the gateway.
+//! Carries messages from the node's event loop to the thread that serves clients (the *gateway*).
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,4 +1,5 @@
-//! The socket of the native protocol: for native clients, and for operations that this node forwards.
+//! Handles the UDP socket of Holdfast's native client protocol. The socket serves native clients, and carries the operations that
+//! this node forwards to other nodes.
 
 use std::cell::RefCell;
 use std::io;

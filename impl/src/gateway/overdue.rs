@@ -1,5 +1,5 @@
-//! Removes expired keys that no client reads. A leader deletes an expired key when the key is read, so the gateway on the leader's
-//! node scans for expired keys and reads them.
+//! Removes expired keys that no client reads. A leader deletes an expired key when the key is read, so the leader's node scans for
+//! expired keys and reads them.
 //!
 //! While any key has a TTL, this module also makes the leader write the cluster time to the log periodically. A restarted replica
 //! continues from the last logged time, so without these entries a long TTL could start again from the beginning.

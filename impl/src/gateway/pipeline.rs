@@ -1,7 +1,7 @@
 //! The pipelined commands of one connection. They run concurrently where the client cannot observe that, and are answered in order.
 //!
-//! A command on keys may start before earlier commands have finished, if they have no key in common and are either all reads or all
-//! updates. Any other command waits for all earlier commands.
+//! A command on keys may start before earlier commands have finished, on two conditions. The commands must have no key in common,
+//! and they must be either all reads or all updates. Any other command waits for all earlier commands.
 //!
 //! A short command can request the same long value many times, for example `MGET k k k`. The results share that value in memory, but
 //! the encoded response has a copy for each. So a long response is encoded only when it is the next to be sent, and there is room

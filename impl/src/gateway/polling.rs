@@ -1,4 +1,4 @@
-//! The gateway's thread. It polls the sockets, and reports to the [`Server`] which of them are ready.
+//! Runs the thread that serves clients. The thread polls the sockets, and reports to the [`Server`] which of them are ready.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;

@@ -1,4 +1,5 @@
-//! The keys of native datagrams: one for clients, and one for the gateway of each other replica.
+//! Holds the keys that authenticate datagrams of the native client protocol. There is one key for clients, and one for each other
+//! node that forwards operations.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! The logic of the gateway: connections, answers and deadlines. It never blocks and has no thread of its own, so a simulation can
-//! run it too.
+//! Implements the logic that serves clients: it manages their connections, answers and deadlines. It never blocks and has no thread
+//! of its own, so a simulation can run it too.
 
 mod turns;
 

@@ -1,4 +1,4 @@
-//! The operations that connections ask the gateway to perform, and their results.
+//! Defines the operations that a Redis connection can ask its node to perform, and their results.
 
 use std::time::Instant;
 

@@ -1,7 +1,8 @@
-//! Execution of commands for all connections.
+//! Executes the commands of all Redis connections.
 //!
-//! A replica sometimes replies to a client that sent its request to another node. Such a reply is passed to that client's gateway as an
-//! ordinary answer of the native protocol. Nodes of older versions understand that message, and all other replies cost nothing extra.
+//! A replica sometimes replies to a client that sent its request to another node. Such a reply is passed to that other node as an
+//! ordinary answer of the native protocol. Nodes of older versions understand that message, and all other replies cost nothing
+//! extra.
 
 use std::io::{Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,4 +1,5 @@
-//! Statistics about convergent data. They are updated incrementally, from the changes since they were last computed.
+//! Statistics about the data of a convergent (CRDT) replica. They are updated incrementally, from the changes since they were last
+//! computed.
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,4 @@
-//! Certification on a node: transactions are certified in log order.
+//! Runs the certification protocol on a node. That protocol checks transactions for conflicts in the order of a replicated log.
 
 use holdfast_models::multi_leader::certification::{Certification, Message, Replica, Timer};
 use holdfast_models::protocol::Kinds;

@@ -1,4 +1,4 @@
-//! Multi-leader replication with convergence, on a node.
+//! Runs convergent multi-leader replication (CRDTs) on a node.
 
 use holdfast_models::multi_leader::convergent::{
     Convergent, Durable, Message, Propagation, Replica, Timer, Told, bytes_of,

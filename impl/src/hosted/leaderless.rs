@@ -1,4 +1,4 @@
-//! Leaderless replication on a node.
+//! Runs leaderless replication on a node.
 
 use holdfast_models::leaderless::{
     Cell, Leaderless, Message, Patience as Given, Piece, Register, Replica, Timer,

@@ -1,4 +1,4 @@
-//! Multi-leader replication with distributed locks, on a node.
+//! Runs the locking protocol (two-phase commit with locks) on a node.
 
 use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Told, Transaction};
 use holdfast_models::protocol::Kinds;

@@ -1,4 +1,5 @@
-//! The protocols that a node can run, and the interface through which it gets what it needs besides their state machines.
+//! Adapts each protocol so that a node can run it. Besides the state machine, a node needs some further functions from each
+//! protocol, and this module defines the interface for them.
 
 mod cells;
 mod convergent;

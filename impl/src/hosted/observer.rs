@@ -1,4 +1,4 @@
-//! Statistics about registers. They are updated incrementally, from the changes since they were last computed.
+//! Statistics about a replica's keys and values. They are updated incrementally, from the changes since they were last computed.
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,4 @@
-//! Single-leader replication on a node.
+//! Runs single-leader replication on a node.
 
 mod plausible;
 

@@ -1,4 +1,5 @@
-//! Encodes causal contexts as text tokens, which a stateless client can pass from a read to a later write.
+//! Encodes causal contexts (the versions that a read has seen) as text tokens, which a stateless client can pass from a read to a
+//! later write.
 
 use std::fmt::Write;
 

@@ -1,4 +1,4 @@
-//! Errors of operations and of clients.
+//! Defines the errors that a native client and its operations can return.
 
 use std::{fmt, io};
 

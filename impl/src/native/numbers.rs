@@ -1,4 +1,4 @@
-//! Request numbers of one client.
+//! Hands out the request numbers of one client.
 
 use holdfast_models::vocabulary::{ClientId, RequestId};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! The order in which a client tries replicas.
+//! Determines the order in which a client tries the replicas.
 
 use holdfast_models::vocabulary::ReplicaId;
 

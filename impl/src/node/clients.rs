@@ -1,4 +1,4 @@
-//! The gateway of a node, if its cluster file has addresses for clients.
+//! Starts the part of a node that serves clients (the *gateway*), if the cluster file lists addresses for clients.
 
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! A node: one replica with its disk, sockets, gateway and admin pages.
+//! Assembles a node, which is one replica together with its disk, its sockets, its server for clients and its admin pages.
 
 mod clients;
 mod error;

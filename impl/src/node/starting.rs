@@ -1,6 +1,8 @@
-//! The start of a replica, between opening its disk and the first step of its state machine. The replica asks its peers what they
-//! have seen from it, in order to choose its boot number and to detect a loss of synced data. Like the driver, this module opens no
-//! socket.
+//! Handles the phase of a replica's start between opening its disk and the first step of its state machine. The replica asks its
+//! peers what they have seen from it, in order to choose its boot number and to detect a loss of synced data.
+//!
+//! This module only decides what to ask, and what the answers mean. Its caller owns the sockets, and sends and receives the
+//! datagrams.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 

@@ -1,4 +1,5 @@
-//! Checks in a trace that the state machine was informed of a completed sync only after the disk had really synced that data.
+//! Checks a recorded trace for one rule: the node may report a completed sync to the state machine only after the disk has really
+//! synced that data.
 
 use std::collections::VecDeque;
 

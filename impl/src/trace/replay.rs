@@ -1,4 +1,4 @@
-//! Replay of a trace through `step`.
+//! Replays a recorded trace, by passing its inputs to the state machine's `step` again.
 
 use std::fmt;
 

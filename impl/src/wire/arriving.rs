@@ -1,4 +1,4 @@
-//! Reassembly of long messages from one peer, with bounded memory and time.
+//! Reassembles long messages from one peer, within limits on memory and time.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};

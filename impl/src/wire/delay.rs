@@ -1,5 +1,5 @@
-//! Detects from growing round-trip times that the pieces sent to a peer are waiting in a router's queue, as LEDBAT does (RFC 6817).
-//! Heartbeats wait in the same queue, so the sender has to keep that queue short.
+//! Detects from growing round-trip times that the message fragments sent to a peer are waiting in a router's queue, as LEDBAT does
+//! (RFC 6817). Heartbeats wait in the same queue, so the sender has to keep that queue short.
 
 use std::time::Duration;
 

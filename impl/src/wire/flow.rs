@@ -1,4 +1,5 @@
-//! Congestion control of long messages: the number of pieces in flight to a peer, and their retransmission timeout.
+//! Implements congestion control for long messages, which are sent in fragments (*pieces*). It sets how many pieces may be in
+//! flight to a peer, and their retransmission timeout.
 //!
 //! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1). It also shrinks while pieces
 //! [wait in a queue](super::delay), because a deep queue delays heartbeats long before it loses anything.

@@ -1,4 +1,4 @@
-//! Frames, the parts of a datagram's body.
+//! Defines frames. The body of a datagram between replicas is a sequence of frames.
 
 use serde::{Deserialize, Serialize, Serializer};
 

@@ -3,8 +3,8 @@
 //! ```text
 //! header 48 bytes, in the clear, authenticated     body, encrypted                         tag
 //! magic version from to cluster configuration      frame frame frame ...                   16
-//! boot salt sequence                               a message, a piece of one, what has
-//!                                                  been received of one
+//! boot salt sequence                               each frame is a message, a fragment
+//!                                                  of one, or an acknowledgement
 //! ```
 //!
 //! Replicas are identified by their keys, not by their addresses. Each ordered pair of replicas has a key, which is derived from the

@@ -1,9 +1,10 @@
 //! The single-replica check, which explores one replica in isolation.
 //!
-//! Whether a step refines the protocol's theorem depends only on the replica that takes the step, and on facts that stay true once
-//! they are true. The other replicas therefore need not run. Instead, one real replica receives every input that correct [`Peers`]
-//! could send, in every order and any number of times. A state consists only of that replica and its disk, without a network
-//! (Guerraoui and Yabandeh, *Model Checking a Networked System Without the Network*, 2011).
+//! Each protocol has a safety theorem, which describes the protocol as abstract actions. Whether a real step matches those actions
+//! depends only on the replica that takes the step, and on facts that stay true once they are true. The other replicas therefore
+//! need not run. Instead, one real replica receives every input that correct [`Peers`] could send, in every order and any number of
+//! times. A state consists only of that replica and its disk, without a network (Guerraoui and Yabandeh, *Model Checking a
+//! Networked System Without the Network*, 2011).
 //!
 //! The single-replica check is implemented as an ordinary cluster whose other replicas never start. So the search, traces, the Explorer
 //! and mutation testing need no second model.

@@ -4,8 +4,8 @@
 //! order of steps (see `orderly.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
 //! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
 //!
-//! The run is repeated so that each replica is the first to time out once. This shows progress for these orders of steps, but not for
-//! every fair order.
+//! The calm period is run once for each replica, with that replica timing out first. This shows progress for these orders of steps,
+//! but not for every fair order.
 
 use std::cmp::Reverse;
 

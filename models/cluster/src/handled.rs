@@ -1,4 +1,5 @@
-//! Records single steps of a replica, so that a refinement property can compare each step with the actions that a theorem allows.
+//! Records single steps of a replica. A refinement check then compares each step with the abstract actions that the protocol's
+//! safety theorem allows.
 
 use std::cell::RefCell;
 

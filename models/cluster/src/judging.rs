@@ -1,4 +1,5 @@
-//! Predicates about replicas and histories, from which several protocols build their properties.
+//! Predicates about the replicas' states and about the clients' requests and replies. Several protocols build their properties from
+//! these predicates.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
 //! The cluster as a [`stateright::Model`], for Stateright's checkers and its Explorer.
 //!
-//! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is given to Stateright as an invariant of
-//! quiescent states. A witness that must be unreachable is recognised by its description, because the public types `Cluster` and
-//! `Property` have no field for an expected verdict.
+//! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is given to Stateright as an
+//! invariant of quiescent states. Some properties (*witnesses*) ask whether a state is reachable. If a scenario expects the state
+//! to be unreachable, that is recognised from the property's description, because the public types `Cluster` and `Property` have no
+//! field for an expected verdict.
 
 use std::sync::atomic::Ordering;
 

@@ -1,9 +1,11 @@
 //! The trait by which a protocol describes its messages, timers and state changes in words, for traces. Any text that the protocol
 //! does not provide is derived from `Debug` output.
 //!
-//! A property counts as a guarantee to clients unless `Narrate::RESTATEMENTS` lists it, so that an omission makes a report overstate a
-//! finding and never understate it. The subjects of properties are listed in `Narrate::SUBJECTS`, because a new field would break
-//! packages that build a `Property` from its fields.
+//! `Narrate::RESTATEMENTS` lists the properties that only describe how the protocol works. Every other property counts as a
+//! guarantee to clients. So if a property is missing from the list, a report makes its violation look more serious, never less.
+//!
+//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. This is a separate list because a new field
+//! would break packages that build a `Property` from its fields.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;

@@ -1,4 +1,5 @@
-//! Checks a scenario's properties against a history that was recorded outside the model, for example by the clients of real nodes.
+//! Checks a scenario's properties against requests and replies that were recorded outside the model, for example by the clients of
+//! real nodes.
 
 use super::{Cluster, Judge, Seen, Shared, View, Watch};
 use holdfast_contract::consistency::History;

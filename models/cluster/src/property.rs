@@ -1,5 +1,5 @@
-//! The properties that a scenario can check: consistency guarantees about the clients' history, invariants of the replicas, witnesses
-//! (states that must be reachable), and liveness.
+//! Defines the properties that a scenario can check. There are four kinds: consistency guarantees about the clients' requests and
+//! replies, invariants of the replicas, witnesses (states that must be reachable), and liveness.
 
 use super::state::ACTED_ON_OBSOLETE;
 use super::{Cluster, State, View, interned};

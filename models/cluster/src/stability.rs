@@ -1,9 +1,9 @@
 //! The stable period after the last fault. Clocks keep ticking and timeouts keep firing in this period, so that liveness can rely on
 //! them.
 //!
-//! Clock ticks and timeouts are unlimited only after a step that ends all faults, as in the partial synchrony model. Liveness can then
-//! rely on leases expiring and on timeouts firing. If liveness relied on a limited budget of ticks instead, the faults before that step
-//! could use the budget up.
+//! As in the partial synchrony model, one step ends all faults. Only after that step are clock ticks and timeouts unlimited, so
+//! liveness can rely on leases expiring and on timeouts firing. A limited budget of ticks would not be enough, because a run could
+//! use it up before the faults end.
 
 use serde::Serialize;
 

@@ -1,4 +1,4 @@
-//! `kv bench`: latencies under load from many concurrent clients.
+//! `kv bench` measures latencies under load from many concurrent clients.
 
 use std::collections::BTreeMap;
 use std::io::Write;

@@ -1,4 +1,4 @@
-//! `kv`: a command-line client with the native protocol.
+//! `kv` is a command-line client. It talks to nodes over Holdfast's native UDP protocol.
 
 mod bench;
 mod cluster;

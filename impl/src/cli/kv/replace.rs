@@ -1,4 +1,4 @@
-//! `kv replace`, `kv join` and `kv leave`: changes of the members of a replica group.
+//! `kv replace`, `kv join` and `kv leave` change which replicas are members of a cluster.
 
 use std::time::{Duration, Instant};
 

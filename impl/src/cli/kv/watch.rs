@@ -1,4 +1,4 @@
-//! `kv watch-stale`: the value at each replica, and how far it lags.
+//! `kv watch-stale` shows the value at each replica, and how far that replica lags behind.
 
 use std::io::Write;
 use std::time::{Duration, Instant};

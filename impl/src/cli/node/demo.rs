@@ -1,4 +1,4 @@
-//! `node demo`: a local cluster of one process for each replica.
+//! `node demo` starts a cluster on the local machine, with one process for each replica.
 
 use std::fmt::Write as _;
 use std::io::{Read, Write as _};

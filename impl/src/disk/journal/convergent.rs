@@ -1,4 +1,4 @@
-//! Changes of the durable state of a convergent replica.
+//! Defines the records with which the convergent (CRDT) protocol writes changes of its durable state to disk.
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::convergent::{Answered, Cell, CellDifference, Durable, Event};

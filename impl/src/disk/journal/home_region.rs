@@ -1,4 +1,4 @@
-//! Changes of the durable state of a region.
+//! Defines the records with which the home-region protocol writes changes of its durable state to disk.
 
 use std::collections::BTreeMap;
 

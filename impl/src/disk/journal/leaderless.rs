@@ -1,4 +1,4 @@
-//! Changes of the durable state of a leaderless replica.
+//! Defines the records with which the leaderless protocol writes changes of its durable state to disk.
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::leaderless::{Durable, Hint, Homes, Register};

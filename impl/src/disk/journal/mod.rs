@@ -1,4 +1,4 @@
-//! Incremental persistence: only changes of the durable state are written.
+//! Persists a replica's durable state incrementally, by writing only what has changed.
 
 mod convergent;
 mod entries;

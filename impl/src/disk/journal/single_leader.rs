@@ -1,4 +1,4 @@
-//! Changes of the durable state of a single-leader participant.
+//! Defines the records with which the single-leader protocol writes changes of its durable state to disk.
 
 use holdfast_models::single_leader::{Durable, Registry, Remembered};
 use holdfast_models::vocabulary::{

@@ -1,5 +1,5 @@
-//! A separate file that keeps a replica's acknowledged writes while the replica recovers from an empty state, so that it can repeat
-//! them afterwards.
+//! Keeps acknowledged writes in a separate file while a replica discards its state and recovers from its peers. The replica repeats
+//! those writes after the recovery.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Tracks the size of a store on disk, and writes snapshots to keep that size small.
+//! Tracks how much disk space a replica's durable state takes, and writes snapshots to keep that space small.
 
 use std::thread::JoinHandle;
 

@@ -1,4 +1,4 @@
-//! Syncs of the log.
+//! Syncs the write-ahead log to disk.
 
 use super::super::files::segment_name;
 use super::super::log_thread::{Batch, Synced, WriteSnapshot};

@@ -1,4 +1,4 @@
-//! Tests with a fault at every operation of a recorded run.
+//! Tests that inject a fault at each disk operation of a recorded run.
 
 use holdfast_models::leaderless::{Durable, Leaderless, Versions};
 use holdfast_models::multi_leader::convergent::{self, Convergent};

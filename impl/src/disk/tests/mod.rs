@@ -1,4 +1,4 @@
-//! Tests that all synced data is recovered, or the replica does not start.
+//! Tests that a restarting replica either recovers all synced data or refuses to start.
 
 mod decoding;
 mod evidence;

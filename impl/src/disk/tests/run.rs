@@ -1,5 +1,5 @@
-//! Durable states from runs of a small cluster with the real state machines: with elections, truncation, compaction
-//! and snapshots.
+//! Generates realistic durable states for the disk tests, by running a small cluster of the real state machines. The runs include
+//! elections, truncation, compaction and snapshots.
 
 use std::collections::VecDeque;
 

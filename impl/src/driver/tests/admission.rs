@@ -1,4 +1,4 @@
-//! Requests that the driver refuses, and those that it must not.
+//! Tests of which client requests the event loop refuses, and which it has to accept.
 
 use holdfast_models::vocabulary::{Epoch, LogMark, LogPosition};
 

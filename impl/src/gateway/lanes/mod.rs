@@ -4,9 +4,9 @@
 //! on one key, as with a rate limiter, all but one would fail in each round. So the transactions in a lane run one after another on
 //! the same snapshot, and their writes are committed together.
 //!
-//! Lanes on different nodes can still conflict, and the node nearest to the leader would always win. So a lane that has lost twice
-//! claims the *turn* for its key, by writing a register with a short TTL. The lanes of the other nodes then do not write until that
-//! lane has committed.
+//! Lanes on different nodes can still conflict, and the node nearest to the leader would always win. So a lane that has lost two
+//! conflicts reserves its key (takes the *turn*), by writing a marker key with a short TTL. The lanes of the other nodes then do
+//! not write until that lane has committed.
 
 mod lane;
 mod slow;

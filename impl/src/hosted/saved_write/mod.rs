@@ -1,4 +1,4 @@
-//! Updates that a convergent replica acknowledged while it was running on an old copy of its disk.
+//! Preserves the updates that a convergent (CRDT) replica acknowledged while it was running on an old copy of its disk.
 //!
 //! Such a replica has given these updates ids (dots) that it may have used before, so its state cannot be merged with that of its
 //! peers. It recovers from an empty state instead. To avoid losing the updates, the node saves them first, and afterwards repeats

@@ -1,5 +1,5 @@
-//! Saved updates of counters, sets and texts. Their events refer to the old copy's state, so each is translated into an operation
-//! on the recovered state.
+//! Repeats the updates of counters, sets and texts that a replica saved before it recovered from an outdated disk. A saved update
+//! refers to the outdated state, so it is translated into an operation on the recovered state.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! `CLIENT`: the name and the library of a connection.
+//! Implements `CLIENT`, which handles a connection's name and the name of its client library.
 
 use super::session::Session;
 use super::table::wrong_number;

@@ -1,4 +1,4 @@
-//! A round of concurrent operations on several keys.
+//! Runs operations on several keys concurrently, as one round of a command.
 
 use holdfast_models::vocabulary::{Operation, Refusal};
 

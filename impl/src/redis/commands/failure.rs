@@ -1,4 +1,4 @@
-//! Redis errors for operations without an outcome. The first word is the error code.
+//! Builds the Redis error for an operation that has returned no result. The first word of each error is its code.
 
 use holdfast_models::vocabulary::Refusal;
 

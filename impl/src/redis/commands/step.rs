@@ -1,4 +1,4 @@
-//! Steps of a task, and the answers to them.
+//! Defines the steps that a Redis command can ask its node to take, and the answers to those steps.
 
 use holdfast_models::vocabulary::{Operation, Outcome};
 

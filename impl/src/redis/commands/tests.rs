@@ -1,4 +1,4 @@
-//! Each command against a store: its operations and its response.
+//! Tests which operations each command runs on the store, and which response it gives.
 
 use holdfast_models::vocabulary::{
     ClientId, Command as Entry, Epoch, Key, LogEntry, Operation, Outcome, Refusal, RequestId,

@@ -1,4 +1,4 @@
-//! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols with a common log.
+//! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols with a replicated log.
 //!
 //! None of these transactions is conditional on a key staying unchanged, so concurrent updates cannot starve them. A command that
 //! exceeds the limits of a transaction is executed key by key.

@@ -1,4 +1,4 @@
-//! `WAIT`: the number of followers that hold a connection's updates.
+//! Implements `WAIT`, which reports how many followers have stored a connection's updates.
 
 use std::time::Duration;
 

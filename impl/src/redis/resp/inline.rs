@@ -1,4 +1,4 @@
-//! Inline commands: words in one line, as users type them.
+//! Parses inline commands, which consist of words on one line, as a user types them.
 
 /// Splits an inline command at unquoted spaces, as Redis does: with escapes within double quotes, and only `\'`
 /// within single ones. Nothing if the quotes are unbalanced.

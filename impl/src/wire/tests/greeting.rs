@@ -1,4 +1,4 @@
-//! Greetings of new replicas, which show whether others have the same configuration.
+//! Tests the greeting, by which a new replica asks its peers whether they have the same configuration.
 
 use super::*;
 

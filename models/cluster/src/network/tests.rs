@@ -1,4 +1,4 @@
-//! The three networks.
+//! Tests of the three kinds of network that the model offers.
 
 use super::*;
 use holdfast_contract::vocabulary::ReplicaId;

@@ -1,4 +1,4 @@
-//! Clients: timeouts, retries and notices.
+//! Tests of how clients time out, retry requests and notify each other.
 
 use super::*;
 use holdfast_contract::consistency::OperationId;

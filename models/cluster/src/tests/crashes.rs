@@ -1,4 +1,4 @@
-//! Crashes: what they lose, and when they may happen.
+//! Tests of what a crash loses, and of when a crash may happen.
 
 use super::*;
 use holdfast_contract::vocabulary::ReplicaSet;

@@ -1,4 +1,4 @@
-//! Searches that cannot end: what grows, and which scenarios are refused.
+//! Tests of searches that cannot end: which growing value is reported, and which scenarios are refused.
 
 use super::*;
 

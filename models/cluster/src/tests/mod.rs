@@ -1,4 +1,4 @@
-//! Tests of the cluster model, around a protocol just large enough to need each rule.
+//! Tests of the cluster model. They use a toy protocol that is just large enough to exercise each rule of the model.
 
 mod clients;
 mod crashes;

@@ -1,4 +1,4 @@
-//! Stable periods: what goes on after the last fault.
+//! Tests of the stable period, in which clocks and timeouts keep running after the last fault.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Partitions, losses, clocks, timers and quiescence.
+//! Tests of partitions, message loss, clocks, timers and quiescence.
 
 use std::collections::BTreeSet;
 

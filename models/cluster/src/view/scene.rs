@@ -1,5 +1,5 @@
-//! The state behind a view. It is either a state with the protocol's own types, or a type-erased state that is converted back to
-//! those types.
+//! Holds the cluster state that a property inspects through its view. The state either has the protocol's own types, or is
+//! type-erased and is converted back to those types.
 
 use super::View;
 use crate::erased::{Erased, KeptPlace, Places};

@@ -5,14 +5,15 @@
 //! such steps leads from A to B. In the stronger variant, the operations that a session had completed before it notified another
 //! session also precede what that other session does next.
 //!
-//! A history is causally consistent if the updates that each read saw (its *explanation*) can be chosen so that two conditions
-//! hold. First, no operation causally precedes itself. Second, each session can put all updates and its own operations into an
-//! order that respects causality, and in which each of its reads sees the chosen updates. Different sessions may order causally
-//! unrelated updates differently. An update that got no reply is included in the orders if some session read its result.
+//! A read may have several *explanations*, which are sets of updates that could have produced its value. A history is causally
+//! consistent if one explanation can be chosen for each read so that two conditions hold. First, no operation causally precedes
+//! itself. Second, each session can put all updates and its own operations into one order that respects causality. In that order,
+//! each of the session's reads has to see the chosen updates. Different sessions may order causally unrelated updates differently.
+//! An update that got no reply is included in the orders if some session read its result.
 //!
 //! Once the explanations are chosen, a session has such an order unless the ordering constraints form a cycle. Reads add
-//! constraints as follows: if an update must come before a read, but the read returned the value of another write to the same
-//! key, then the update must also come before that write (Bouajjani et al. 2017, the relation hb of CM).
+//! constraints. Suppose that an update U must come before a read, but the read returned the value of another write W to the same
+//! key. Then U must also come before W. Bouajjani et al. (2017) call this the happens-before relation of causal memory.
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

@@ -1,5 +1,5 @@
-//! Reduces a history to the *facts* that the guarantees are checked on. A fact says what one operation read from one register,
-//! and how it changed that register.
+//! Reduces a history of clients' requests and replies to the *facts* that the consistency checks need. A fact says what one
+//! operation read from one register (a key with its value), and how the operation changed that register.
 //!
 //! Three kinds of operation are omitted, because no guarantee depends on them: operations that involve no register, reads that
 //! got no reply, and refused operations. A refused operation has no effect, and the refusal reveals nothing about the register.

@@ -1,10 +1,11 @@
 //! Checks the guarantees that limit how stale a read may be: regular registers, safe registers and bounded staleness. It also
 //! checks that no update takes effect twice.
 //!
-//! Each read is checked on its own, against the values that updates have left in the register. That is the written value for a
-//! write or a compare-and-set, no value for a deletion, and the returned sum for an addition. An addition that got no reply may
-//! or may not have taken effect. Its amount may therefore have been added to any of those values, or to a value that the addition
-//! itself was allowed to read.
+//! Each read is checked on its own, against the values that updates have left in the key. A write or a compare-and-set leaves the
+//! written value, a deletion leaves no value, and an addition (an increment) leaves the sum that it returned.
+//!
+//! An addition that got no reply may or may not have taken effect. Its amount may therefore have been added to any of those values,
+//! or to a value that the addition itself was allowed to read.
 
 use std::collections::BTreeSet;
 

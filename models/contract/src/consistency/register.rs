@@ -1,5 +1,5 @@
-//! The model of a register that the checks use: the values that it can hold, what an operation reads from it, and how an
-//! operation changes it.
+//! Models a register (one key with its value) for the consistency checks. It defines the possible values, what an operation reads,
+//! and how an operation changes the value.
 
 use crate::vocabulary::Value;
 

@@ -1,7 +1,7 @@
 //! Lets a protocol define its own types of requests and replies, which the shared types carry as opaque values.
 //!
-//! A request of a protocol's own type is carried as JSON in `Operation::Custom`, because an associated type for it would change every
-//! signature and every history. Reconsider this if a node has to serve many such requests.
+//! A request of a protocol's own type is carried as JSON in `Operation::Custom`, because making the request type generic would
+//! change every signature, and the type of every recorded history. Reconsider this if a node has to serve many such requests.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -1,5 +1,5 @@
-//! The key-value state machine to which replicas apply the log. It holds the registers, the last request of each client, and the
-//! cluster's members.
+//! The key-value state machine to which replicas apply the log. It holds the registers (keys with their values), the last request
+//! of each client, and the cluster's members.
 //!
 //! Each register stores the log position of its last write, at a cost of eight bytes. Checking a transaction for conflicts needs that
 //! position, and needs it from the very first transaction, so it is always recorded.

@@ -1,4 +1,4 @@
-//! Line wrapping of a text for the screen.
+//! Wraps the lines of a text to the width of the screen.
 
 use holdfast_models::vocabulary::Value;
 use unicode_width::UnicodeWidthChar;

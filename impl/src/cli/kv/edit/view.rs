@@ -1,4 +1,4 @@
-//! The view of a document: what the screen shows, and what keys do.
+//! Decides what the editor's screen shows of a document, and what each key press does.
 
 use std::time::Duration;
 

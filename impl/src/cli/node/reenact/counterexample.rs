@@ -1,4 +1,5 @@
-//! The input file: a configuration and the steps of a trace. `check reenact` writes it.
+//! Reads the input file of `node reenact`, which holds a configuration and the steps of a counterexample. `check reenact` writes
+//! that file.
 
 use std::path::Path;
 

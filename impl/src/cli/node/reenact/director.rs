@@ -1,4 +1,4 @@
-//! The director, which drives the nodes through the steps of a counterexample in order.
+//! Makes real nodes take the steps of a model checker's counterexample, one after another.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,4 +1,5 @@
-//! The end of a reenactment: reads every replica, heals the network, and reads every replica again.
+//! Finishes the reproduction of a counterexample on real nodes. It reads from every replica, heals the network, and reads from
+//! every replica again.
 
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};

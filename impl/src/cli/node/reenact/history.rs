@@ -1,4 +1,4 @@
-//! The history of the clients, in the format of `check judge`.
+//! Records the clients' requests and replies, in the format that `check judge` reads to check their consistency.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! The nodes: processes of this program. Each has its own cluster file, in a temporary folder.
+//! Runs the nodes that reproduce a counterexample. Each node is a process of this program, with its own cluster file in a temporary
+//! folder.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -1,4 +1,4 @@
-//! Redis responses for outcomes of operations.
+//! Converts the outcomes of operations into Redis responses.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! `EVAL` and its relatives. A script runs on the [view](super::view) of a transaction, as the commands of `EXEC` do.
+//! Implements `EVAL` and the related commands. Like the commands in `EXEC`, a script runs on a transaction's [view](super::view):
+//! the values that the transaction has read, plus its own writes.
 
 mod cache;
 mod transaction;

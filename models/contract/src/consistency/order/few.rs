@@ -1,6 +1,6 @@
-//! The search for an order in very short histories. The model checker checks millions of these, so the search avoids allocating
-//! memory. A set of operations is a bit mask in one integer, and a failed state is remembered only if many operations were still
-//! left to place.
+//! Searches for a valid order of the operations in a very short history. The model checker checks millions of such histories, so
+//! the search avoids allocating memory. A set of operations is a bit mask in one integer. A dead end of the search is remembered
+//! only if many operations were still left to order.
 
 use std::collections::BTreeSet;
 

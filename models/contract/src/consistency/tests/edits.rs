@@ -1,4 +1,4 @@
-//! Tests that the guarantees about registers ignore operations on sets and texts.
+//! Tests that the guarantees about keys with plain values ignore operations on sets and texts.
 
 use crate::consistency::{Guarantee, History};
 use crate::vocabulary::{Edit, Key, Operation, Outcome, Value};

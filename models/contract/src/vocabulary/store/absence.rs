@@ -1,9 +1,10 @@
 //! Avoids false conflicts on keys that do not exist.
 //!
-//! A transaction can require that a key has not changed since some log position. The store keeps no tombstones, so for an absent
-//! key it has to assume that any later deletion was a deletion of that key. As long as the log still has the entries since that
-//! position, they show whether the key was really touched. If it was not, the leader relaxes the transaction's condition before
-//! it appends the transaction.
+//! A transaction can require that a key has not changed since some log position. The store keeps no tombstones. So if the key is
+//! absent, and any key was deleted after that position, the store has to assume a conflict.
+//!
+//! The leader can do better while its log still has the entries since that position, because they show whether the key was really
+//! touched. If it was not, the leader relaxes the transaction's condition before it appends the transaction.
 
 use std::collections::BTreeMap;
 

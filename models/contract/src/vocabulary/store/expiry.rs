@@ -1,9 +1,10 @@
 //! Expiry of keys. The code calls a key's expiry time its *deadline*.
 //!
-//! A key's [`Deadline`] is stored as decimal text in a separate register. It is valid only while the same log entry has written
-//! both that register and the key, so writing the key alone cancels the deadline. Because a deadline is an ordinary register,
-//! logs, snapshots and messages keep the layout of the releases that had no expiry, and replicas of those releases apply them in
-//! the same way.
+//! A key's [`Deadline`] is stored as decimal text under a separate, reserved key. The deadline is valid only if both keys were last
+//! written by the same log entry, so writing the value alone cancels the deadline.
+//!
+//! Because a deadline is stored like any other value, logs, snapshots and messages need no new layout. Replicas of releases without
+//! expiry therefore apply them in the same way.
 //!
 //! The deletion of an expired key also goes through the log. Replicas therefore never disagree about whether a key exists, and a
 //! key that a client has seen expire cannot reappear.

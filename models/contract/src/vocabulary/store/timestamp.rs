@@ -1,4 +1,4 @@
-//! The reserved register in which leaders record the [cluster time](crate::vocabulary::Clocks), so that the log replicates it to
+//! Defines the reserved key in which leaders record the [cluster time](crate::vocabulary::Clocks), so that the log replicates it to
 //! all replicas.
 
 use super::StateMachine;

@@ -1,10 +1,10 @@
 //! The single-replica check for certification: it runs one replica against every message that its peers could send, within
 //! bounds.
 //!
-//! `peers` generates those messages. It reuses the peers of the single-leader check, and puts transactions into the cluster
-//! history that they assume. `worlds` lists the cases that are explored. A step passes if the theorem allows it, if it takes
-//! every required action, and if it satisfies the postconditions in `duties`. The steps of the log itself are checked in
-//! [`holdfast_single_leader`].
+//! `peers` generates those messages. It reuses the peers of the single-leader check, and adds transactions to the logs that those
+//! peers are assumed to have. `worlds` lists the cases that are explored. A step passes if the protocol's safety theorem allows it,
+//! if it takes every required action, and if it satisfies the postconditions in `duties`. The steps of the log itself are checked
+//! in [`holdfast_single_leader`].
 
 mod duties;
 mod peers;

@@ -16,25 +16,26 @@ impl Turn<'_> {
     /// might change something at another replica, whose snapshot differs.
     ///
     /// # Rule 2.3: *Execute* a request
-    /// 1. Execute the operation on a copy of `exposed`. The position of `exposed` is the transaction's `snapshot`. Before
-    ///    executing, relax the operation's conditions on absent keys and handle TTLs
+    /// 1. Execute the operation on a copy of the replica's applied state, `exposed`. The log position of that state is the
+    ///    transaction's `snapshot`. Before executing, relax the operation's conditions on absent keys and handle TTLs
     ///    [as a single leader does](single-leader.md#ttls), but use `exposed` and this replica's clocks. Leave the last step of
-    ///    that rule to the leader, so that a new TTL counts from the leader's cluster time.
-    /// 2. Answer at once, with `snapshot` as the token, in two cases: the operation is a read that finds no expired key, or one
-    ///    of its conditions has already failed with `Conflict`.
+    ///    that single-leader rule to the leader, so that a new TTL counts from the leader's cluster time.
+    /// 2. Answer at once, with `snapshot` as the session token, in two cases: the operation is a read that finds no expired key, or
+    ///    one of its conditions has already failed with `Conflict`.
     /// 3. Otherwise add the transaction to `pending`, even if it writes nothing, and send it in a `Submit` to the log's `leader`,
     ///    if a leader is known. The transaction consists of `snapshot`, `compared`, the operation's conditions as `unchanged`,
     ///    its `writes` and its `outcome`. For a `Transact` that involves no TTLs, `writes` is exactly the list that the client
     ///    sent.
     /// 4. `compared` lists the keys that will be checked for conflicts: each key that the transaction writes, once, in ascending
-    ///    order. If step 1 deleted or wrote a TTL, or the operation is a `Timed` update, omit the TTL registers that do not exist
-    ///    in the snapshot. A new TTL is always written together with its key, so checking the key is enough.
+    ///    order. A key's TTL is stored under a separate key, its TTL register. If executing the operation deleted or wrote a TTL,
+    ///    or the operation is a `Timed` update, omit the TTL registers that do not exist in the snapshot. A new TTL is always
+    ///    written together with its key, so checking the key is enough.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `certificate reads-and-writes`: in rule 2.3, `compared` lists every key that the operation names, including the keys
-    ///   that it only reads. This makes transactions serializable.
+    /// - `certificate reads-and-writes`: the keys that are checked for conflicts (`compared` in rule 2.3) include every key that
+    ///   the operation names, even those that it only reads. This makes transactions serializable.
     pub(crate) fn execute(&mut self, author: Author, operation: &Operation) {
         let Some(copy) = self.replica.copy() else { return };
         let snapshot = copy.exposed.applied.position;

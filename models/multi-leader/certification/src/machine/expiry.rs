@@ -26,8 +26,8 @@ impl Turn<'_> {
         }
         let (mut compared, mut unchanged) = (BTreeSet::new(), Vec::new());
         if self.policy.has(Safeguard::FirstCommitterWins) {
-            // A new TTL register need not be checked for conflicts: it is always written together with its key, and the key is
-            // checked.
+            // A TTL is stored under a separate key. A new TTL needs no conflict check of its own, because it is always written
+            // together with the value's key, which is checked.
             let is_compared = |key: &&Key| key.timed().is_none() || before.read(key).is_some();
             let written = settled.writes.iter().map(|(key, _)| key);
             compared.extend(written.filter(is_compared).cloned());

@@ -20,8 +20,9 @@ impl Turn<'_> {
     /// Resends the messages that the leader may not have received, for example because the leader has changed.
     ///
     /// # Rule 2.6: On timer `Repeat`
-    /// 1. If a leader is known, resend `Submit` to it for the first `batch` transactions in `pending`. With `snapshot barrier`,
-    ///    also resend `End` for the first `batch` requests in `asked` that have no `end` yet. Arm the timer again.
+    /// 1. If a leader is known, resend `Submit` to it for the transactions in `pending`, in order, up to a limit of `batch`
+    ///    transactions. With `snapshot barrier`, also resend `End` for the requests in `asked` that have no `end` yet, in order and
+    ///    with the same limit. Arm the timer again.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_repeat(&mut self) {
@@ -51,7 +52,8 @@ impl Turn<'_> {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
 
-    /// Handles a read barrier: finds out how far the log is acknowledged, by asking the log for a read.
+    /// Handles a read barrier, which is like Raft's read index. The leader passes an empty read to the log, to learn a log position
+    /// that covers every acknowledged write.
     ///
     /// # Rule 3.1: On message `End`
     /// 1. Add the sender to the request's set in `ends`, and remove the same client's earlier requests from `ends`. Pass the log

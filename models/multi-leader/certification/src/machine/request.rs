@@ -17,14 +17,15 @@ impl Turn<'_> {
     /// # Rule 2.1: On request
     /// 1. Drop the request if it is already in `asked` or `pending`, or if a later request of the same client is. Otherwise
     ///    remove the client's earlier requests from both, because the client no longer waits for them.
-    /// 2. Add the request to `asked`, and set its `seen` to the request's token.
+    /// 2. Add the request to `asked`, and set its `seen` to the request's session token, which is the log position that the client
+    ///    has already seen.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `snapshot barrier`: rule 2.1 also sends `End` to the leader, whose answer becomes the request's `end`. Rule 2.2 executes
-    ///   the request only once `exposed` has also reached that position, so the request sees every write that was acknowledged
-    ///   before it arrived.
+    /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends `End` to the leader. The log position in the
+    ///   answer becomes the request's `end`. The request is executed (rule 2.2) only once the applied state `exposed` has also
+    ///   reached that position. So the request sees every write that was acknowledged before it arrived.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let Request { id, token, operation, .. } = request;
         let author = Author { client, request: id };
@@ -78,8 +79,8 @@ impl Turn<'_> {
         pending.max(asked.map(|(author, _)| author.request))
     }
 
-    /// Discards the client's requests before `author`, because the client no longer waits for them. They are not resent, but a
-    /// transaction that was already submitted may still reach the log.
+    /// Discards the client's requests that are older than the request that `author` identifies, because the client no longer waits
+    /// for them. They are not resent, but a transaction that was already submitted may still reach the log.
     fn give_up_before(&mut self, author: Author) {
         let Some(last) = author.request.0.checked_sub(1) else { return };
         let earlier = || of(author.client, RequestId(last));
@@ -117,9 +118,10 @@ impl Turn<'_> {
     /// of the log.
     ///
     /// # Rule 2.2: After every input, and after each message that the replica sends to itself
-    /// 1. Look up each request of `pending` and `asked` in the client table of `exposed`. If the table has the request, and the
-    ///    request's log entry is committed, answer the client with the recorded outcome and token, and remove the request. If the
-    ///    table has a later request of the same client, remove the request without an answer.
+    /// 1. Look up each request of `pending` and `asked` in the client table of the applied state, `exposed`. That table holds each
+    ///    client's last request and its outcome. If the table has the request, and the request's log entry is committed, answer the
+    ///    client with the recorded outcome and token, and remove the request. If the table has a later request of the same client,
+    ///    remove the request without an answer.
     /// 2. For each request in `asked` that was not found in the client table, check whether the position of `exposed` is at least
     ///    the request's `seen`. If it is, remove the request from `asked`, and *execute* it. This wait ensures that a client
     ///    never reads an older state than it has already seen.

@@ -1,10 +1,9 @@
-//! The refinement mapping. It translates each step of the real state machine into the theorem's actions, by finding which
-//! transactions the step certifies and which outcomes it sends to clients.
+//! The refinement mapping. It translates each step of the real state machine into the abstract actions of the protocol's safety
+//! theorem. To do so, it finds which transactions the step certifies and which outcomes it sends to clients.
 //!
-//! A transaction is identified by its position in the log. The store records only the last transaction that wrote each key. That
-//! is enough, because any transaction that conflicts with an earlier write of the key also conflicts with the last one. If a
-//! replica starts from a snapshot, the mapping treats it as a new replica of the theorem that has already certified the entries
-//! in the snapshot.
+//! A transaction is identified by its position in the log. The store records only the last transaction that wrote each key. That is
+//! enough, because any transaction that conflicts with an earlier write of the key also conflicts with the last one. If a replica
+//! starts from a snapshot, the mapping treats it as a new replica that has already certified the entries in the snapshot.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;

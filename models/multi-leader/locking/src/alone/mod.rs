@@ -1,8 +1,8 @@
 //! The single-replica check for locking: it runs one replica against every message that its peers could send, within bounds.
 //!
 //! `peers` generates those messages, which are the transactions of other coordinators and the answers to the replica's own
-//! transactions. `worlds` lists the cases that are explored. A step passes if the theorem allows it, if it takes every required
-//! action, and if it satisfies the postconditions in `duties`.
+//! transactions. `worlds` lists the cases that are explored. A step passes if the protocol's safety theorem allows it, if it takes
+//! every required action, and if it satisfies the postconditions in `duties`.
 
 mod duties;
 mod peers;

@@ -13,12 +13,12 @@ impl Turn<'_> {
     /// Handles a client's update by beginning a transaction, which this replica coordinates.
     ///
     /// # Rule 2.1: On request to update
-    /// 1. Check whether the request is a retry. If it is the client's request in `answered`, send the recorded outcome again and
-    ///    stop. Drop the request if it is older than the one in `answered`, or if `pending` has this request or a later one of
-    ///    the same client.
+    /// 1. Check whether the request is a retry. `answered` holds each client's last applied update. If this request is that update,
+    ///    send the recorded outcome again and stop. Drop the request if it is older than the one in `answered`, or if `pending` has
+    ///    this request or a later one of the same client.
     /// 2. *Abort* the client's earlier pending transactions without answering them, because the client no longer waits for them.
     /// 3. Set `time := time + 1` and persist, so that no transaction id is used again after a crash. Add the transaction (`time`,
-    ///    this replica's id) to `pending`, and send `Lock` only to this replica itself. Taking the local lock first makes this
+    ///    this replica's id) to `pending`, and send `Lock` only to this replica itself. Because the local lock is taken first, this
     ///    coordinator's transactions for one key reach the other replicas one at a time.
     ///
     /// This is one of the core rules, which the specification lists first.
@@ -57,7 +57,8 @@ impl Turn<'_> {
         self.send_lock(transaction);
     }
 
-    /// Sends `Lock` to this replica, or, once this replica has granted the lock, to the other replicas that have not.
+    /// Requests the transaction's lock. `Lock` goes only to this replica until it has granted the lock. After that, `Lock` goes to
+    /// each other replica that has not granted it yet.
     ///
     /// A replica refuses a transaction if it has already granted the key to a younger transaction of the same coordinator. Taking
     /// the local lock first avoids such refusals, because the other replicas then see only one transaction of this coordinator at
@@ -101,8 +102,9 @@ impl Turn<'_> {
     /// Records that a replica has granted the lock. Once all replicas have granted it, the prepare phase begins.
     ///
     /// # Rule 2.2: On message `Granted`, for a pending transaction that has no `change` yet
-    /// 1. In the transaction's `granted`, raise the sender's entry to `m.grant`. If the sender is this replica, send `Lock` to
-    ///    the replicas that have not granted the lock. Stop unless all replicas have granted it.
+    /// 1. In the transaction's `granted`, record the grant number `m.grant` for the sender, unless a higher number is already
+    ///    recorded. If the sender is this replica, send `Lock` to the replicas that have not granted the lock. Stop unless all
+    ///    replicas have granted it.
     /// 2. Look the request up in `answered` again, because the client may have retried it at another coordinator in the meantime.
     ///    If the request is there, *abort* and answer with the recorded outcome. If a later request of the client is there,
     ///    *abort* without an answer. Otherwise, if the transaction no longer holds the lock at this replica, *abort* and refuse
@@ -209,9 +211,9 @@ impl Turn<'_> {
     /// transaction without a commit record counts as aborted (presumed abort).
     ///
     /// # Rule 2.5: *Abort* a transaction
-    /// 1. Remove the transaction from `pending`, answer its client as the calling rule says, and send all replicas `Decided` with
-    ///    `commit = false`. Do not persist, because a transaction that is neither in `pending` nor in `decided` counts as aborted
-    ///    (presumed abort).
+    /// 1. Remove the transaction from `pending`, send its client the answer (if any) that the rule which aborts it specifies, and
+    ///    send all replicas `Decided` with `commit = false`. Do not persist, because a transaction that is neither in `pending` nor
+    ///    in `decided` counts as aborted (presumed abort).
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {

@@ -33,14 +33,14 @@ impl Turn<'_> {
     /// If this replica is recovering, sends the request of the current round to the replicas that have not answered it.
     ///
     /// # Rule 4.1: Recover
-    /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has other replicas, set `doubt`
-    ///    to a new nonce and persist. The replica is *recovering* as long as `doubt` is set, even across restarts. At every start
-    ///    of a recovering replica, take step 2.
+    /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has other replicas, set `doubt` to
+    ///    a new nonce and persist. The replica is *recovering* as long as `doubt` is set, even across restarts. At every start of a
+    ///    recovering replica, send the recovery requests, as the next step describes.
     /// 2. Send `Disregard` with the nonce to each other replica that has not answered it. Once all have answered, send `Recover`
     ///    instead, to each other replica that has not yet sent its state.
     /// 3. While recovering, refuse all requests with `Behind`. A message still arms its sender's `Silence` timer, but is then
-    ///    dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When `Repeat` fires, only take step 2 and
-    ///    arm the timer again.
+    ///    dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When `Repeat` fires, only resend the recovery
+    ///    requests and arm the timer again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -59,9 +59,9 @@ impl Turn<'_> {
     ///
     /// # Rule 4.2: On message `Disregard`
     /// 1. *Abort* every pending transaction. If the transaction has no `change` yet, refuse its request with `Locked`. Otherwise
-    ///    answer `Indeterminate`: all other replicas may have prepared it, so it could still commit if this replica loses its
-    ///    disk, too. Remove the sender from every set in `heard`, so that it receives those decisions again. Answer
-    ///    `Disregarded`.
+    ///    answer `Indeterminate`: all other replicas may have prepared it, so it could still commit if this replica loses its disk,
+    ///    too. Remove the sender from every set in `heard`, which records the replicas that have confirmed a commit, so that the
+    ///    sender receives those commits again. Answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
             // Once `Prepare` was sent, the client cannot be told that the update failed. If all other replicas are prepared and
@@ -113,9 +113,9 @@ impl Turn<'_> {
     /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear `doubt`, and raise `time` to
     ///    the highest time in those states.
     /// 2. Copy the state of the replica with the lowest id that is not itself recovering. To copy a state, replace `prepared` and
-    ///    the values of the keys by those of the state. For each cell's `grants`, each time in `granted`, and each client's
-    ///    request in `answered`, keep the greater of the two. If all other replicas are recovering, take the latest disk (4.6)
-    ///    instead, persist, and stop.
+    ///    the values of the keys by those of the state. Three things must never decrease: each key's `grants`, each time in a key's
+    ///    `granted`, and each client's request in `answered`. For these, keep the greater of the local and the copied value. If all
+    ///    other replicas are recovering too, choose the most recent of all states (4.6) instead, persist, and stop.
     /// 3. Decide each transaction that this replica coordinates, and that is prepared at some replica that is not recovering.
     ///    Commit the transaction if it is in `decided`, or if every replica that is not recovering has either prepared it or
     ///    holds the value that it writes. In those cases the client may already have been told of the commit. Abort the
@@ -154,8 +154,8 @@ impl Turn<'_> {
     /// # Rule 4.6: Take the latest disk
     /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has applied or prepared every request
     ///    that is in the `answered` of any state. Prefer a complete state, then the one with the later `time`, and then the one
-    ///    with the higher replica id. Copy all states as in step 2 of rule 4.5, from the least to the most preferred, so that the
-    ///    most preferred state overrides the others.
+    ///    with the higher replica id. Copy each state in the same way as in an ordinary recovery (step 2 of rule 4.5). Go from the
+    ///    least to the most preferred state, so that the most preferred one overrides the others.
     /// 2. Remove every transaction from `prepared`. Before removing a transaction, apply it if all states have prepared it, or if
     ///    some state both holds the value that it writes and has answered its request.
     fn take_latest(&mut self, all: &BTreeMap<ReplicaId, Told>) {

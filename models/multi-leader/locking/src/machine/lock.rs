@@ -11,9 +11,10 @@ impl Turn<'_> {
     /// # Rule 3.1: On message `Lock`
     /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already holds the lock, send `Granted`
     ///    again and stop. If the transaction is already prepared here, drop the message.
-    /// 2. If the cell's `granted` has a time for the transaction's coordinator, and that time is at least the transaction's time,
-    ///    answer `Refused` and stop. The key was already granted to this transaction or to a younger one of the same coordinator,
-    ///    and a delayed or duplicated `Lock` must not lock it again.
+    /// 2. Look up the transaction's coordinator in the key's `granted`, which holds the time of each coordinator's youngest
+    ///    transaction that was granted the key. If that time is at least this transaction's time, answer `Refused` and stop. The
+    ///    key was already granted to this transaction or to a younger one of the same coordinator, and a delayed or duplicated
+    ///    `Lock` must not lock it again.
     /// 3. If the key has no holder, add the transaction to `waiting`, and *pass the key on*.
     /// 4. Otherwise add the transaction to `waiting` if it is older than the key's holder, and answer `Refused` if it is younger.
     ///    Because only older transactions wait for younger ones, no deadlock can form (wait-die).
@@ -21,10 +22,11 @@ impl Turn<'_> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `conflict wait`, `conflict die`: these replace wait-die in rules 3.1 and 3.2. With the first, a transaction always waits
-    ///   for the key's holder. With the second, it never waits, and is refused.
-    /// - `lock-life N`: a lock expires N ticks after it was granted, and step 3 of rule 3.1 then treats the key as having no
-    ///   holder. An expired lock still belongs to its transaction until the key is granted to another one.
+    /// - `conflict wait`, `conflict die`: these settings replace wait-die when a lock is requested or passed on (rules 3.1 and
+    ///   3.2). With `conflict wait`, a transaction always waits for the key's holder. With `conflict die`, it never waits, and is
+    ///   refused.
+    /// - `lock-life N`: a lock expires N ticks after it was granted, and a new `Lock` then treats the key as having no holder (step
+    ///   3 of rule 3.1). An expired lock still belongs to its transaction until the key is granted to another one.
     pub(crate) fn on_lock(&mut self, transaction: Transaction, key: Key) {
         let durable = &mut self.replica.durable;
         durable.time = durable.time.max(transaction.time);
@@ -101,9 +103,8 @@ impl Turn<'_> {
     /// conflict rule lets it wait for the new holder, and is refused otherwise.
     ///
     /// # Rule 3.2: *Pass a key on*
-    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. In the key's cell, set
-    ///    `grants := grants + 1`, and set the entry of the transaction's coordinator in `granted` to the transaction's time.
-    ///    Persist.
+    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. Set `grants := grants + 1`
+    ///    for the key. In the key's `granted`, record the transaction's time under its coordinator. Persist.
     /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with the grant number `grants`. All
     ///    other transactions in the queue are younger than the new holder, so they may not wait for it. Remove them from
     ///    `waiting`, and send `Refused` to their coordinators.

@@ -46,9 +46,9 @@ impl Turn<'_> {
     /// Handles the coordinator's decision: applies or discards the prepared change, and frees the key.
     ///
     /// # Rule 3.4: On message `Decided`
-    /// 1. If the transaction is in `prepared`, finish it. If `m.commit` is true, write the change's value to the key, and record
-    ///    the change's request and outcome in `answered`, unless that request or a later one of the client is already there.
-    ///    Whether it commits or not, remove the transaction from `prepared`, persist, and *pass the key on*.
+    /// 1. If the transaction is in `prepared`, finish it. If `m.commit` is true, write the change's value to the key, and update
+    ///    `answered`: record the change's request and outcome there, unless that request or a later one of the client is already
+    ///    there. Whether it commits or not, remove the transaction from `prepared`, persist, and *pass the key on*.
     /// 2. If the transaction is not in `prepared`, *release* it, which means: remove it from `waiting`, and if it holds the key's
     ///    lock, remove that lock and *pass the key on*.
     /// 3. If `m.commit` is true, answer `Applied`.

@@ -14,7 +14,8 @@ impl Turn<'_> {
     /// 2. For each pending transaction that has a `change`, resend `Prepare` to the replicas that have not answered `Prepared`.
     ///    For each one without a `change`, resend `Lock`: only to this replica until it has granted the lock, and after that to
     ///    the replicas that have not granted it.
-    /// 3. For each transaction in `decided`, resend `Decided` to the replicas that are not in the transaction's set in `heard`.
+    /// 3. For each transaction in `decided`, resend `Decided` to the replicas that have not yet confirmed it with `Applied`,
+    ///    according to `heard`.
     /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then of each one in `locks`, and then of each one
     ///    in `waiting`. An abort is announced only once, so this is how a participant learns of an abort that it has missed.
     ///
@@ -77,8 +78,8 @@ impl Turn<'_> {
     /// longer needed and is deleted.
     ///
     /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
-    /// 1. Add the sender to the transaction's set in `heard`. If that set contains all replicas, remove the transaction from
-    ///    `decided` and from `heard`, and persist.
+    /// 1. Add the sender to the set of replicas that have applied the transaction, which is kept in `heard`. If that set contains
+    ///    all replicas, remove the transaction from `decided` and from `heard`, and persist.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {

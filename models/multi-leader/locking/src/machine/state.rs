@@ -147,7 +147,7 @@ pub enum Timer {
 }
 
 impl Durable {
-    /// The cell of `key`, or an empty cell if the replica has stored nothing for that key.
+    /// The value and the lock records of `key`. They are empty if the replica has stored nothing for that key.
     #[must_use]
     pub fn cell(&self, key: &Key) -> Cell {
         self.cells.get(key).cloned().unwrap_or_default()

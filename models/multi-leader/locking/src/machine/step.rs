@@ -200,7 +200,8 @@ impl<'a> Turn<'a> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `read heedless`: rule 1.3 answers with the local value even if the key is in `prepared`, so reads may be stale.
+    /// - `read heedless`: a read (rule 1.3) is answered with the local value even if the key is in `prepared`, so reads may be
+    ///   stale.
     fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));

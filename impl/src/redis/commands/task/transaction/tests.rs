@@ -1,4 +1,4 @@
-//! `MULTI` to `EXEC` against the certification protocol: operations and responses.
+//! Tests which operations and responses `MULTI` and `EXEC` produce with the certification protocol.
 
 use holdfast_models::multi_leader::certification::{Certification, Replica};
 use holdfast_models::protocol::{Effects, Input, Protocol};

@@ -1,4 +1,4 @@
-//! The search for an order in histories of any length, such as recordings of real runs.
+//! Searches for a valid order of the operations in a history of any length, such as the recording of a real run.
 //!
 //! The search builds the order by placing one operation after another. Each session's operations form a chain that has to be
 //! placed in order, so the search's progress is one position in each chain. It first tries the operation that returned earliest,

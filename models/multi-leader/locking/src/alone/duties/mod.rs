@@ -1,5 +1,6 @@
-//! The postconditions (`duties` in the code) of the single-replica check. They cover what the specification's rules require and
-//! the theorem does not: which values are written, which transactions wait, which messages are resent, and the whole of recovery.
+//! Defines what must be true after each step in the single-replica check (postconditions, `duties` in the code). They cover the
+//! requirements of the specification that the safety theorem leaves out: which values are written, which transactions wait, which
+//! messages are resent, and the whole of recovery.
 
 mod coordinating;
 mod participating;
