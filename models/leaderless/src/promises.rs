@@ -1,5 +1,5 @@
-//! The guarantees: the settings and faults under which each property must hold, and what the cluster must achieve once faults
-//! end.
+//! States the protocol's guarantees: the settings and faults under which each property must hold, and what the cluster must achieve
+//! once faults end.
 
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::{Moment, have_converged};

@@ -1,8 +1,8 @@
-//! The single-replica check: it runs one leaderless replica against every message that its peers could send.
+//! Implements the single-replica check, which runs one leaderless replica against every message that its peers could send.
 //!
 //! `peers` models the versions that other coordinators have issued, and derives from them the messages that the replica may
-//! receive. `worlds` lists the cases that are explored. A step is correct if the theorem allows it, if it omits no required
-//! action, and if it satisfies all postconditions in `duties`.
+//! receive. `worlds` lists the cases that are explored. A step is correct if it meets three conditions: the abstract protocol in
+//! `proof` allows it, it omits no required action, and it satisfies all postconditions in `duties`.
 
 mod duties;
 mod peers;

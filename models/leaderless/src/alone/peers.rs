@@ -1,4 +1,4 @@
-//! The messages and requests that other replicas and clients may send to the replica under test.
+//! Generates the messages and requests that other replicas and clients may send to the replica under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;

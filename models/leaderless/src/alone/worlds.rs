@@ -1,4 +1,4 @@
-//! The cases of the single-replica check: each role of the replica, combined with each cluster size and each setting.
+//! Lists the cases of the single-replica check: each role of the replica, combined with each cluster size and each setting.
 
 use std::slice;
 

@@ -1,4 +1,4 @@
-//! The predicates over replicas and their registers from which the properties are built.
+//! Defines the predicates over replicas and their data from which the checked properties are built.
 
 use crate::{
     AntiEntropy, Cell, Deletion, Durable, Fallback, Hint, HintExpiry, Homes, KEEPER, Leaderless,

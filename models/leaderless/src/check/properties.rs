@@ -1,4 +1,4 @@
-//! The properties of the replicas' state: invariants of single states, invariants of transitions, and liveness properties.
+//! Defines the properties of the replicas' state: invariants of single states, invariants of transitions, and liveness properties.
 
 use super::predicates::{
     TIMERS, are_equal_in_order, cells, effective, have_converged, held, hints, holds_all, homes,

@@ -1,4 +1,4 @@
-//! The configuration of real leaderless nodes: their defaults, the settings that they refuse, and the settings that give up a
+//! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse, and the settings that give up a
 //! guarantee.
 
 use crate::{

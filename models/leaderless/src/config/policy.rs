@@ -1,5 +1,5 @@
-//! The configuration, with one policy for each design decision. A scenario can change a single policy to show what that decision
-//! is for.
+//! Defines the configuration, with one setting (policy) for each design decision. A scenario can change a single setting to show
+//! what that decision is for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;

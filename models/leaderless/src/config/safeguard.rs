@@ -1,4 +1,4 @@
-//! Safeguards: mechanisms that a scenario can switch off, to show why the protocol needs them.
+//! Lists the safeguards, which are mechanisms that a scenario can switch off to show why the protocol needs them.
 
 holdfast_contract::safeguards! {
     /// A replica ignores an incoming version that is older than the one that it has.

@@ -1,4 +1,4 @@
-//! The names and help texts of the leaderless settings, for the command line, cluster files and reports.
+//! Defines the names and help texts of the leaderless settings, for the command line, cluster files and reports.
 
 use super::spelling::{versions, versions_spelt};
 use crate::{Leaderless, Senseless, Versions};

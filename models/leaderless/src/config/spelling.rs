@@ -1,4 +1,4 @@
-//! The names of the policies' values, as users write them on the command line and in cluster files.
+//! Defines how users write each setting's values on the command line and in cluster files.
 
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Membership, PartialWrite, TieBreak,

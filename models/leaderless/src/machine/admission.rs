@@ -1,4 +1,5 @@
-//! Decides which requests nodes accept. Scenarios bypass this filter, to show what would go wrong with the other requests.
+//! Decides which requests nodes accept. Model-checking scenarios bypass this filter, to show what would go wrong if the refused
+//! requests were executed.
 
 use holdfast_contract::vocabulary::{Operation, Request};
 
@@ -10,17 +11,17 @@ impl Leaderless {
     /// # Rule 1.3: Before the rule of any request
     /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. Two coordinators could read the same value and both write, so one
     ///    update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
-    /// 2. Refuse a request with `Unsupported` if its `terms` have a quorum outside the range 1 to n, or a causal context that is
-    ///    not empty.
-    /// 3. A valid quorum in the `terms` replaces w or r for this request. However, the query phase of an update still waits for
-    ///    at least the configured r, because with fewer answers the update could get too low a version.
+    /// 2. Check the request's options (`terms`). Refuse the request with `Unsupported` if they have a quorum outside the range 1 to
+    ///    n, or a causal context that is not empty.
+    /// 3. If the options have a valid quorum, use it instead of the configured w or r for this request. However, the query phase of
+    ///    an update still waits for at least the configured r. With fewer answers, the update could get too low a version.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `agreement conditional`, `agreement everything`: rule 1.3 accepts `Add` and `CompareAndSet`, and refuses every request
-    ///   that carries a quorum in its `terms`.
-    /// - `versions siblings`: rule 1.3 accepts a request that carries a causal context.
+    /// - `agreement conditional`, `agreement everything`: a node accepts `Add` and `CompareAndSet`, and refuses every request that
+    ///   carries its own quorum (rule 1.3).
+    /// - `versions siblings`: a node accepts a request that carries a causal context (rule 1.3).
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;

@@ -1,5 +1,6 @@
-//! Atomic read-modify-write, such as compare-and-set: the replicas of a key agree on each new value by Paxos (Lamport 1998;
-//! Rystsov 2018, CASPaxos). They agree on the value itself and keep no log, so each change is one round of prepare and accept.
+//! Implements atomic read-modify-write, such as compare-and-set. The replicas of a key agree on each new value by Paxos (Lamport
+//! 1998; Rystsov 2018, CASPaxos). They agree on the value itself and keep no log, so each change is one round of prepare and
+//! accept.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Version,
 };
 
-/// The sort key of a ballot. It leaves out the `author`, because a proposer that re-proposes an existing value keeps the value's
-/// original author under its own ballot.
+/// Returns the fields by which Paxos ballots are compared. The request id (`author`) is left out, because a proposer that
+/// re-proposes an existing value keeps the id of the request that first wrote the value.
 pub(crate) const fn rank(ballot: Version) -> (u64, u64, ReplicaId) {
     (ballot.time, ballot.tick, ballot.origin)
 }
@@ -20,13 +21,13 @@ impl Turn<'_> {
     /// Starts phase 1 of Paxos: asks the key's replicas to promise a new ballot, and so to reject lower ballots.
     ///
     /// # Rule 6.1: Prepare
-    /// 1. Let t be 1 more than the highest of three times: that of `clock`, that of `promised[key]`, and that of this replica's
-    ///    version of the key. Set the time of `clock` to t, and persist.
+    /// 1. Choose the time of the new ballot: `t := 1 + max(a, b, c)`. Here a is the time of `clock`, b is the time of
+    ///    `promised[key]`, and c is the time of this replica's version of the key. Set the time of `clock` to t, and persist.
     /// 2. The ballot is a version with `time := t`, `tick := incarnation`, this request as `author`, and this replica as
     ///    `origin`. Ballots are compared by `(time, tick, origin)`, without the `author`.
-    /// 3. Set `stage := Preparing`, and send `Prepare` to the other replicas of the key. If the coordinator is itself a replica
-    ///    of the key, it promises the ballot, too, and counts its own promise. Arm `Resend` and `Deadline`, and continue with
-    ///    6.3.
+    /// 3. Set `stage := Preparing`, and send `Prepare` to the other replicas of the key. If the coordinator is itself a replica of
+    ///    the key, it promises the ballot, too, and counts its own promise. Arm `Resend` and `Deadline`, and check whether enough
+    ///    replicas have promised (rule 6.3).
     pub(crate) fn prepare(&mut self, author: Author, operation: Operation, key: &Key) {
         let ballot = self.next_ballot(author, key);
         let mut promises = BTreeMap::new();
@@ -70,7 +71,8 @@ impl Turn<'_> {
     ///
     /// # Rule 6.2: On message `Prepare`, at a replica of the key that is not recovering
     /// 1. If `promised[key] > m.ballot`, answer `Preempted`.
-    /// 2. Otherwise set `promised[key] := m.ballot`, persist, and answer `Promise` with this replica's register for the key.
+    /// 2. Otherwise set `promised[key] := m.ballot`, and persist. Answer `Promise` with this replica's value and version of the key
+    ///    (its register).
     pub(crate) fn on_prepare(&mut self, from: ReplicaId, tag: Tag, key: &Key, ballot: Version) {
         if !self.is_home(key) {
             // ignored: this replica does not store the key, so the sender must have a different configuration.
@@ -88,17 +90,18 @@ impl Turn<'_> {
     /// Handles an acceptor's promise, and proposes once a quorum has promised.
     ///
     /// # Rule 6.3: On message `Promise`, while the request is `Preparing` this ballot
-    /// 1. Record the promise. Once r replicas have promised, let `found` be the register with the highest version among their
-    ///    answers. If that version is not lower than the ballot, start again (6.1) with a ballot above it. This can happen
-    ///    because plain writes may bypass Paxos.
-    /// 2. Execute the operation on `found`, as in 2.3. `Add` and `CompareAndSet` work as they do on [the store of a
-    ///    log](common.md#the-store-of-a-log), but are not executed again if this request has written `found`.
+    /// 1. Record the promise. Once r replicas have promised, let `found` be the answer with the highest version. If that version is
+    ///    not lower than the ballot, prepare again with a ballot above that version (rule 6.1). This can happen because plain
+    ///    writes may bypass Paxos.
+    /// 2. Execute the operation on the value of `found`, as after an ordinary query phase (rule 2.3). `Add` and `CompareAndSet`
+    ///    work as they do in [the key-value store of the log-based protocols](common.md#the-store-of-a-log). Do not execute them
+    ///    again if an earlier attempt of this request wrote `found`.
     /// 3. If the operation writes a value, the proposal is that value with the ballot as its version. If it writes nothing, the
     ///    proposal is the value of `found`, and its version is the ballot with the `author` of `found`. Even a read has to
     ///    propose, because only a few replicas may have accepted `found` so far.
-    /// 4. Set `stage := Accepting`, and send `Propose` to the other replicas of the key. If the coordinator is itself a replica
-    ///    of the key, and has not promised a higher ballot, it holds the proposal (1.2) and counts itself as having accepted.
-    ///    Continue with 6.5.
+    /// 4. Set `stage := Accepting`, and send `Propose` to the other replicas of the key. The coordinator also accepts its own
+    ///    proposal if it is a replica of the key and has not promised a higher ballot. To do so, it stores the proposal unless it
+    ///    has a newer version (rule 1.2), and counts itself. Then check whether enough replicas have accepted (rule 6.5).
     pub(crate) fn on_promise(
         &mut self,
         from: ReplicaId,
@@ -165,8 +168,8 @@ impl Turn<'_> {
         self.propose(author, operation, Register::of(cell), ballot, outcome);
     }
 
-    /// Restarts phase 1 with a ballot above the version `later`. A plain write bypasses Paxos, so its version may exceed a
-    /// promised ballot. Replicas would then keep the write and drop the proposal.
+    /// Restarts phase 1 of Paxos with a ballot above the version `later`. A plain write bypasses Paxos, so its version may be
+    /// higher than a promised ballot. Without a higher ballot, replicas would keep that write and drop the proposal.
     fn prepare_above(&mut self, later: Version, author: Author, operation: Operation) {
         match operation.key().cloned() {
             Some(key) if later.time < u64::MAX => {
@@ -211,8 +214,9 @@ impl Turn<'_> {
     /// Handles phase 2 of Paxos as an acceptor.
     ///
     /// # Rule 6.4: On message `Propose`, at a replica of the key that is not recovering
-    /// 1. The ballot is the version of `m.register`. If `promised[key] > ballot`, answer `Preempted`.
-    /// 2. Otherwise set `promised[key] := ballot`, persist, hold `m.register` (1.2), and answer `Accepted`.
+    /// 1. `m.register` is the proposed value, and its version is the ballot. If `promised[key] > ballot`, answer `Preempted`.
+    /// 2. Otherwise set `promised[key] := ballot`, and persist. Store the proposed value, unless this replica has a newer version
+    ///    of the key (rule 1.2). Answer `Accepted`.
     pub(crate) fn on_propose(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         let Some(ballot) = register.latest().map(|cell| cell.version) else {
             // ignored: an empty register has no ballot, so it is not a valid proposal.
@@ -231,7 +235,7 @@ impl Turn<'_> {
         self.send(from, Message::Accepted { tag, ballot });
     }
 
-    /// Counts an acceptor that has accepted the proposal.
+    /// Handles an acceptor's confirmation that it has accepted the proposal, and replies to the client once a quorum has confirmed.
     ///
     /// # Rule 6.5: On message `Accepted`, while the request is `Accepting` this ballot
     /// 1. Add the sender to `accepted`. Once `accepted` has w replicas, reply to the client.

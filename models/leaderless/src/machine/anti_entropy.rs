@@ -1,4 +1,4 @@
-//! Anti-entropy: replicas compare their data in the background, and repair the differences (Demers et al. 1987).
+//! Implements anti-entropy: replicas compare their data in the background, and repair the differences (Demers et al. 1987).
 //!
 //! Two replicas first compare the digests of a range of keys. If the digests differ, they split the range and compare the digests
 //! of its parts, until a part is small enough to list its keys and versions. Every message therefore has a bounded size. This
@@ -35,16 +35,18 @@ impl Turn<'_> {
     /// Starts a round of anti-entropy: sends digests of the next range of keys to every other replica.
     ///
     /// # Rule 5.1: On timer `Compare`
-    /// 1. Arm `Compare` again. The range of this round covers this replica's next 16 × `batch` keys after `compared`. Set
-    ///    `compared` to the last of these keys. If no key follows, the range extends to the end, and the next round starts from
-    ///    the first key again.
-    /// 2. Send `Compare` to each other replica. Consider only the keys in the range that the receiver is a replica of. Split them
-    ///    into at most 16 parts, each with at least `batch` keys except for the last, and send a digest of each part's keys and
-    ///    versions.
+    /// 1. Arm `Compare` again. Choose the key range of this round: it starts after the key `compared`, and covers up to 16 ×
+    ///    `batch` of this replica's keys. Set `compared` to the last of these keys. If no key follows, the range extends to the end
+    ///    of the key space, and the next round starts from the first key again.
+    /// 2. Send `Compare` to each other replica, covering only those keys in the range that the receiver is a replica of. Split
+    ///    these keys into at most 16 subranges (parts). Each part except the last has at least `batch` keys. The message has a
+    ///    digest of each part's keys and versions.
     ///
     /// # Other settings
-    /// - `anti-entropy ranges`: rule 1.1 arms the timer `Compare`, which starts the rounds of anti-entropy (5.1).
-    /// - `batch N`: a message of rules 3.4, 5.2 and 7.2 lists the registers or versions of at most N keys.
+    /// - `anti-entropy ranges`: when a replica starts (rule 1.1), it arms the timer `Compare`. Each time that timer fires, the
+    ///   replica runs a round of anti-entropy (rule 5.1).
+    /// - `batch N`: one message lists the values or versions of at most N keys. This limit applies to recovery (rule 3.4),
+    ///   anti-entropy (rule 5.2) and membership changes (rule 7.2).
     pub(crate) fn on_compare_timer(&mut self) {
         if self.policy.anti_entropy == AntiEntropy::Off {
             return;
@@ -60,14 +62,15 @@ impl Turn<'_> {
         self.replica.compared = range.1;
     }
 
-    /// The end of the range that has this replica's next `keys` keys after `after`. It is `None` if no further key follows.
+    /// Returns the last key of a range that starts after the key `after` and contains up to `keys` of this replica's keys. Returns
+    /// `None` if no key follows that range.
     pub(crate) fn last_of(&self, keys: usize, after: Option<&Key>) -> Option<Key> {
         let mut following = self.replica.durable.registers.after(after).map(|(key, _)| key);
         let last = following.by_ref().take(keys).last().cloned();
         last.filter(|_| following.next().is_some())
     }
 
-    /// This replica's registers in a range.
+    /// Iterates over the keys that this replica stores in a range, each with its versioned value (register).
     pub(crate) fn within(&self, (after, last): &Range) -> impl Iterator<Item = (&Key, &Register)> {
         let following = self.replica.durable.registers.after(after.as_ref());
         following.take_while(move |(key, _)| last.as_ref().is_none_or(|last| *key <= last))
@@ -95,11 +98,11 @@ impl Turn<'_> {
     /// that range, until its versions fit into one message.
     ///
     /// # Rule 5.2: On message `Compare`, unless the replica is recovering
-    /// 1. For each part of the message, compute this replica's digest of the same range. If the digests differ, take the first of
-    ///    the following steps that applies.
+    /// 1. The message has a digest for each of several key ranges. For each range, compute this replica's own digest. If the two
+    ///    digests differ, take the first of the following steps that applies.
     /// 2. If neither replica has more than `batch` keys in the range, answer `Summary` with this replica's versions in the range.
-    /// 3. If this replica has at least as many keys in the range as the sender, split the range as in 5.1, and answer `Compare`
-    ///    with the parts.
+    /// 3. If this replica has at least as many keys in the range as the sender, split the range into at most 16 parts, as at the
+    ///    start of a round (rule 5.1). Answer `Compare` with the digests of the parts.
     /// 4. Otherwise answer `Compare` with this replica's digest of the whole range, so that the sender splits it.
     pub(crate) fn on_compare(&mut self, from: ReplicaId, mut after: Option<Key>, parts: Vec<Part>) {
         let most = u64::from(self.policy.batch);
@@ -122,8 +125,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles another replica's list of versions in a range that differs. The two replicas exchange the registers that differ,
-    /// and each keeps the newer ones.
+    /// Handles another replica's list of versions for a key range whose digests differ. The two replicas exchange the values whose
+    /// versions differ, and each keeps the newer ones.
     ///
     /// # Rule 5.3: On message `Summary`, unless the replica is recovering
     /// 1. Consider this replica's keys in the range that the sender is a replica of. Send `Repair` for each of them that
@@ -147,11 +150,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends another replica the registers of `keys`.
+    /// Sends another replica the values and versions of `keys`, which it has asked for during anti-entropy.
     ///
     /// # Rule 5.4: On message `Fetch`, unless the replica is recovering
-    /// 1. For each key in `m.keys`, send `Repair` with the key's register, if this replica has one and the sender is a replica of
-    ///    the key.
+    /// 1. For each key in `m.keys`, send `Repair` with the key's value and version. Skip a key if this replica stores nothing for
+    ///    it, or if the sender is not a replica of that key.
     pub(crate) fn on_fetch(&mut self, from: ReplicaId, keys: &[Key]) {
         for key in keys {
             let register = self.replica.durable.registers.get(key).cloned();

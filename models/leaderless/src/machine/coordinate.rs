@@ -1,9 +1,11 @@
-//! The life of a request at its coordinator: accepting it, resending its messages, timing it out, and replying to the client.
+//! Handles a request at its coordinator, which accepts the request, resends its messages, times it out, and replies to the client.
 //!
-//! The coordinator is a replica and not the client, so that all protocols share one kind of client, and so that crashes of the
-//! coordinator are explored. Only the coordinator remembers its answers, so nodes accept a write only at the coordinator that gave it
-//! its request number. A duplicate that another replica coordinated could overwrite a newer value with the old one, because replicas do
-//! not remember each client's last write to each key.
+//! A replica coordinates each request on the client's behalf. All protocols can therefore share one kind of client, and the model
+//! checker explores crashes of the coordinator.
+//!
+//! Only the coordinator remembers its replies, so only the coordinator can detect a duplicate request. If another replica
+//! coordinated the duplicate of a write, the old value could overwrite a newer one. A node therefore accepts a write only if it
+//! assigned the write's request number itself.
 
 use std::collections::BTreeMap;
 
@@ -21,24 +23,26 @@ impl Turn<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Rule 2.1: On request
-    /// 1. Filter out duplicates. If the request is in `pending`, or is older than the client's entry in `answered`, drop it. If
-    ///    it is the request of that entry, send the recorded reply again, and stop. To make this possible, record every reply of
-    ///    the following rules in `answered`, unless the client's entry is for a later request.
+    /// 1. Filter out duplicates, using `answered`, which has the last reply to each client. Drop the request if it is in `pending`,
+    ///    or is older than the client's last answered request. If it is the last answered request, send the recorded reply again,
+    ///    and stop. Whenever the coordinator replies to a client, it saves the reply in `answered`, unless it has already answered
+    ///    a later request of that client.
     /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with `Unsupported`.
-    /// 3. Add any other request to `pending`, with `stage := Asking` and `since := now`. The eventual reply will carry the
-    ///    context from the request's `terms`.
+    /// 3. Add any other request to `pending`, with `stage := Asking` and `since := now`. The eventual reply will carry the causal
+    ///    context from the request's options (`terms`).
     /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
-    ///    the key, it then counts its own register as an `Answer`.
+    ///    the key, it then counts its own copy of the key as an `Answer`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
     ///   list.
-    /// - `w N`, `r N`: w is the quorum of rule 2.6, and r is the quorum of rule 2.3. A request may carry its own quorums, but the
-    ///   query phase of an update still waits for at least the configured r.
-    /// - `agreement everything`, `agreement conditional`: rule 2.1 starts Paxos (6.1) instead of the query phase. With
-    ///   `everything` it does so for every operation, and with `conditional` for every operation except `Write` and `Delete`.
+    /// - `w N`, `r N`: the store phase waits for w replicas (rule 2.6), and the query phase waits for r replicas (rule 2.3). A
+    ///   request may carry its own quorums, but the query phase of an update still waits for at least the configured r.
+    /// - `agreement everything`, `agreement conditional`: the coordinator of a new request (rule 2.1) starts Paxos (rule 6.1)
+    ///   instead of the query phase. With `everything` it does so for every operation, and with `conditional` for every operation
+    ///   except `Write` and `Delete`.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {
@@ -139,7 +143,8 @@ impl Turn<'_> {
         said.unwrap_or_else(|| self.enough(self.policy.read_quorum))
     }
 
-    /// The client's causal context for `key`: the updates that it has seen. It comes from the request, or else from `shown`.
+    /// Returns the client's causal context for `key`: the updates that the client has seen. The context comes from the request, or
+    /// else from the coordinator's own record for that client (`shown`).
     pub(crate) fn known(&self, author: Author, key: &Key) -> Context {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.context.as_ref());
         let shown = || self.replica.shown.get(&(author.client, key.clone()));
@@ -269,10 +274,10 @@ impl Turn<'_> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `partial failed`: rule 2.8 also refuses an update in the stage `Storing` with `Unavailable`, although the update may
-    ///   still take effect.
-    /// - `agreement conditional`, `agreement everything`: rule 2.7 also resends `Prepare` and `Propose`, and rule 2.8 treats the
-    ///   stage `Accepting` like `Storing`.
+    /// - `partial failed`: if an update times out in its store phase (rule 2.8), the reply is the refusal `Unavailable` instead of
+    ///   `Indeterminate`. The update may nevertheless take effect.
+    /// - `agreement conditional`, `agreement everything`: the coordinator also resends unanswered `Prepare` and `Propose` messages
+    ///   (rule 2.7). A request that times out in the stage `Accepting` gets the same reply as in the stage `Storing` (rule 2.8).
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -299,7 +304,8 @@ impl Turn<'_> {
         }
     }
 
-    /// The ids of the pending requests that have waited for at least the timeout that `patience` selects.
+    /// Returns the ids of the pending requests that have timed out. The function `patience` selects which of the configured
+    /// timeouts applies.
     pub(crate) fn authors_since(&self, patience: impl Fn(&Patience) -> u64) -> Vec<Author> {
         let given = self.policy.patience.as_ref().map_or(0, patience);
         let due = self.replica.pending.iter().filter(|(_, of)| self.is_due(of.since, given));

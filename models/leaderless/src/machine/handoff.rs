@@ -1,6 +1,6 @@
-//! Hinted handoff (DeCandia et al. 2007, §4.6). If a replica of a key does not answer, a fallback replica keeps the update as a
-//! *hint*, and delivers it later. The replica that a hint is meant for is the hint's *owner*. Identifiers call a fallback replica
-//! a stand-in.
+//! Implements hinted handoff (DeCandia et al. 2007, §4.6). If a replica of a key does not answer, a fallback replica keeps the
+//! update as a *hint*, and delivers it later. The replica that a hint is meant for is the hint's *owner*. Identifiers call a
+//! fallback replica a stand-in.
 
 use super::step::Turn;
 use crate::{
@@ -17,25 +17,28 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// Turns to fallback replicas for the requests whose own replicas have not answered in time.
+    /// Contacts fallback replicas for each request that some replicas of its key have not answered in time.
     ///
     /// # Rule 4.3: On timer `Fallback`
-    /// 1. This rule applies to the requests with `now ≥ since + 200`, where 200 ticks is the default of `fallback`.
-    /// 2. For each such request that is `Storing` and waits for w replicas, list the key's replicas that are in neither `holders`
-    ///    nor `hinted`, by id. Pair them with the key's fallback replicas, in the order of the preference list. Send `Keep` to
-    ///    each paired fallback replica, with its partner as `owner`. If the coordinator is itself that fallback replica, it keeps
-    ///    the hint directly.
-    /// 3. `owed` has the updates that were acknowledged before all replicas of the key had stored them. For each entry that has
-    ///    waited as long, send `Keep` in the same way, but only once: then remove the entry.
+    /// 1. This rule applies to the requests that have waited for the fallback timeout: `now ≥ since + 200`, where 200 ticks is the
+    ///    default of `fallback`.
+    /// 2. Handle each such request that is `Storing` and waits for w replicas. List the key's replicas that have neither stored the
+    ///    update (`holders`) nor have a hint kept for them (`hinted`), in order of id. Pair them with the key's fallback replicas,
+    ///    in the order of the preference list. Send `Keep` to each paired fallback replica, with its partner as `owner`. If the
+    ///    coordinator is itself that fallback replica, it keeps the hint directly.
+    /// 3. `owed` lists the updates that were acknowledged to the client before all replicas of the key had stored them. For each
+    ///    entry that has waited for the fallback timeout, send `Keep` to fallback replicas in the same way. Then remove the entry,
+    ///    so that its hints are sent only once.
     /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
     ///
     /// # Other settings
     /// - `fallback keeps-hints`: every request also arms `Fallback`, which starts hinted handoff (4.3). The *fallback replicas*
     ///   of a key are those after the first n in its preference list.
-    /// - `fallback counts-for-writes`: like `keeps-hints`. In addition, rule 2.6 counts a replica toward w if a fallback replica
-    ///   keeps a hint for it (a sloppy quorum).
-    /// - `fallback counts-for-reads`: like `keeps-hints`. In addition, rule 4.3 sends `Ask` to the fallback replicas if the
-    ///   request is still `Asking`. They answer with their hints, and rule 2.3 counts these answers toward r.
+    /// - `fallback counts-for-writes`: like `keeps-hints`. In addition, the coordinator counts a replica toward the write quorum w
+    ///   if a fallback replica keeps a hint for it (rule 2.6). This is a sloppy quorum.
+    /// - `fallback counts-for-reads`: like `keeps-hints`. In addition, if a request is still in its query phase after the fallback
+    ///   timeout, the coordinator sends `Ask` to the fallback replicas (rule 4.3). They answer with their hints, and these answers
+    ///   count toward the read quorum r (rule 2.3).
     pub(crate) fn on_fallback(&mut self) {
         for author in self.authors_since(|patience| patience.fallback) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -66,8 +69,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Records in `owed` an acknowledged update that only the replicas in `stored` are known to have. The key's other replicas
-    /// may be down. The coordinator does not resend the update to them, so they may need hints.
+    /// Records in `owed` that an acknowledged update may still need hints. Only the replicas in `stored` are known to have the
+    /// update. The key's other replicas may be down, and the coordinator does not resend the update to them.
     pub(crate) fn owe(
         &mut self,
         author: Author,
@@ -96,8 +99,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends hints for the entries of `owed` that have timed out. Each hint is sent only once, so that the entries do not pile
-    /// up. If the message is lost, read repair or anti-entropy has to deliver the update.
+    /// Sends hints for the acknowledged updates that some replicas have not confirmed in time (`owed`). Each hint is sent only
+    /// once, so that the entries do not pile up. If the message is lost, read repair or anti-entropy has to deliver the update.
     fn hint_what_is_owed(&mut self) {
         let given = self.policy.patience.map_or(0, |patience| patience.fallback);
         for (author, owed) in std::mem::take(&mut self.replica.owed) {
@@ -157,8 +160,8 @@ impl Turn<'_> {
     /// Keeps a hint for a replica that has not answered the coordinator.
     ///
     /// # Rule 4.4: On message `Keep`, if `m.owner` is a replica of the key and the receiver is not
-    /// 1. Merge `m.register` into the entry of `hints` for `m.owner` and the key, as rule 1.2 merges registers. Persist if the
-    ///    entry has changed.
+    /// 1. Merge the update `m.register` into the entry of `hints` for `m.owner` and the key. As for the replica's own keys, the
+    ///    newer version wins (rule 1.2). Persist if the entry has changed.
     /// 2. Arm `Handoff`, and answer `Kept`.
     pub(crate) fn on_keep(
         &mut self,
@@ -180,7 +183,8 @@ impl Turn<'_> {
     /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
     /// # Rule 4.5: On message `Kept`, while the request is `Storing` these versions
-    /// 1. Add `m.owner` to the request's `hinted`, and check whether rule 2.6 allows the reply.
+    /// 1. Add `m.owner` to the request's `hinted`, the set of replicas for which a hint is kept. Reply to the client if the write
+    ///    quorum is now complete (rule 2.6).
     pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
         self.count_as_kept(tag, owner, versions);
     }
@@ -209,7 +213,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Tries to deliver every hint to its owner.
+    /// Tries to deliver every hint to the replica that it is meant for, its owner.
     ///
     /// # Rule 4.6: On timer `Handoff`
     /// 1. Send each hint to its owner as `HandOver`. If any hint remains, arm `Handoff` again.
@@ -234,7 +238,8 @@ impl Turn<'_> {
         hints.map(|(hint, register)| (hint.clone(), register.clone())).collect()
     }
 
-    /// The replica that `hint` is delivered to. This is its owner, unless a scenario has switched that safeguard off.
+    /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for, unless a scenario has switched off
+    /// the safeguard that ensures this.
     fn receiver(&self, hint: &Hint) -> ReplicaId {
         if self.policy.has(Safeguard::HintsGoToTheirOwner) {
             return hint.owner;
@@ -251,7 +256,8 @@ impl Turn<'_> {
     /// Stores an update that a fallback replica has kept for this replica.
     ///
     /// # Rule 4.7: On message `HandOver`, at a replica of the key
-    /// 1. Hold `m.register` (1.2), and answer `HandedOver` with the versions of `m.register`.
+    /// 1. Store the delivered value `m.register`, unless this replica has a newer version (rule 1.2). Answer `HandedOver` with the
+    ///    versions of `m.register`.
     pub(crate) fn on_hand_over(&mut self, from: ReplicaId, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);
@@ -260,7 +266,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops a hint that its owner has stored.
+    /// Drops a hint once the replica that it was meant for has stored the update.
     ///
     /// # Rule 4.8: On message `HandedOver`
     /// 1. If the hint for the sender and `m.key` has exactly `m.versions`, drop the hint, and persist. A hint with other versions
@@ -281,7 +287,8 @@ impl Turn<'_> {
     /// 1. Drop all hints, and persist.
     ///
     /// # Other settings
-    /// - `hints expire`: whenever a replica arms `Handoff` for a new hint or at a start, it also arms `ExpireHints` (4.9).
+    /// - `hints expire`: whenever a replica arms `Handoff`, for a new hint or at startup, it also arms `ExpireHints`. When that
+    ///   timer fires, the replica drops all its hints (rule 4.9).
     pub(crate) fn on_expire_hints(&mut self) {
         if self.policy.hints == HintExpiry::Never {
             return;

@@ -1,5 +1,5 @@
-//! Membership changes, one replica at a time (Lynch & Shvartsman 2002, RAMBO). With this setting, every member stores every key.
-//! Identifiers call the members `homes`.
+//! Changes the membership, by adding or removing one replica at a time (Lynch & Shvartsman 2002, RAMBO). If the membership can
+//! change, every member stores every key. Identifiers call the members `homes`.
 //!
 //! Coordinators learn of a new membership at different times. That is safe for one change, because any majority of the old
 //! members overlaps any majority of the new members if the two sets differ by one replica. After two changes, the majorities may
@@ -42,8 +42,8 @@ impl Leaderless {
 }
 
 impl Durable {
-    /// Whether the membership `homes` is newer than the one that this replica knows, and is valid: not empty, and of existing
-    /// replicas.
+    /// Whether the membership `homes` is valid, and newer than the one that this replica knows. A valid membership is not empty,
+    /// and contains only replicas that exist.
     pub(crate) fn is_news(&self, policy: &Leaderless, homes: Homes) -> bool {
         let exist = homes.members.is_subset(ReplicaSet::first(policy.replicas));
         policy.membership == Membership::OneByOne
@@ -67,22 +67,24 @@ impl Turn<'_> {
         self.policy.enough(configured, self.replica.durable.homes.members)
     }
 
-    /// Handles an operator's request to add or remove a member. Repeating the request resumes a change that is not settled yet.
+    /// Handles an operator's request to add or remove a member. Repeating the request resumes a change whose data transfer is
+    /// unfinished.
     ///
     /// # Rule 7.1: Change the membership
     /// 1. Refuse with `ChangeImpossible` if the replica to add is not in the configuration, or if no member would be left. Only
     ///    replica 0 manages the membership, so any other replica then refuses with `NotLeader`.
-    /// 2. If the members are already the requested ones, and `unsettled` is empty, reply `Done`, and stop. If they are the
-    ///    requested ones but `unsettled` is set, the data transfer is unfinished: send `Gather` again as in step 4, and stop.
-    /// 3. If `unsettled` is set, refuse the change with `ChangeUnderWay`.
-    /// 4. Set `unsettled` to the old members. Adopt the new members (7.6), with `changes := changes + 1`. Send `Gather` for the
-    ///    first range of keys to both the old and the new members.
+    /// 2. `unsettled` is set while the data transfer of a change is unfinished. If the members are already the requested ones and
+    ///    `unsettled` is empty, reply `Done`, and stop. If they are the requested ones but `unsettled` is set, restart the
+    ///    transfer: send `Gather` for the first range of keys to the old and the new members, and stop.
+    /// 3. If the data transfer of another change is unfinished (`unsettled` is set), refuse with `ChangeUnderWay`.
+    /// 4. Set `unsettled` to the old members. Switch to the new members (rule 7.6), with `changes := changes + 1`. Start the data
+    ///    transfer: send `Gather` for the first range of keys to both the old and the new members.
     ///
     /// # Other settings
-    /// - `membership one-by-one`: the members in `homes` store every key, and are initially the first n replicas. Both quorums
-    ///   are majorities of the members. Rule 2.1 passes a membership change to rule 7.1. If the tag of an `Ask`, `Store`,
-    ///   `Gather` or `Settle` has a newer membership, the receiver adopts that membership (7.6) before it handles the message. If
-    ///   the tag has an older membership, the receiver only answers `Outdated`.
+    /// - `membership one-by-one`: the members in `homes` store every key, and are initially the first n replicas. Both quorums are
+    ///   majorities of the members. A request to change the membership is executed (rule 7.1) instead of refused (rule 2.1). The
+    ///   tag of each `Ask`, `Store`, `Gather` and `Settle` carries the sender's membership. If that membership is newer, the
+    ///   receiver adopts it (rule 7.6) before it handles the message. If it is older, the receiver only answers `Outdated`.
     pub(crate) fn on_change(&mut self, author: Author, request: &Request) {
         let wanted = match self.wanted_homes(&request.operation) {
             Ok(wanted) => wanted,
@@ -167,8 +169,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Returns whether a message with `tag` may be handled, and adopts the tag's membership if it is newer. If it is older, the
-    /// coordinator only gets `Outdated`, because a normal answer might complete a quorum of the old members.
+    /// Compares the sender's membership in `tag` with this replica's, and returns whether the message may be handled. A newer
+    /// membership is adopted. If the sender's membership is older, this replica only answers `Outdated`, because a normal answer
+    /// might complete a quorum of the old members.
     pub(crate) fn is_current(&mut self, from: ReplicaId, tag: Tag) -> bool {
         let durable = &self.replica.durable;
         let homes = durable.homes;

@@ -1,4 +1,4 @@
-//! The messages between replicas.
+//! Defines the messages between replicas. A *register* in these messages is a key's value with its version.
 //!
 //! In this overview, "replica" is a replica of the key, "fallback" is a replica that keeps hints, and "manager" is the replica
 //! that manages the membership (`KEEPER`).
@@ -45,27 +45,27 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 /// A message between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
-    /// The coordinator asks a replica for its register of a key.
+    /// The coordinator asks a replica for its value and version of a key (its register).
     Ask {
         /// Identifies the request.
         tag: Tag,
         /// The key to read.
         key: Key,
     },
-    /// A replica answers `Ask` with its register.
+    /// A replica answers `Ask` with its value and version of the key (its register).
     Answer {
         /// The tag of the `Ask`.
         tag: Tag,
-        /// The sender's register, which may be empty.
+        /// The sender's value and version. The register is empty if the sender stores nothing for the key.
         register: Register,
     },
-    /// The coordinator asks a replica to store a register, unless the replica has a newer one.
+    /// The coordinator asks a replica to store a versioned value, unless the replica has a newer version.
     Store {
         /// Identifies the request.
         tag: Tag,
         /// The key to write.
         key: Key,
-        /// The register to store.
+        /// The value to store, with its version.
         register: Register,
     },
     /// A replica acknowledges `Store`: it has these versions, or newer ones, on disk.
@@ -75,11 +75,11 @@ pub enum Message {
         /// The versions of the register in the `Store`.
         versions: Vec<Version>,
     },
-    /// Read repair or anti-entropy sends a register to a replica that may be stale. Unlike `Store`, it is not acknowledged.
+    /// Read repair or anti-entropy sends a versioned value to a replica that may be stale. Unlike `Store`, it is not acknowledged.
     Repair {
         /// The key to repair.
         key: Key,
-        /// The register to store.
+        /// The value to store, with its version.
         register: Register,
     },
     /// The coordinator asks a fallback replica to keep an update as a hint for `owner`, which has not answered.
@@ -90,7 +90,7 @@ pub enum Message {
         owner: ReplicaId,
         /// The key that was updated.
         key: Key,
-        /// The register to keep.
+        /// The value to keep, with its version.
         register: Register,
     },
     /// A fallback replica acknowledges `Keep`: the hint is on its disk.
@@ -106,7 +106,7 @@ pub enum Message {
     HandOver {
         /// The key that was updated.
         key: Key,
-        /// The register to store.
+        /// The value to store, with its version.
         register: Register,
     },
     /// A replica acknowledges `HandOver`, so that the fallback replica can drop the hint.
@@ -139,7 +139,7 @@ pub enum Message {
         /// The sender's versions in that range.
         versions: Vec<(Key, Vec<Version>)>,
     },
-    /// Anti-entropy: a replica asks for the receiver's registers of these keys, which come back as `Repair`.
+    /// Anti-entropy: a replica asks for the receiver's values and versions of these keys, which come back as `Repair`.
     Fetch {
         /// The keys whose versions differ.
         keys: Vec<Key>,
@@ -153,13 +153,13 @@ pub enum Message {
         /// The coordinator's ballot.
         ballot: Version,
     },
-    /// A replica answers `Prepare` with its promise, and with the register that it has accepted.
+    /// A replica answers `Prepare` with its promise, and with the value that it has accepted before.
     Promise {
         /// The tag of the `Prepare`.
         tag: Tag,
         /// The ballot that the sender has promised.
         ballot: Version,
-        /// The register that the sender has accepted.
+        /// The value that the sender has accepted before, with its version.
         register: Register,
     },
     /// Paxos phase 2: the coordinator asks a replica to accept a value, unless the replica has promised a higher ballot.
@@ -168,7 +168,7 @@ pub enum Message {
         tag: Tag,
         /// The key to write.
         key: Key,
-        /// The proposal: one cell, whose version is the ballot.
+        /// The proposed value. Its version is the ballot.
         register: Register,
     },
     /// A replica has accepted the value of a `Propose`.
@@ -187,31 +187,31 @@ pub enum Message {
         /// The higher ballot that the sender has promised.
         promised: Version,
     },
-    /// Replica 0, which manages the membership, asks the old and the new members for their registers in a range of keys. The tag
-    /// announces the new membership.
+    /// During a membership change, replica 0 asks the old and the new members for their data in a range of keys. The tag announces
+    /// the new membership.
     Gather {
         /// Identifies the membership change, and carries the new membership.
         tag: Tag,
         /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
     },
-    /// A member answers `Gather` with its registers.
+    /// A member answers `Gather` with its data in the requested range of keys.
     Gathered {
         /// The tag of the `Gather`.
         tag: Tag,
         /// The `after` of the `Gather`, which identifies the range.
         after: Option<Key>,
-        /// The sender's registers.
+        /// A batch of the sender's keys, with their values and versions.
         piece: Piece,
     },
-    /// Replica 0 asks a member of the new membership to store the merged registers of the old members.
+    /// During a membership change, replica 0 asks a member of the new membership to store data that was read from the old members.
     Settle {
         /// Identifies the membership change.
         tag: Tag,
-        /// The merged registers of the old members, in one range of keys.
+        /// The old members' merged data for one range of keys.
         piece: Piece,
     },
-    /// A member acknowledges `Settle`: it has stored the registers.
+    /// A member acknowledges `Settle`: it has stored the data for that range of keys.
     Settled {
         /// The tag of the `Settle`.
         tag: Tag,
@@ -228,7 +228,7 @@ pub enum Message {
     Disregard(u64),
     /// A replica confirms `Disregard`, with the same nonce.
     Disregarded(u64),
-    /// A recovering replica asks for the receiver's registers in a range of keys. It does so only after all other replicas have
+    /// A recovering replica asks for the receiver's data in a range of keys. It does so only after all other replicas have
     /// confirmed `Disregard`.
     Recover {
         /// The nonce of the sender's recovery.
@@ -236,13 +236,13 @@ pub enum Message {
         /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
     },
-    /// A replica answers `Recover` with its registers and its promised ballots in that range.
+    /// A replica answers `Recover` with its data and its promised Paxos ballots in the requested range of keys.
     Recovered {
         /// The nonce of the `Recover`.
         nonce: u64,
         /// The `after` of the `Recover`, which identifies the range.
         after: Option<Key>,
-        /// The sender's registers.
+        /// A batch of the sender's keys, with their values and versions.
         piece: Piece,
         /// The Paxos ballots that the sender has promised in the same range.
         promised: Vec<(Key, Version)>,
@@ -256,6 +256,6 @@ pub struct Part {
     pub last: Option<Key>,
     /// The number of keys that the sender has in the range, counting only keys that the receiver is a replica of, too.
     pub keys: u64,
-    /// A hash of those keys and their versions.
+    /// A hash of the sender's keys in the range and of their versions.
     pub digest: u64,
 }

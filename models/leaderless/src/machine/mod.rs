@@ -1,4 +1,4 @@
-//! The state machine: its state, its messages, and a handler for each input. Nodes compile only this module and the
+//! Defines the state machine: its state, its messages, and a handler for each input. Nodes compile only this module and the
 //! configuration.
 
 pub(crate) mod state;

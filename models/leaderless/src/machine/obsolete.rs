@@ -20,8 +20,8 @@ pub(crate) fn is_obsolete(
             | Stage::Gathering { .. }
             | Stage::Settling { .. } => true,
         }),
-        // A coordinator still counts `Stored` after it has replied to the client, if it waits to garbage-collect a tombstone or
-        // has the update in `owed`.
+        // A coordinator still counts `Stored` after it has replied to the client in two cases: it waits to garbage-collect a
+        // tombstone, or it may still have to send hints for the update (`owed`).
         Message::Stored { tag, .. } => {
             policy.deletion != Deletion::ReapedEverywhere
                 && !receiver.owed.contains_key(&tag.author)
@@ -109,7 +109,8 @@ fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     }
 }
 
-/// Whether the registers that `from` has sent for the range after `after` have already been counted, or are no longer needed.
+/// Whether the data that `from` has sent for the key range that starts after `after` has already been counted, or is no longer
+/// needed.
 fn has_gathered(stage: &Stage, from: ReplicaId, after: &Option<Key>) -> bool {
     match stage {
         Stage::Gathering { after: own, pieces } => own == after && pieces.contains_key(&from),
@@ -121,7 +122,7 @@ fn has_gathered(stage: &Stage, from: ReplicaId, after: &Option<Key>) -> bool {
     }
 }
 
-/// Whether the acknowledgement by `from` of the range that ends at `last` has already been counted.
+/// Whether a membership change has already counted that replica `from` stored the key range that ends at `last`.
 fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     match stage {
         Stage::Settling { piece, holders } => piece.last == *last && holders.contains(from),
@@ -133,7 +134,7 @@ fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     }
 }
 
-/// Whether `receiver` has `register` or a newer one, and will never drop it or go back to an older one.
+/// Whether `receiver` already stores the version in `register` or a newer one, and will never drop it or go back to an older one.
 fn is_known(policy: &Leaderless, key: &Key, register: &Register, receiver: &Replica) -> bool {
     let keeps =
         policy.deletion == Deletion::Tombstone && policy.has(Safeguard::OlderContentsIgnored);

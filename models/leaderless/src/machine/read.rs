@@ -1,4 +1,4 @@
-//! The query phase of reads and updates: the coordinator asks all replicas of the key, and waits for a read quorum.
+//! Implements the query phase of reads and updates: the coordinator asks all replicas of the key, and waits for a read quorum.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub(crate) enum Change {
 }
 
 impl Turn<'_> {
-    /// Starts the query phase: asks all replicas of `key` for their registers.
+    /// Starts the query phase: asks all replicas of `key` for their values and versions.
     pub(crate) fn ask(&mut self, author: Author, operation: Operation, key: &Key) {
         let mut answers = BTreeMap::new();
         if self.is_home(key) {
@@ -34,7 +34,8 @@ impl Turn<'_> {
     /// Answers a coordinator's query.
     ///
     /// # Rule 2.2: On message `Ask`
-    /// 1. Send `Answer` back, with `m.tag` and this replica's register for the key. The register may be empty.
+    /// 1. Send `Answer` back, with `m.tag` and this replica's value and version of the key (its register). The register is empty if
+    ///    the replica stores nothing for the key.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
@@ -52,17 +53,17 @@ impl Turn<'_> {
     ///    Otherwise let `found` be the register with the highest version among the answers, and take the first of the following
     ///    steps that applies.
     /// 2. If the request is a read, its outcome is `Found` with the value of `found`, or with no value if `found` is empty or a
-    ///    tombstone. If `found` is empty, reply at once, since there is nothing to write back. Otherwise *store* `found` first
-    ///    (write-back), even if all answers agree.
-    /// 3. If the `author` of the version of `found` is this request, an earlier attempt has already written the update. *Store*
-    ///    `found` again, so that the update does not get a second version. The outcome is `Done`. For `Take` it is
-    ///    `Indeterminate`, because the value that was taken is no longer known.
-    /// 4. If the request is a `Take` and `found` has no value, reply at once with an empty `Found`.
-    /// 5. Otherwise *store* a register with a new version. For `Write` it has the written value, and for `Delete` and `Take` a
-    ///    tombstone. The outcome is `Done`, or for `Take` it is `Found` with the value of `found`. The new version has
-    ///    `time := found.time + 1`, where an empty register has the time 0, `tick := incarnation`, this request as `author`, and
-    ///    the coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted coordinator never
-    ///    issues the same version again.
+    ///    tombstone. If `found` is empty, reply at once, since there is nothing to write back. Otherwise first write `found` back
+    ///    to the replicas by running the store phase, even if all answers agree.
+    /// 3. If the version of `found` names this request as its `author`, an earlier attempt has already written the update. Run the
+    ///    store phase with `found` unchanged, so that the update does not get a second version. The outcome is `Done`. For `Take`
+    ///    it is `Indeterminate`, because the value that was taken is no longer known.
+    /// 4. If the request is a `Take` (read and delete) and `found` has no value, reply at once with an empty `Found`.
+    /// 5. Otherwise run the store phase with a new version. `Write` stores its value, and `Delete` and `Take` store a tombstone.
+    ///    The outcome is `Done`, except that `Take` returns `Found` with the value of `found`. The new version has
+    ///    `time := found.time + 1`, where an empty register has the time 0. It also has `tick := incarnation`, this request as
+    ///    `author`, and the coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted
+    ///    coordinator never issues the same version again.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
@@ -109,7 +110,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Merges the registers that several replicas have answered with. The result has the newest cell, or all siblings.
+    /// Merges the answers of several replicas for one key. The result has the newest version, or all concurrent versions if
+    /// siblings are kept.
     pub(crate) fn merged(&self, registers: &BTreeMap<ReplicaId, Register>) -> Register {
         let nothing = Register::default();
         registers.values().fold(nothing, |all, register| self.policy.merge(&all, register))
@@ -149,7 +151,7 @@ impl Turn<'_> {
             Operation::Add { .. } => {
                 cell.value.as_ref().and_then(Value::as_number).map(Outcome::Counted)
             }
-            // If its own cell has no value, the earlier attempt failed on an absent key and changed nothing, so it can run again.
+            // If the earlier attempt stored no value, it failed on an absent key and changed nothing, so the request can run again.
             Operation::CompareAndSet { .. } => {
                 cell.value.is_some().then_some(Outcome::Swapped(true))
             }

@@ -1,4 +1,4 @@
-//! Conflict resolution: which of two versions wins, and which versions are kept as siblings.
+//! Resolves conflicts: decides which of two versions of a key wins, and which versions are kept as siblings.
 
 use std::cmp::Ordering;
 
@@ -40,8 +40,8 @@ impl Register {
         values
     }
 
-    /// Merges two registers with siblings. A cell is dropped if the other register has seen it and no longer contains it, because
-    /// a later update has then replaced it (Preguiça et al. 2010).
+    /// Merges two registers, and keeps concurrent versions as siblings. A version is dropped if the other register has it in its
+    /// causal context but no longer contains it. A later update has then replaced that version (Preguiça et al. 2010).
     fn union(&self, other: &Self) -> Self {
         let stays = |cell: &&Cell, there: &Self| {
             there.cells.contains(cell) || !there.seen.contains(cell.version.dot())
@@ -95,7 +95,8 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// This replica's register for `key`. If it stores none, the result is the merge of its hints for `key`, which may be empty.
+    /// Returns this replica's value and version of `key`. If it stores none, the result is the merge of its hints for `key`, which
+    /// may be empty.
     pub(crate) fn held(&self, key: &Key) -> Register {
         let durable = &self.replica.durable;
         if let Some(register) = durable.registers.get(key) {
@@ -107,19 +108,21 @@ impl Turn<'_> {
 
     /// Merges `register` into this replica's register for `key`, and persists any change.
     ///
-    /// # Rule 1.2: *Hold* a register
+    /// # Rule 1.2: *Hold* a register, which means to store it locally if it is newer
     /// 1. If the given register has a higher version than `registers[key]`, set `registers[key]` to the given register, and
     ///    persist. Otherwise change nothing. An empty register counts as older than any other, and is never put into `registers`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `ties value`, `ties arrival`: these decide between two cells with the same `time` and `tick`. With `value`, the greater
-    ///   value wins, and if the values are equal, the higher version. With `arrival`, the cell that arrives later wins.
-    /// - `versions siblings`: rule 1.2 merges the two registers. It keeps each cell, unless the other register has the cell's dot
-    ///   in `seen` but no longer contains the cell. The new `seen` is the union of both.
-    /// - `deletion erased`: rule 1.2 keeps no tombstones. If a tombstone wins, the replica removes the value and stores nothing
-    ///   in its place.
+    /// - `ties value`, `ties arrival`: these settings break the tie between two writes whose versions have the same `time` and
+    ///   `tick`. With `value`, the greater value wins, and if the values are equal, the higher version. With `arrival`, the write
+    ///   that arrives later wins.
+    /// - `versions siblings`: a replica merges an incoming register with its own, instead of keeping only the newer one (rule 1.2).
+    ///   It drops a value only if the other register has replaced it: that register lists the value's update id (dot) in its causal
+    ///   context `seen`, but no longer contains the value. The new `seen` is the union of both contexts.
+    /// - `deletion erased`: a replica keeps no tombstones. If an incoming tombstone wins over the stored value (rule 1.2), the
+    ///   replica removes the value and stores nothing in its place.
     pub(crate) fn hold(&mut self, key: &Key, register: &Register) {
         let held = self.replica.durable.registers.get(key).cloned().unwrap_or_default();
         let mut next = if self.policy.has(Safeguard::OlderContentsIgnored) {

@@ -1,5 +1,5 @@
-//! State transfer after a membership change. Replica 0, which manages the membership, reads the registers of the old members and
-//! writes them to the new members. It does so one range of keys at a time, so that messages have a bounded size.
+//! Transfers the data after a membership change. Replica 0, which manages the membership, reads the data of the old members and
+//! writes it to the new members. It does so one range of keys at a time, so that messages have a bounded size.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,15 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Durable {
-    /// The members before the unsettled change, whose data is transferred. Without such a change, these are the current members.
+    /// Returns the old members, whose data the unfinished membership change transfers. If no change is in progress, returns the
+    /// current members.
     fn before(&self) -> ReplicaSet {
         self.unsettled.unwrap_or(self.homes.members)
     }
 }
 
 impl Piece {
-    /// A copy of this piece that ends at the key `last`, inclusive.
+    /// Returns a copy of this batch without the keys after `last`.
     fn up_to(&self, last: Option<&Key>) -> Self {
         let registers = self.registers.iter();
         let registers = registers.filter(|(key, _)| last.is_none_or(|last| key <= last));
@@ -26,8 +27,9 @@ impl Piece {
 }
 
 impl Turn<'_> {
-    /// Asks the old and the new members for their registers in the range after `after`. A member that answers has adopted the new
-    /// membership. So once a majority of the old members has answered, no coordinator can reach a quorum with the old membership.
+    /// Asks the old and the new members for their data in the key range that starts after `after`. A member that answers has
+    /// adopted the new membership. So once a majority of the old members has answered, no coordinator can reach a quorum with the
+    /// old membership.
     pub(crate) fn gather(&mut self, author: Author, operation: Operation, after: Option<Key>) {
         let asked = self.replica.durable.before().union(self.replica.durable.homes.members);
         let mut pieces = BTreeMap::new();
@@ -42,7 +44,8 @@ impl Turn<'_> {
         self.spread_if_gathered(author);
     }
 
-    /// This replica's next registers after the key `after`: at most `batch`, so that they fit into one message.
+    /// Returns the next batch of this replica's data, starting after the key `after`. It has up to `batch` keys, so that it fits
+    /// into one message.
     pub(crate) fn piece(&self, after: Option<&Key>) -> Piece {
         let range = (after.cloned(), self.last_of(usize::from(self.policy.batch), after));
         let within = self.within(&range);
@@ -50,7 +53,8 @@ impl Turn<'_> {
         Piece { registers, last: range.1 }
     }
 
-    /// Whether a message of the state transfer may be handled: the membership can change, and the one in `tag` is not outdated.
+    /// Whether a data transfer message may be handled. The configuration must allow membership changes, and the sender's membership
+    /// in `tag` must not be outdated.
     fn is_about_changes(&mut self, from: ReplicaId, tag: Tag) -> bool {
         match self.policy.membership {
             // ignored: the membership is fixed here, so the sender must have a different configuration.
@@ -59,10 +63,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends one range of this replica's registers to the replica that manages the membership.
+    /// Sends this replica's data in one range of keys to the replica that manages the membership.
     ///
     /// # Rule 7.2: On message `Gather`, unless the replica is recovering
-    /// 1. Answer `Gathered` with a piece that has this replica's first `batch` registers after `m.after`, as in 3.4.
+    /// 1. Answer `Gathered` with the next batch of data: up to `batch` keys that follow the key `m.after`, each with its value and
+    ///    version. The batch is built as for a recovering replica (rule 3.4).
     pub(crate) fn on_gather(&mut self, from: ReplicaId, tag: Tag, after: Option<Key>) {
         if self.is_about_changes(from, tag) {
             let piece = self.piece(after.as_ref());
@@ -70,14 +75,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a member's registers in the range that is being transferred.
+    /// Handles the data that a member has sent for the current key range of a membership change.
     ///
     /// # Rule 7.3: On message `Gathered`, for the current range
-    /// 1. Record the sender's piece. Once a majority of the old members has answered, merge the registers of all pieces, up to
-    ///    the smallest `last` that is not empty.
-    /// 2. A new member counts as having stored the range if its own piece already equals the merged registers. If this replica is
-    ///    a new member, it holds the registers (1.2), and counts, too. Send the merged registers as `Settle` to the remaining new
-    ///    members, and continue with 7.5.
+    /// 1. Record the sender's batch of keys. Once a majority of the old members has answered, merge all batches. The batches may
+    ///    end at different keys, so the merged batch ends at the smallest `last` that is not empty.
+    /// 2. A new member counts as having stored the range if the batch that it sent already equals the merged batch. If this replica
+    ///    is a new member, it stores each merged value that is newer than its own (rule 1.2), and counts, too. Send the merged
+    ///    batch as `Settle` to the remaining new members. Then check whether a majority has stored the range (rule 7.5).
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,
@@ -103,8 +108,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Once a majority of the old members has answered, sends their merged registers to the new members that may lack some of
-    /// them.
+    /// Once a majority of the old members has answered, sends their merged data to the new members that may lack some of it.
     fn spread_if_gathered(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Gathering { pieces, .. }, .. }) =
             self.replica.pending.get(&author)
@@ -136,8 +140,8 @@ impl Turn<'_> {
         self.go_on_if_spread(author);
     }
 
-    /// Merges the pieces of several replicas. The pieces may end at different keys, so the result ends where the shortest one
-    /// ends.
+    /// Merges the batches of keys that several replicas have sent. The batches may end at different keys, so the result ends where
+    /// the shortest one ends.
     pub(crate) fn together(&self, pieces: &BTreeMap<ReplicaId, Piece>) -> Piece {
         let last = pieces.values().filter_map(|piece| piece.last.clone()).min();
         let told = pieces.values().flat_map(|piece| piece.up_to(last.as_ref()).registers);
@@ -155,10 +159,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Stores one range of the old members' registers.
+    /// Stores the old members' data for one range of keys, during a membership change.
     ///
     /// # Rule 7.4: On message `Settle`
-    /// 1. Hold each register of `m.piece` (1.2), and answer `Settled` with the piece's `last`.
+    /// 1. Store each value in the batch `m.piece`, unless this replica has a newer version of its key (rule 1.2). Answer `Settled`
+    ///    with the batch's `last`, the end of its key range.
     pub(crate) fn on_settle(&mut self, from: ReplicaId, tag: Tag, piece: Piece) {
         if self.is_about_changes(from, tag) {
             self.hold_all(&piece);
@@ -166,11 +171,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Counts a new member that has stored the range that is being transferred.
+    /// Handles a new member's acknowledgement during a membership change. The member has stored the current range of keys.
     ///
     /// # Rule 7.5: On message `Settled`, for the current range
-    /// 1. Count the sender. Once a majority of the new members has stored the range, send `Gather` for the next range.
-    /// 2. If there is no next range, the change is settled: clear `unsettled`, persist, and reply `Done` to the operator.
+    /// 1. Record that the sender has stored the current key range. Once a majority of the new members has done so, send `Gather`
+    ///    for the next range.
+    /// 2. If there is no next range, the membership change is complete: clear `unsettled`, persist, and reply `Done` to the
+    ///    operator.
     pub(crate) fn on_settled(&mut self, from: ReplicaId, tag: Tag, until: &Option<Key>) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {
@@ -190,8 +197,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Once a majority of the new members has stored the current range, moves to the next range, or settles the change after the
-    /// last one.
+    /// Moves the data transfer to the next key range once a majority of the new members has stored the current one. After the last
+    /// range, completes the membership change.
     fn go_on_if_spread(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Settling { piece, holders }, .. }) =
             self.replica.pending.get(&author)

@@ -1,4 +1,4 @@
-//! The state of a replica: its registers, the requests that it coordinates, and the part that it persists.
+//! Defines the state of a replica: its data, the requests that it coordinates, and the part that it persists.
 //!
 //! In identifiers, the *homes* of a key are the n replicas that store the key, and `doubt` is the recovery from a loss of synced
 //! data.
@@ -22,16 +22,16 @@ pub struct Cell {
     pub value: Option<Value>,
 }
 
-/// What a replica stores for one key: the newest cell, or all concurrent cells if siblings are kept.
+/// What a replica stores for one key: the newest version with its value (a cell), or all concurrent cells if siblings are kept.
 ///
 /// With siblings, each update is identified by a dot: its coordinator and a counter. `seen` contains the dot of every cell, and
 /// also the dots of the cells that have been replaced.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register {
-    /// The cells, sorted by version. There is at most one, unless siblings are kept.
+    /// The key's versions with their values, sorted by version. There is at most one, unless siblings are kept.
     pub cells: Vec<Cell>,
-    /// The causal context: the dots of the current cells and of all updates that they replaced. It is empty unless siblings are
-    /// kept.
+    /// The causal context: the ids (dots) of the updates in `cells`, and of all updates that they replaced. It is empty unless
+    /// siblings are kept.
     pub seen: Context,
 }
 
@@ -55,10 +55,11 @@ pub struct Homes {
     pub members: ReplicaSet,
 }
 
-/// The registers in one range of keys, as they are sent during a recovery or a membership change.
+/// A batch of consecutive keys with their values and versions. Replicas transfer data in such batches during a recovery or a
+/// membership change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Piece {
-    /// The registers, sorted by key.
+    /// The keys in ascending order, each with its value and version.
     pub registers: Vec<(Key, Register)>,
     /// The last key of the range, or `None` if the range extends to the end of the key space.
     pub last: Option<Key>,
@@ -67,7 +68,7 @@ pub struct Piece {
 /// The part of a replica's state that is on disk and survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The data: a register for each key that this replica stores.
+    /// The data: the value and version (the register) of each key that this replica stores.
     pub registers: Map<Key, Register>,
     /// The updates that this replica keeps, as a fallback replica, for replicas that did not answer (hinted handoff).
     pub hints: Map<Hint, Register>,
@@ -122,7 +123,7 @@ pub struct Recovery {
     pub disregarding: ReplicaSet,
     /// The range that is being copied starts after this key, or at the first key if this is `None`.
     pub after: Option<Key>,
-    /// The registers that each other replica has sent for the current range.
+    /// The batch of keys that each other replica has sent for the current range.
     pub pieces: BTreeMap<ReplicaId, Piece>,
 }
 
@@ -131,8 +132,8 @@ pub struct Recovery {
 pub struct Pending {
     /// The client's operation.
     pub operation: Operation,
-    /// The request's own quorums and causal context. The coordinator adds what the client is about to see to this context, and
-    /// returns it in the reply.
+    /// The request's options: its own quorums and its causal context. The coordinator extends this context with the versions that
+    /// the client reads or writes, and returns it in the reply.
     pub terms: Terms,
     /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
     pub since: Option<Timestamp>,
@@ -143,14 +144,14 @@ pub struct Pending {
 /// The phase of a request, with the answers that the coordinator has collected in that phase.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
-    /// The query phase: the coordinator waits for the registers of a read quorum.
+    /// The query phase: the coordinator waits until a read quorum has sent its values and versions.
     Asking {
-        /// The register that each replica has answered with so far.
+        /// The value and version that each replica has answered with so far.
         answers: BTreeMap<ReplicaId, Register>,
     },
-    /// The store phase: the coordinator waits until enough replicas have stored a register.
+    /// The store phase: the coordinator waits until enough replicas have stored a versioned value.
     Storing {
-        /// The register to store.
+        /// The value to store, with its version.
         register: Register,
         /// The replicas of the key that have stored the register.
         holders: ReplicaSet,
@@ -165,35 +166,35 @@ pub enum Stage {
     Preparing {
         /// The coordinator's ballot.
         ballot: Version,
-        /// The replicas that have promised, each with the register that it had accepted before.
+        /// The replicas that have promised, each with the value that it had accepted before.
         promises: BTreeMap<ReplicaId, Register>,
     },
     /// Phase 2 of Paxos: the coordinator waits until enough replicas have accepted its proposal.
     Accepting {
-        /// The proposal: one cell, whose version is the ballot.
+        /// The proposed value. Its version is the ballot.
         register: Register,
         /// The replicas that have accepted the proposal.
         accepted: ReplicaSet,
         /// The outcome that the client gets when this phase ends.
         outcome: Outcome,
     },
-    /// A membership change waits for the old members to send their registers in one range of keys.
+    /// A membership change waits for the old members to send their data in one range of keys.
     Gathering {
         /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
-        /// The registers that each replica has sent so far.
+        /// The batch of keys that each replica has sent so far.
         pieces: BTreeMap<ReplicaId, Piece>,
     },
-    /// A membership change waits for the new members to store the registers of one range of keys.
+    /// A membership change waits for the new members to store the data of one range of keys.
     Settling {
-        /// The merged registers of the old members.
+        /// The old members' merged data for this range.
         piece: Piece,
-        /// The new members that have stored these registers.
+        /// The new members that have stored this range.
         holders: ReplicaSet,
     },
 }
 
-/// How many replicas, or which ones, must store a register before the coordinator replies to the client.
+/// How many replicas, or which ones, must store a value before the coordinator replies to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wanted {
     /// Any replicas of the key, as long as there are this many.
@@ -207,7 +208,7 @@ pub enum Wanted {
 pub struct Owed {
     /// The key that was updated.
     pub key: Key,
-    /// The register to store.
+    /// The value to store, with its version.
     pub register: Register,
     /// The replicas of the key that have not acknowledged the update.
     pub homes: ReplicaSet,
@@ -248,7 +249,8 @@ pub enum Timer {
     Fallback,
     /// The coordinator ends the requests that have timed out.
     Deadline,
-    /// The coordinator checks whether the commit wait of a request is over, so that it can reply.
+    /// The coordinator checks whether it can reply to requests in commit wait, which delays a reply until every clock has passed
+    /// the write's timestamp.
     CommitWait,
     /// A fallback replica sends its hints to the replicas that they are meant for.
     Handoff,

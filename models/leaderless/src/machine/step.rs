@@ -1,4 +1,4 @@
-//! The entry points of the state machine: starting a replica, and dispatching each input to its handler.
+//! Contains the entry points of the state machine, which start a replica and dispatch each input to its handler.
 
 use std::collections::BTreeMap;
 
@@ -36,12 +36,14 @@ impl Protocol for Leaderless {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 3.6: Begin a recovery, at a start
-    /// 1. If synced data is missing from the disk, and the cluster has other replicas, set `doubt` to a new nonce, and
-    ///    `incarnation := max(incarnation + 1, nonce)`. The nonce is needed because the counter on the disk may be outdated. Rule
-    ///    1.1 then adds 1 more. `doubt` is durable, so a restart does not end the recovery.
-    /// 2. At every start with `doubt` set, *recover*.
-    /// 3. While `doubt` is set, drop every `Ask`, and refuse every client request with `Behind` instead of running 2.1. Record
-    ///    that reply in `answered`, like any other.
+    /// 1. Begin a recovery if synced data is missing from the disk and the cluster has other replicas. Set `doubt` to a new nonce,
+    ///    and `incarnation := max(incarnation + 1, nonce)`. The nonce is needed because the counter on the disk may be outdated.
+    ///    The normal startup (rule 1.1) then increments `incarnation` once more. `doubt` is durable, so a restart does not end the
+    ///    recovery.
+    /// 2. Whenever the replica starts with `doubt` set, it is recovering, and sends its recovery requests to the other replicas
+    ///    (rule 3.1).
+    /// 3. While the replica is recovering, it drops every `Ask`. It refuses every client request with `Behind` instead of
+    ///    coordinating it (rule 2.1). The refusal is saved in `answered`, like any other reply.
     fn start(
         &self,
         me: ReplicaId,
@@ -192,7 +194,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Has the durable state synced to disk before any message or reply of this step is sent.
+    /// Requests that the durable state be synced to disk before any message or reply of this step is sent.
     pub(crate) fn persist(&mut self) {
         let mut durable = self.replica.durable.clone();
         if !self.policy.has(Safeguard::LatestTimeKept) {

@@ -1,4 +1,4 @@
-//! Garbage collection of tombstones, which identifiers call reaping.
+//! Garbage-collects tombstones. Identifiers call this reaping.
 
 use super::step::Turn;
 use crate::{Cell, Deletion, Message, Reaping, Register, Timer};
@@ -14,7 +14,7 @@ impl Turn<'_> {
         register: Register,
         holders: ReplicaSet,
     ) {
-        // A repeated deletion may find siblings beside its tombstone, so look the tombstone up by its author.
+        // The register of a repeated deletion may have siblings beside the tombstone, so find the tombstone by its request id.
         let mut versions = register.cells.iter().map(|cell| cell.version);
         let Some(version) = versions.find(|version| version.author == author) else { return };
         match self.policy.deletion {
@@ -70,8 +70,9 @@ impl Turn<'_> {
     /// 1. If the key's register has a tombstone with `m.version`, drop that tombstone, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-everywhere`: after it has replied to the client, the coordinator of a deletion keeps resending `Store`
-    ///   (2.7) until every replica of the key has acknowledged the tombstone. Then it sends `Reap` to these replicas (4.10).
+    /// - `deletion reaped-everywhere`: the coordinator of a deletion keeps resending `Store` after it has replied to the client
+    ///   (rule 2.7). Once every replica of the key has acknowledged the tombstone, the coordinator sends them `Reap`, and they drop
+    ///   the tombstone (rule 4.10).
     pub(crate) fn on_reap(&mut self, key: &Key, version: Version) {
         let registers = &mut self.replica.durable.registers;
         let Some(mut register) = registers.get(key).cloned() else { return };
@@ -109,11 +110,12 @@ impl Turn<'_> {
     /// Drops this replica's tombstones when their grace period ends, whether or not the other replicas have stored them.
     ///
     /// # Rule 4.11: On timer `Reap`
-    /// 1. Drop every register that contains only tombstones, and persist.
+    /// 1. Drop every key for which this replica stores only tombstones, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-after-a-while`: whenever rule 1.2 changes a register, it arms the timer `Reap` (4.11) if the replica
-    ///   has tombstones.
+    /// - `deletion reaped-after-a-while`: tombstones are dropped after a grace period. Whenever a replica stores a change to a key
+    ///   (rule 1.2), it arms the timer `Reap` if it has any tombstones. When that timer fires, the replica drops its tombstones
+    ///   (rule 4.11).
     pub(crate) fn on_reap_timer(&mut self) {
         if self.policy.deletion != Deletion::ReapedAfterAWhile {
             return;

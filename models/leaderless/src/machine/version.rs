@@ -1,4 +1,4 @@
-//! How a coordinator chooses the version of an update.
+//! Chooses the version that a coordinator gives to an update.
 
 use super::step::Turn;
 use crate::{Register, Versions};
@@ -13,28 +13,29 @@ impl Turn<'_> {
     /// none.
     ///
     /// # Other settings
-    /// - `versions single-writer`: a new version has the client's request number as `time`, and `tick := 0`. With this and every
-    ///   other value of `versions` except `query`, `Write` and `Delete` skip the query phase and store at once.
+    /// - `versions single-writer`: a new version has the client's request number as `time`, and `tick := 0`. `Write` and `Delete`
+    ///   skip the query phase and start with the store phase. They do so with every value of `versions` except `query`.
     /// - `versions wall-clock`: a new version has `time := now`, the coordinator's clock reading, and `tick := 0`.
-    /// - `versions commit-wait=U`: versions are chosen as with `wall-clock`. While `now ≤ time + U`, rule 2.6 arms `CommitWait`
-    ///   instead of replying, so that every clock has passed the version when the client gets the reply.
+    /// - `versions commit-wait=U`: versions are chosen as with `wall-clock`, but the coordinator delays its reply until every clock
+    ///   has passed the version's time. While `now ≤ time + U`, it arms `CommitWait` instead of replying (rule 2.6).
     /// - `versions hybrid-clock`: the durable field `clock` is a hybrid logical clock, a pair `(time, tick)`. To issue a version,
     ///   set `clock := (now, 0)` if `now > time`, and otherwise `clock := (time, tick + 1)`. The version gets the new pair. The
     ///   replica also raises `clock` to every version that it sees, and persists each change of `clock`.
     /// - `versions hybrid-clock-with-token`: versions are chosen as with `hybrid-clock`. In addition, each reply carries `clock`
     ///   in its session token, as `time` × 2¹⁶ + `tick`, and a coordinator raises `clock` to the token of each request.
-    /// - `versions siblings`: each update is identified by a *dot*: its coordinator (`origin`) and a counter (`time`). The
-    ///   counter is 1 more than the highest of this coordinator's counters in `issued[key]`, in its own register, and in the
-    ///   client's causal context. Persist the counter as `issued[key]`. The new register's `seen` is the union of the new dot,
-    ///   the client's context, and `found.seen`. A read returns all values, and adds `found.seen` to the client's context. The
-    ///   client's context is the one in the request, or else the coordinator's entry in `shown`.
+    /// - `versions siblings`: each update is identified by a *dot*, which consists of its coordinator (`origin`) and a counter
+    ///   (`time`). To choose the counter, the coordinator adds 1 to the highest of its own earlier counters. It looks for these in
+    ///   `issued[key]`, in its own copy of the key, and in the client's causal context. It persists the new counter as
+    ///   `issued[key]`. The update's causal context `seen` is the union of the new dot, the client's context, and the context from
+    ///   the query phase (`found.seen`). A read returns all siblings, and adds `found.seen` to the client's context. The client's
+    ///   context comes from the request, or else from the coordinator's record for that client (`shown`).
     pub(crate) fn issue(&mut self, author: Author, key: &Key, found: &Register) -> Version {
         let (time, tick) = match self.policy.versions {
             Versions::SingleWriter => (author.request.0, 0),
             Versions::Query => {
                 let highest = found.latest().map_or(0, |cell| cell.version.time);
-                // After a restart, a repeated request may find another register and compute another value. The incarnation keeps
-                // the versions of the two attempts distinct.
+                // After a restart, a repeated request may read a different value and therefore write a different one. The
+                // incarnation keeps the versions of the two attempts distinct.
                 (highest.saturating_add(1), self.replica.durable.incarnation)
             }
             Versions::WallClock | Versions::CommitWait { .. } => (self.now.0, 0),
@@ -92,8 +93,9 @@ impl Turn<'_> {
         Token(LogPosition(time.saturating_mul(TICKS).saturating_add(tick)))
     }
 
-    /// Issues this replica's next dot counter for `key`. The counter exceeds those that the replica has issued, and also those in
-    /// the client's context: an update whose dot already counted as seen would be dropped in a merge.
+    /// Issues the counter for this replica's next update id (dot) for `key`. The counter exceeds those that the replica has issued,
+    /// and also those in the client's causal context. Otherwise a merge would treat the new update as already replaced, and drop
+    /// it.
     fn next_dot(&mut self, author: Author, key: &Key) -> u64 {
         let seen = self.held(key).seen.latest(self.me).max(self.known(author, key).latest(self.me));
         let durable = &mut self.replica.durable;

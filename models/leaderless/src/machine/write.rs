@@ -1,4 +1,4 @@
-//! The store phase: the coordinator sends a register to all replicas of the key, and waits for a write quorum.
+//! Implements the store phase: the coordinator sends a versioned value to all replicas of the key, and waits for a write quorum.
 
 use super::step::Turn;
 use crate::{
@@ -47,10 +47,11 @@ impl Turn<'_> {
     /// Starts the store phase: sends `register` to the key's replicas. The client gets `outcome` once enough of them have stored
     /// it.
     ///
-    /// # Rule 2.4: *Store* a register
-    /// 1. Set the request's `stage := Storing`, and remember the register and the outcome. Send `Store` to the other replicas of
-    ///    the key, and arm `Resend` and `Deadline`.
-    /// 2. If the coordinator is itself a replica of the key, it *holds* the register, and counts that as a `Stored` from itself.
+    /// # Rule 2.4: *Store* a register on the key's replicas (the store phase)
+    /// 1. Set the request's `stage := Storing`. Remember the value and version to store (the register), and the outcome for the
+    ///    client. Send `Store` to the other replicas of the key, and arm `Resend` and `Deadline`.
+    /// 2. If the coordinator is itself a replica of the key, it stores the value locally unless it has a newer version (the rule
+    ///    *Hold*). It counts that as a `Stored` from itself.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn store(
@@ -82,10 +83,10 @@ impl Turn<'_> {
         self.conclude(author);
     }
 
-    /// Stores a register that a coordinator has sent, and acknowledges it.
+    /// Stores a versioned value that a coordinator has sent, and acknowledges it.
     ///
     /// # Rule 2.5: On message `Store`, at a replica of the key
-    /// 1. *Hold* `m.register`.
+    /// 1. Store the received value `m.register` locally, unless this replica has a newer version (the rule *Hold*).
     /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this replica has kept a higher
     ///    version, since the coordinator only needs to know that the replica has nothing older.
     ///
@@ -105,9 +106,9 @@ impl Turn<'_> {
     /// Handles a replica's acknowledgement in the store phase.
     ///
     /// # Rule 2.6: On message `Stored`, while the request is `Storing` these versions
-    /// 1. Add the sender to `holders`, the set of replicas that have stored the register.
-    /// 2. Once `holders` has w replicas, reply to the client with the remembered outcome. Remove the request from `pending`, and
-    ///    record the reply in `answered`.
+    /// 1. Add the sender to `holders`, the set of replicas that have acknowledged this store phase.
+    /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when the store phase began. Remove
+    ///    the request from `pending`, and save the reply in `answered`.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
@@ -187,7 +188,8 @@ impl Turn<'_> {
     /// Replies to the requests whose commit wait is over.
     ///
     /// # Rule 4.2: On timer `CommitWait`
-    /// 1. For each request in the stage `Storing`, check again whether rule 2.6 allows the reply.
+    /// 1. For each request in the stage `Storing`, reply to the client if enough replicas have stored the value and the commit wait
+    ///    is over (rule 2.6).
     pub(crate) fn on_commit_wait(&mut self) {
         for author in self.authors() {
             self.conclude(author);

@@ -1,4 +1,4 @@
-//! Write-back, or read repair: a read sends the newest register that it has found to replicas that may be stale.
+//! Implements write-back, or read repair: a read sends the newest value that it has found to replicas that may be stale.
 
 use super::read::shown;
 use super::step::Turn;
@@ -6,17 +6,18 @@ use crate::{Message, Register, Wanted, WriteBack};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaSet};
 
 impl Turn<'_> {
-    /// Continues a read whose query phase has found `found`: writes it back as the configuration demands, and replies. `behind`
-    /// has the stale replicas, whose answers differed from `found`.
+    /// Continues a read after its query phase: writes the newest value, `found`, back as the configuration demands, and replies.
+    /// `behind` lists the stale replicas, whose answers differed from `found`.
     ///
     /// # Other settings
-    /// - `write-back nobody`: rule 2.3 replies to a read at once, and writes nothing back.
-    /// - `write-back asynchronous`: rule 2.3 replies to a read at once, and sends `found` as `Repair` to the replicas whose
-    ///   answers differed from it.
-    /// - `write-back contacted`: a read stores `found` only at the replicas whose answers differed from it, and waits for all of
-    ///   those replicas.
-    /// - `write-back unless-unanimous`: a read stores `found` only if the answer of some replica differed from it. Otherwise rule
-    ///   2.3 replies at once.
+    /// - `write-back nobody`: the coordinator replies to a read as soon as the query phase ends (rule 2.3), and writes nothing
+    ///   back.
+    /// - `write-back asynchronous`: the coordinator replies to a read as soon as the query phase ends (rule 2.3). It sends the
+    ///   newest value as `Repair` to the replicas that answered with a different version.
+    /// - `write-back contacted`: a read writes the newest value back only to the replicas that answered with a different version,
+    ///   and waits for all of those replicas.
+    /// - `write-back unless-unanimous`: a read writes the newest value back only if the replicas' answers differed. If they all
+    ///   agreed, the coordinator replies as soon as the query phase ends (rule 2.3).
     pub(crate) fn answer(
         &mut self,
         author: Author,
@@ -56,10 +57,10 @@ impl Turn<'_> {
         }
     }
 
-    /// Stores a register that read repair or anti-entropy has sent.
+    /// Stores a versioned value that read repair or anti-entropy has sent.
     ///
     /// # Rule 4.1: On message `Repair`, at a replica of the key
-    /// 1. Hold `m.register` (1.2). Send no answer.
+    /// 1. Store the received value `m.register`, unless this replica has a newer version (rule 1.2). Send no answer.
     pub(crate) fn on_repair(&mut self, key: &Key, register: &Register) {
         if self.is_home(key) {
             self.hold(key, register);

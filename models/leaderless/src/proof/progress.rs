@@ -1,5 +1,5 @@
-//! A proof of progress for any number of replicas: from every state of `quorum-register`, a new request is answered if replicas
-//! take their required actions.
+//! Proves progress for any number of replicas. From every state of the abstract protocol (theorem `quorum-register`), a new request
+//! is answered if replicas take their required actions.
 //!
 //! The proof assumes that the coordinator, a read quorum and a write quorum are up, and that the request does not time out.
 

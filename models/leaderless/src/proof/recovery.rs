@@ -1,5 +1,5 @@
-//! A proof of the recovery of a replica that has lost synced data. First every coordinator stops counting the replica's earlier
-//! acknowledgements, and then the replica copies the data of all other replicas.
+//! Proves that a replica recovers correctly after it has lost synced data. First every coordinator stops counting the replica's
+//! earlier acknowledgements, and then the replica copies the data of all other replicas.
 //!
 //! Afterwards, each acknowledged version is again stored on a whole write quorum, which overlaps every read quorum. The replica
 //! answers no queries until then.

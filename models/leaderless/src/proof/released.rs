@@ -1,4 +1,4 @@
-//! A public type that the theorems do not use. It is kept because an earlier release exported it.
+//! Keeps a public type that the proofs do not use, because an earlier release exported it.
 
 #![allow(deprecated)]
 

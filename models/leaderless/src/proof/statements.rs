@@ -1,4 +1,4 @@
-//! The invariants that the theorems prove: the guarantees to clients, and the auxiliary invariants that these depend on.
+//! States the invariants that are proved: the guarantees to clients, and the auxiliary invariants that these depend on.
 
 use holdfast_prove::prelude::*;
 

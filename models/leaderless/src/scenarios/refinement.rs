@@ -1,4 +1,5 @@
-//! Scenarios about refinement: with a weaker configuration, which step is the first that the theorems do not allow?
+//! These scenarios check refinement: with a weaker configuration, which step is the first that the proved abstract protocol does
+//! not allow?
 
 use super::*;
 use crate::{Fallback, PartialWrite};

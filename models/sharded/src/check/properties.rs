@@ -1,4 +1,4 @@
-//! The invariants and liveness properties of the shards' state.
+//! Defines the invariants and liveness properties of the shards' state.
 
 use crate::machine::part::Part;
 use crate::{Coordinated, Durable, Replica, Sharded};

@@ -1,4 +1,4 @@
-//! The configuration: the policies, and their names on the command line.
+//! Defines the configuration: the design choices (policies), and their names on the command line.
 
 pub(crate) mod policy;
 mod settings;

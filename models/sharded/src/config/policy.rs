@@ -1,5 +1,5 @@
-//! The configuration, with one field for each design decision. A scenario can change a single field to show what that decision is
-//! for.
+//! Defines the configuration, with one field for each design decision. A scenario can change a single field to show what that
+//! decision is for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;

@@ -1,4 +1,4 @@
-//! The names and help texts of the sharded protocol's settings, for the command line and for reports.
+//! Defines the names and help texts of the sharded protocol's settings, for the command line and for reports.
 
 use crate::Sharded;
 use holdfast_contract::settings;

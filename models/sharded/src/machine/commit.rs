@@ -1,5 +1,5 @@
-//! Two-phase commit. Each shard of a transaction locks its keys and proposes a timestamp, and the transaction commits at the
-//! highest proposal.
+//! Implements two-phase commit. Each shard of a transaction locks its keys and proposes a timestamp, and the transaction commits at
+//! the highest proposed timestamp.
 
 use std::collections::BTreeMap;
 
@@ -42,8 +42,9 @@ impl Turn<'_> {
         }
     }
 
-    /// On a shard: locks the transaction's keys and proposes a commit timestamp. The shard refuses if another transaction holds
-    /// one of the locks, or if the same request is already prepared for another coordinator or has been decided here.
+    /// On a shard: locks the transaction's keys and proposes a commit timestamp. The shard refuses if another transaction holds one
+    /// of the locks. It also refuses a request that it has already prepared for another coordinator, or whose decision it has
+    /// already received.
     pub(crate) fn on_prepare(&mut self, coordinator: ReplicaId, author: Author, part: Part) {
         let transaction = Transaction { author, coordinator };
         let prepared = &self.replica.durable.prepared;

@@ -1,4 +1,4 @@
-//! The messages between shards. A coordinator is itself a shard, so it also sends these messages to itself.
+//! Defines the messages between shards. A coordinator is itself a shard, so it also sends these messages to itself.
 //!
 //! ```text
 //! coordinator --Prepare-->  shard         lock these keys, and propose a commit timestamp

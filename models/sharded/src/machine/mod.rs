@@ -1,4 +1,4 @@
-//! The state machine: its state, its messages, and a handler for each input.
+//! Defines the state machine: its state, its messages, and a handler for each input.
 
 pub(crate) mod state;
 pub(crate) mod part;

@@ -1,4 +1,4 @@
-//! The read set and the write set of a transaction, and how they are split among shards.
+//! Computes the read set and the write set of a transaction, and splits them among the shards.
 
 use std::collections::BTreeMap;
 
@@ -62,7 +62,8 @@ impl Part {
         self.reads.iter().chain(self.writes.iter().map(|(key, _)| key))
     }
 
-    /// Whether the two parts conflict: they have a key in common. Reads lock their keys just as writes do.
+    /// Whether two transactions conflict, because their reads and writes have a key in common. Reads lock their keys just as writes
+    /// do.
     pub(crate) fn meets(&self, other: &Self) -> bool {
         self.keys().any(|key| other.keys().any(|locked| locked == key))
     }

@@ -1,4 +1,4 @@
-//! Read-only transactions, which read all their shards at the same timestamp and take no locks.
+//! Implements read-only transactions, which read all their shards at the same timestamp and take no locks.
 
 use std::cmp::Ordering;
 
@@ -23,7 +23,7 @@ impl Turn<'_> {
         self.answer_read(author);
     }
 
-    /// On the coordinator: the `Read` for each shard that has not yet answered at the current snapshot.
+    /// On the coordinator: builds a `Read` request for each shard that has not yet answered at the current snapshot timestamp.
     fn missing(&self, author: Author) -> Vec<(ReplicaId, Read)> {
         let Some(reading) = self.replica.reading.get(&author) else { return Vec::new() };
         let Reading { operation, at, until, found } = reading;
@@ -83,8 +83,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether `read` must wait, because a transaction that is prepared here writes one of its keys and may commit early enough
-    /// to be visible to it.
+    /// Whether `read` must wait for a transaction that is prepared on this shard. It must if the transaction writes one of the
+    /// read's keys, and may commit at a timestamp that the read has to see.
     fn is_blocked(&self, read: &Read) -> bool {
         let mut prepared = self.replica.durable.prepared.iter().map(|(_, prepared)| prepared);
         match self.policy.read {

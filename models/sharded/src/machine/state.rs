@@ -1,4 +1,4 @@
-//! The state of a shard, and the part of it that is persisted.
+//! Defines the state of a shard, and the part of it that is persisted.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,4 +1,4 @@
-//! The entry points of the state machine: starting a shard, and dispatching each input to its handler.
+//! Contains the entry points of the state machine, which start a shard and dispatch each input to its handler.
 
 use std::collections::VecDeque;
 

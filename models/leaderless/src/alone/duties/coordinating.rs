@@ -1,4 +1,4 @@
-//! The postconditions that the steps of a coordinator must satisfy.
+//! Defines the postconditions that each step of a coordinator must satisfy in the single-replica check.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;

@@ -1,6 +1,6 @@
-//! Postconditions (`duties` in the code): what the specification's rules require of a step beyond the theorem's actions. They
-//! cover to whom a replica sends messages and which answers it counts, and all of recovery, hinted handoff, anti-entropy and
-//! Paxos.
+//! Defines the postconditions (`duties` in the code) of the single-replica check. They state what the specification requires of a
+//! step but the correctness proof does not cover: which replicas get a message, and which answers count. They also cover all of
+//! recovery, hinted handoff, anti-entropy and Paxos.
 
 mod coordinating;
 mod recovering;

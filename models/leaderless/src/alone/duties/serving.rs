@@ -1,4 +1,4 @@
-//! The postconditions for a replica that stores a key, and for a fallback replica that keeps hints.
+//! Defines the postconditions for a replica that stores a key, and for a fallback replica that keeps hints.
 
 use std::mem::discriminant;
 

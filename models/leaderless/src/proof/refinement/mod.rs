@@ -1,10 +1,10 @@
-//! The refinement mapping, which translates a step of the real state machine into the theorem's actions. The theorem then decides
-//! whether these actions are allowed.
+//! Defines the refinement mapping, which translates a step of the real state machine into actions of the abstract protocol that was
+//! proved correct. The step is valid if the abstract protocol allows these actions.
 //!
-//! The theorems are about one key, so a step gets a separate translation (an `Account`) for each key that it touches. `machine`
-//! extracts the facts of a step, `things` maps its versions, requests and quorums to the theorem's objects, and `shown`
-//! translates states and messages into the theorem's relations. `obliged` lists the required actions, which a step must not omit,
-//! and `results` checks the values that requests write and return.
+//! The abstract protocol has only one key, so a step gets a separate translation (an `Account`) for each key that it touches.
+//! `machine` extracts the facts of a step, and `things` maps its versions, requests and quorums to abstract objects. `shown`
+//! translates states and messages into abstract relations. `obliged` lists the required actions, which a step must not omit, and
+//! `results` checks the values that requests write and return.
 
 mod machine;
 mod obliged;

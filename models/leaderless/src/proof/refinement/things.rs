@@ -1,5 +1,5 @@
-//! Maps the replicas, versions, requests and quorums of a step to the theorem's objects, and states the fixed relations among
-//! them, such as the order of versions. The theorems assume that these relations are right.
+//! Maps the replicas, versions, requests and quorums of a step to the objects of the abstract protocol. It also states the fixed
+//! relations among them, such as the order of versions. The proofs assume that these relations are right.
 
 use std::collections::BTreeMap;
 use std::fmt;
