@@ -1,8 +1,9 @@
 //! The single-replica check for convergent replication: it runs one replica in isolation against every input that its peers may
 //! send.
 //!
-//! `peers` generates the updates of the other replicas, and `worlds` lists the cases that are explored. A step is correct if the
-//! theorem allows it, it takes every action that the theorem requires, and it meets the postconditions in `duties`.
+//! `peers` generates the updates of the other replicas, and `worlds` lists the cases that are explored. Each step of the replica
+//! is compared with the abstract protocol of the convergence proof in `proof/`. The step must take only actions that are allowed
+//! there, and every action that is required. It must also meet the postconditions in `duties`.
 
 mod duties;
 mod peers;

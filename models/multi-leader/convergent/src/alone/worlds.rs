@@ -1,4 +1,5 @@
-//! The cases of the single-replica check: each data type, combined with each cluster size and each setting.
+//! Lists the cases in which one replica is checked in isolation: each data type, combined with each cluster size and each
+//! setting.
 
 use holdfast_cluster::Ask::{
     self, Add, CompareAndSet, Delete, Erase, Exclude, Include, Insert, Read, Take, Write,

@@ -1,4 +1,5 @@
-//! Predicates on the elements of sets and texts, from which the properties and witnesses are built.
+//! Defines predicates on the elements of sets and texts. The model checker's properties and reachability checks (witnesses) use
+//! them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,4 +1,4 @@
-//! Predicates on the states of replicas, from which the properties and witnesses are built.
+//! Defines predicates on the states of replicas. The model checker's properties and reachability checks (witnesses) use them.
 
 use crate::machine::event::{Change, Event};
 use crate::machine::register::Version;

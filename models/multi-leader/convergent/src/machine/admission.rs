@@ -1,4 +1,4 @@
-//! Which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
+//! Decides which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
 
 use holdfast_contract::vocabulary::{Edit, Operation, Request};
 
@@ -15,10 +15,11 @@ impl Convergent {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - Any rule but `register keep-all`: rule 1.4 also refuses a `Write`, `Delete` or `Take` whose context is not empty,
-    ///   because the register has no siblings for the context to select.
-    /// - `delivery` other than `causal`: rule 1.4 also refuses `Insert` and `Erase`, because an edit could arrive before the
-    ///   elements that it refers to. This does not apply if replicas exchange complete states.
+    /// - Any rule but `register keep-all`: a replica also refuses a `Write`, `Delete` or `Take` whose causal context is not empty
+    ///   (rule 1.4). A context selects which concurrent versions to overwrite, and with these settings a key has only one
+    ///   version.
+    /// - `delivery` other than `causal`: a replica also refuses the text edits `Insert` and `Erase` (rule 1.4), because an edit
+    ///   could arrive before the elements that it refers to. This does not apply if replicas exchange complete states.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
@@ -28,7 +29,8 @@ impl Convergent {
             | Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. }
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_) => true,
-            // A context selects the siblings to overwrite, so it makes sense only if registers keep siblings.
+            // A causal context selects which concurrent versions (siblings) to overwrite, so it makes sense only if they are
+            // kept.
             Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. } => {
                 !terms.have_context() || self.register == RegisterRule::KeepAll
             }

@@ -1,4 +1,4 @@
-//! Cells: the data stored at one key.
+//! Defines `Cell`, which holds the data of one key, and passes each update on to the key's data type.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +9,14 @@ use super::set::Memory;
 use crate::{Convergent, Counter, Element, Register, RegisterRule, Set, Text, Version};
 use holdfast_contract::vocabulary::{Context, Dot, Outcome, Value};
 
-/// The data stored at one key: a register, a counter, a set or a text. A cell can hold several of these if replicas concurrently
-/// used the key for different types. Readers then see only one type: a counter takes precedence over a text, a text over a set,
-/// and a set over a register.
+/// The data stored at one key: a register (a plain value that is overwritten as a whole), a counter, a set or a text. A cell can
+/// hold several of these if replicas concurrently used the key for different types. Readers then see only one type: a counter
+/// takes precedence over a text, a text over a set, and a set over a register.
 ///
 /// [`Kind`] lists the types from the lowest precedence to the highest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// The key's data as a register; empty if it was never written as one.
+    /// The key's plain value, with any concurrent versions of it. Empty if no plain value was ever written.
     pub register: Register,
     /// The key's data as a counter; empty if nothing was ever added to it.
     pub counter: Counter,
@@ -74,8 +74,8 @@ impl Cell {
 
     /// The outcome of a read by a client that tracks its causal context, and the client's new context.
     ///
-    /// Unlike `shown`, this returns all siblings of a register. The new context is `delivered`, the updates that the replica has
-    /// applied. It is empty if updates of this data type do not use a context.
+    /// Unlike `shown`, this returns all concurrent versions (siblings) of a value. The new context is `delivered`, the updates
+    /// that the replica has applied. The context is empty if updates of this data type do not use a context.
     #[must_use]
     pub fn shown_whole(&self, policy: &Convergent, delivered: &Context) -> (Outcome, Context) {
         match self.kind() {

@@ -4,11 +4,11 @@ use super::event::{Change, Event};
 use crate::{Convergent, Message};
 use holdfast_contract::vocabulary::{Context, Outcome, Value};
 
-/// An upper bound, in bytes, for an encoded event without its key, its values and its lists of dots. Each number takes up to ten
-/// bytes.
+/// An upper bound, in bytes, for an encoded event without its key, its values and its lists of dots (update ids). Each number
+/// takes up to ten bytes.
 const EVENT: usize = 96;
 
-/// An upper bound, in bytes, for an encoded dot.
+/// An upper bound, in bytes, for an encoded dot (the id of an update).
 const DOT: usize = 12;
 
 impl Convergent {
@@ -24,7 +24,8 @@ impl Convergent {
                 events.append(&mut more);
                 None
             }
-            // A replica's `delivered` only grows, so the later message supersedes the earlier one.
+            // `Have` lists the updates that the sender has applied. That set only grows, so the later message supersedes the
+            // earlier one.
             (Message::Have(said), Message::Have(more)) => {
                 *said = more;
                 None

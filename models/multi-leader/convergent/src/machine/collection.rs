@@ -1,4 +1,4 @@
-//! Tombstones of sets: when a replica records that an addition was removed, and when it may garbage-collect that record.
+//! Creates and garbage-collects the tombstones of sets. A tombstone records that one addition of an element was removed.
 
 use super::event::Change;
 use super::step::Turn;
@@ -58,9 +58,9 @@ impl Turn<'_> {
     /// Drops the tombstones that the setting `collection` allows to be dropped. Returns whether any were dropped.
     ///
     /// # Other settings
-    /// - `collection after-a-while`, `collection when-all-have-them`: the timer `Gossip` (rule 2.3) also drops tombstones from
-    ///   `removed`. With `after-a-while` it drops all of them. With `when-all-have-them` it drops a tombstone once the addition
-    ///   has arrived and every replica is known to have applied the removal.
+    /// - `collection after-a-while`, `collection when-all-have-them`: whenever the timer `Gossip` fires (rule 2.3), the replica
+    ///   also drops tombstones from `removed`. With `after-a-while` it drops all of them. With `when-all-have-them` it drops a
+    ///   tombstone once the addition has arrived and every replica is known to have applied the removal.
     pub(crate) fn drop_tombstones(&mut self) -> bool {
         if self.policy.set != SetRule::Tombstones {
             return false;
@@ -88,7 +88,7 @@ impl Turn<'_> {
 }
 
 /// Records a tombstone: the update `removal` has removed the update `addition`. If several updates removed the same addition, the
-/// lowest dot is kept, so that the result does not depend on the order of arrival.
+/// one with the lowest dot (update id) is recorded, so that the result does not depend on the order of arrival.
 pub(crate) fn note_removal(removed: &mut Map<Dot, Dot>, addition: Dot, removal: Dot) {
     if removed.get(&addition).is_none_or(|known| removal < *known) {
         removed.insert(addition, removal);

@@ -1,4 +1,5 @@
-//! Counters (PN-counters). Each replica's increments and decrements are summed separately, so concurrent updates do not conflict.
+//! Implements replicated counters (PN-counters). Each replica's increments and decrements are summed separately, so concurrent
+//! updates do not conflict.
 
 use std::collections::BTreeMap;
 
@@ -7,12 +8,12 @@ use serde::{Deserialize, Serialize};
 use crate::CounterRule;
 use holdfast_contract::vocabulary::ReplicaId;
 
-/// A PN-counter. `sums` has the increments and decrements that each replica has accepted. `given` has the escrow rights that were
-/// transferred between each pair of replicas.
+/// A PN-counter. `sums` has the increments and decrements that each replica has accepted. `given` has the escrow quota (the
+/// amount by which a replica may decrement) that was transferred between each pair of replicas.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counter {
     pub(crate) sums: BTreeMap<ReplicaId, Sum>,
-    /// The total of escrow rights (permission to decrement) transferred so far, for each pair of giver and receiver. Totals only
+    /// For each pair of giver and receiver, the total escrow quota (permission to decrement) transferred so far. Totals only
     /// grow.
     pub(crate) given: BTreeMap<(ReplicaId, ReplicaId), u64>,
 }
@@ -74,14 +75,14 @@ impl Counter {
         self.sums.get(&replica).copied().unwrap_or_default()
     }
 
-    /// The total of escrow rights that `from` has given to `to`.
+    /// The total escrow quota (permission to decrement) that replica `from` has given to replica `to`.
     #[must_use]
     pub fn given(&self, from: ReplicaId, to: ReplicaId) -> u64 {
         self.given.get(&(from, to)).copied().unwrap_or_default()
     }
 
-    /// The escrow rights of `replica`: the amount by which it may decrement the counter without asking other replicas. They are
-    /// its own increments minus its own decrements, plus the rights that it has received, minus the rights that it has given
+    /// The escrow quota of `replica`: the amount by which it may decrement the counter without asking other replicas. The quota
+    /// is its own increments minus its own decrements, plus the quota that it has received, minus the quota that it has given
     /// away.
     #[must_use]
     pub fn rights(&self, replica: ReplicaId) -> i128 {
@@ -91,13 +92,13 @@ impl Counter {
         self.of(replica).total() + moved.sum::<i128>()
     }
 
-    /// The replicas that have updated the counter, or have given or received escrow rights. A replica may appear more than once.
+    /// The replicas that have updated the counter, or have given or received escrow quota. A replica may appear more than once.
     pub fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
         let gifts = self.given.keys().flat_map(|(from, to)| [*from, *to]);
         self.sums.keys().copied().chain(gifts)
     }
 
-    /// Records that `from` has given `to` a total of at least `rights` escrow rights.
+    /// Records that the total escrow quota that replica `from` has given to replica `to` is at least `rights`.
     pub(crate) fn give(&mut self, from: ReplicaId, to: ReplicaId, rights: u64) {
         let rights = rights.max(self.given(from, to));
         self.given.insert((from, to), rights);
@@ -108,7 +109,8 @@ impl Counter {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
 
-    /// Raises both totals of `replica` to those in `sum`. A duplicate or outdated `sum` changes nothing.
+    /// Raises the total increments and the total decrements of `replica` to those in `sum`. A duplicate or outdated `sum` changes
+    /// nothing.
     pub(crate) fn bring(&mut self, replica: ReplicaId, sum: Sum) {
         let own = self.of(replica);
         let sum = Sum { plus: own.plus.max(sum.plus), minus: own.minus.max(sum.minus) };

@@ -1,5 +1,5 @@
-//! Delivery of updates from other replicas. Depending on the settings, a replica applies them in order of arrival, in FIFO order
-//! for each origin, or in causal order.
+//! Receives and applies the updates of other replicas. Depending on the settings, a replica applies them in order of arrival, in
+//! FIFO order for each origin, or in causal order.
 
 use super::collection::note_removal;
 use super::event::Event;
@@ -19,8 +19,9 @@ impl Turn<'_> {
     /// Handles updates that another replica has sent.
     ///
     /// # Rule 2.1: On message `Events`
-    /// 1. Go through the events in order, and skip those whose dots are already in `delivered`. An event is *deliverable* if it
-    ///    is the next update of its origin and its `past` is a subset of `delivered`.
+    /// 1. Go through the events in order, and skip those that have already been applied (their dots are in `delivered`). An event
+    ///    is *deliverable* if it is the next update of the replica that created it, and every update in its causal `past` has
+    ///    been applied.
     /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are already waiting. Otherwise *apply*
     ///    it, and then *apply* waiting events for as long as one of them is deliverable.
     /// 3. If any event was applied, persist. If in addition the message had at least `batch` events, the sender may have more, so
@@ -33,8 +34,8 @@ impl Turn<'_> {
     ///   never waits.
     /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica
     ///   0 sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
-    ///   sender and to the event's origin. It sends `Have` to the replicas that send events to it, and rule 2.4 considers only
-    ///   the replicas that it sends events to.
+    ///   sender and to the event's origin. It sends `Have` to the replicas that send events to it. When it handles `Have` (rule
+    ///   2.4), it considers only the replicas that it sends events to.
     /// - `batch N`: the maximum number of events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
@@ -90,7 +91,7 @@ impl Turn<'_> {
         }
     }
 
-    /// The dot of a waiting event that can be applied, if there is one.
+    /// The dot (update id) of a waiting event that can be applied, if there is one.
     ///
     /// Only the oldest waiting event of each origin can qualify, so the others are not checked. This matters for speed: a replica
     /// that is catching up has thousands of waiting events, and calls this function after every update.
@@ -105,9 +106,9 @@ impl Turn<'_> {
     /// # Rule 2.2: *Apply* an event
     /// 1. Add the event's dot to `delivered`. Add its dot and its `past` to `seen`. If the event is an insertion into a text, set
     ///    `time := max(time, stamp.time)`.
-    /// 2. Apply the event's change to the key's cell, by the rule for the data type.
-    /// 3. Record the event's request, outcome and dot in `answered`, unless the client's entry already holds that request or a
-    ///    later one.
+    /// 2. Apply the event's change to the key's data, following the rule for that data type.
+    /// 3. In the client table `answered`, record the event's request, outcome and dot, so that a retry is recognised. Skip this
+    ///    if the table already has that request or a later one of the same client.
     /// 4. If the cluster has other replicas, keep the event in `events` for retransmission.
     ///
     /// This is one of the core rules, which the specification lists first.
@@ -140,8 +141,8 @@ impl Turn<'_> {
     /// Handles the complete state of another replica, under state-based replication.
     ///
     /// # Rule 5.1: On message `State`
-    /// 1. *Merge* the state (rule 4.4). If that changed anything, send this replica's new state to the replicas that it forwards
-    ///    to under the setting `topology`.
+    /// 1. *Merge* the received state into this replica's state (rule 4.4). If that changed anything, send this replica's new
+    ///    state to the replicas that it forwards to under the setting `topology`.
     pub(crate) fn on_state(&mut self, from: ReplicaId, told: &Told) {
         let has_changed = self.merge(told);
         if self.policy.collects_knowingly() {
@@ -157,11 +158,12 @@ impl Turn<'_> {
     /// Merges the complete state of another replica into this replica's state. Returns whether anything changed.
     ///
     /// # Rule 4.4: *Merge* a state
-    /// 1. For each key of the received state, apply every version of its register (rule 3.1), and every sum of its counter (rule
-    ///    3.2). For each pair of replicas, keep the larger total of transferred escrow rights. Apply the insertions and erasures
-    ///    of its text in the order of the elements' stamps (rule 3.4).
-    /// 2. For each set, take the additions of both sides, except those that one side has removed. A side has removed an addition
-    ///    if the dot is in that side's `delivered`, as it was before the merge, but not in that side's set.
+    /// 1. Merge each key of the received state. For a register, apply each received version as a write (rule 3.1). For a counter,
+    ///    apply each replica's received totals (rule 3.2), and keep the larger total of escrow quota transferred between each
+    ///    pair of replicas. For a text, apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
+    /// 2. For each set, keep the additions of both replicas, except those that either replica has removed. A replica has removed
+    ///    an addition if it had applied the addition before the merge (the dot was in its `delivered`), but its set does not
+    ///    contain that addition.
     /// 3. Add the received `delivered` to both `delivered` and `seen`. Keep the higher `time`, the later request of each client
     ///    in `answered`, and the union of both `removed` tables.
     /// 4. Drop the events in `waiting` whose dots are now in `delivered`. Persist if the durable state has changed.
@@ -173,13 +175,14 @@ impl Turn<'_> {
         durable.seen.merge(&told.delivered);
         durable.time = durable.time.max(told.time);
         let theirs = Memory { delivered: &told.delivered, removed: &told.removed };
-        // If merging is idempotent, cells that are equal on both sides can be skipped.
+        // If merging is idempotent, keys whose data is equal in both states can be skipped.
         let settled = if self.policy.merges_once() { before.cells.clone() } else { Map::default() };
         for (key, other) in settled.differing(&told.cells) {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);
-            // Write the cell back only if it changed, so that the unchanged parts of the map stay shared with its earlier copies.
+            // Write the key's data back only if it changed, so that the unchanged parts of the map stay shared with its earlier
+            // copies.
             if known != Some(&cell) {
                 durable.cells.insert(key.clone(), cell);
             }

@@ -1,4 +1,4 @@
-//! Deltas between two states of a cell, so that a node can write only the change to disk.
+//! Computes the delta between two states of a key's data (a `Cell`), so that a node can write only the change to disk.
 //!
 //! A set or a text may be large, while an update changes only one of its elements.
 
@@ -9,14 +9,15 @@ use serde::{Deserialize, Serialize};
 use crate::{Cell, Counter, Element, Register, Set, Text};
 use holdfast_contract::vocabulary::{Dot, Value};
 
-/// The delta between two states of a cell. It contains only the parts that changed.
+/// The delta between two states of a key's data. It contains only the parts that changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CellDifference {
     /// The new register, if it changed.
     register: Option<Register>,
     /// The new counter, if it changed.
     counter: Option<Counter>,
-    /// Each changed element of the set, with the dots of its additions afterwards, or with `None` if the element was removed.
+    /// Each changed element of the set, paired with the ids (dots) of the updates that added it. `None` means that the element
+    /// was removed.
     set: Vec<(Value, Option<BTreeSet<Dot>>)>,
     /// The delta of the text, if it changed.
     text: Option<TextDifference>,

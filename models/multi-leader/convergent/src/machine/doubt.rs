@@ -1,10 +1,10 @@
-//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov &
-//! Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a replica `doubt`.
+//! Recovers a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
+//! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a replica `doubt`.
 //!
-//! The replica cannot simply continue. It would reuse the dots of updates that it has lost, and the other replicas have already
-//! discarded the events that it once confirmed. So it serves no clients until it has completed two phases. First it merges the
-//! states of all other replicas. Then it sends them the merged state, because one of them may lack updates that the recovering
-//! replica would have sent to it.
+//! The replica cannot simply continue. It would reuse the ids (dots) of updates that it has lost. Also, the other replicas no
+//! longer retransmit the updates that it once confirmed. So it serves no clients until it has completed two phases. First it
+//! merges the states of all other replicas. Then it sends them the merged state, because one of them may lack updates that the
+//! recovering replica would have sent to it.
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
@@ -19,8 +19,8 @@ impl Convergent {
         self.replicas > 1 && self.merges_once() && has_no_gaps
     }
 
-    /// The durable state with which a replica begins a recovery, or `None` if it begins none. See
-    /// [`holdfast_contract::protocol::Protocol::doubting`].
+    /// Decides at startup whether the replica must recover lost data. Returns the durable state to start the recovery with, or
+    /// `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.can_recover() && self.has(Safeguard::LostUpdatesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -31,15 +31,16 @@ impl Turn<'_> {
     /// If this replica is recovering, sends `Recover` to the replicas that have not answered yet.
     ///
     /// # Rule 4.1: Recover
-    /// 1. If a replica finds at its start that synced data is missing, it sets `doubt` to a new nonce and persists. It does so
-    ///    only if recovery is possible: there are other replicas, merging is idempotent, and each origin's updates are applied
-    ///    without gaps. The default settings meet the last two conditions.
-    /// 2. At every start at which `doubt` is set, begin phase 1: send `Recover` with the nonce and without a state to all other
-    ///    replicas. As soon as all have answered, begin phase 2: send them `Recover` with the nonce and this replica's state.
-    /// 3. While `doubt` is set, the timer `Gossip` first sends `Recover` again to the replicas that have not answered in the
-    ///    current phase.
-    /// 4. While `doubt` is set, refuse every request with `Behind` and the request's own context, and record nothing in
-    ///    `answered`.
+    /// 1. If a replica finds at startup that synced data is missing, it records that it is recovering: it sets `doubt` to a new
+    ///    nonce and persists. It does so only if recovery is possible: there are other replicas, merging is idempotent, and each
+    ///    origin's updates are applied without gaps. The default settings meet the last two conditions.
+    /// 2. Whenever the replica starts with `doubt` set, begin phase 1: ask all other replicas for their states, by sending
+    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them `Recover` with the nonce
+    ///    and this replica's state.
+    /// 3. While the replica is recovering, each `Gossip` timeout begins by resending `Recover` to the replicas that have not
+    ///    answered in the current phase.
+    /// 4. While the replica is recovering, refuse every request with `Behind`. Return the request's causal context unchanged, and
+    ///    do not record the refusal in the client table `answered`.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -60,17 +61,18 @@ impl Turn<'_> {
     ///    `waiting` all events whose origin is the sender, because the sender may reuse their dots.
     /// 2. If the message contains a state, *merge* it.
     /// 3. Answer `Recovered` with `m.nonce`. Include this replica's state if the message contains no state. Also include it if
-    ///    this replica's `delivered` counts more of the sender's own updates than the `delivered` in the message does.
+    ///    the sender still lacks some of its own updates, that is, if the local `delivered` has more of them than the `delivered`
+    ///    in the message.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         // The sender may have lost updates that it had reported as applied.
         self.replica.known.remove(&from);
-        // Waiting events are not part of the state that we send back, so the sender may reuse their dots for new updates.
+        // Waiting events are not part of the state that we send back, so the sender may reuse their ids (dots) for new updates.
         self.replica.waiting.retain(|dot, _| dot.replica != from);
         if told.is_some_and(|told| self.merge(told)) {
             self.persist();
         }
-        // More of the sender's updates may have reached us since our answer in phase 1, from a third replica that then lost them
-        // before it sent its own answer. In that case we send our state again.
+        // Since our answer in phase 1, a third replica may have sent us more of the sender's updates, and lost them before it
+        // answered the sender. The sender then still lacks those updates, so we send our state again.
         let has_more = |told: &Told| {
             told.delivered.counter(from) < self.replica.durable.delivered.counter(from)
         };
@@ -82,8 +84,8 @@ impl Turn<'_> {
     ///
     /// # Rule 4.3: On message `Recovered`, if its nonce equals `doubt`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. Count the sender as having answered if the message fits the current phase. In phase 1 it must contain a state, and in
-    ///    phase 2 it must not.
+    /// 2. In phase 1 (collecting states), count the sender as having answered only if the message contains a state. In phase 2
+    ///    (sharing the merged state), count the sender only if the message contains no state.
     /// 3. Once all other replicas have answered in phase 2, the recovery is complete. Set `taken` to the number of this replica's
     ///    own updates in `delivered`, clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {

@@ -1,4 +1,4 @@
-//! Edits of sets and texts: how the replica that receives a client's edit turns it into a change that can be replicated.
+//! Turns a client's edit of a set or a text into a change that can be replicated.
 
 use super::event::Change;
 use super::step::Turn;
@@ -38,17 +38,20 @@ impl Turn<'_> {
     /// 1. For each element, a set stores the dots of the updates that added the element, called its *additions*. An element is in
     ///    the set as long as it has at least one addition.
     /// 2. `Include` adds an element, and has the outcome `Done`. To apply it, add the event's dot to the element's additions. But
-    ///    if the dot is in `removed`, the removal has arrived first: delete that entry of `removed` instead.
+    ///    if `removed` has a tombstone for that dot, the removal has arrived before the addition. In that case, only delete the
+    ///    tombstone.
     /// 3. `Exclude` removes an element. Its change lists the element's current additions in ascending order, and its outcome is
     ///    `Found` with the element. If the element has no additions, nothing changes, and the outcome is `Found` without a value.
-    /// 4. To apply `Exclude`, remove the listed additions, so that a concurrent addition survives. Record in `removed` each
-    ///    listed addition that is not in `delivered` yet, with the lowest dot of any event that has removed it.
+    /// 4. To apply `Exclude`, remove the listed additions, so that a concurrent addition survives. If a listed addition has not
+    ///    arrived yet (it is not in `delivered`), keep a tombstone for it in `removed`. The tombstone holds the lowest dot of any
+    ///    event that has removed the addition.
     ///
     /// # Other settings
-    /// - `set additions`: no tombstones are kept in `removed`, and rule 5.1 merges two sets by taking their union.
+    /// - `set additions`: no tombstones are kept in `removed`, and a replica that receives a complete state (rule 5.1) merges two
+    ///   sets by taking their union.
     /// - `set elements`: like `additions`, but applying `Exclude` removes all additions of the element, even concurrent ones.
-    /// - `set tombstones`: `removed` keeps a tombstone for every removed addition. When rule 5.1 merges two sets, it drops an
-    ///   addition if the other side has a tombstone for it.
+    /// - `set tombstones`: `removed` keeps a tombstone for every removed addition. When a replica merges a received set with its
+    ///   own (rule 5.1), it drops an addition from one copy if the other copy has a tombstone for it.
     fn decide_exclusion(&self, key: &Key, element: &Value) -> Decision {
         let additions = self.cell(key).set.additions_of(element);
         if additions.is_empty() {
@@ -58,8 +61,8 @@ impl Turn<'_> {
         Ok((key.clone(), change, Outcome::Found(Some(element.clone()))))
     }
 
-    /// Whether this replica has applied every update in the client's context `known`. If not, it cannot interpret the client's
-    /// positions.
+    /// Whether this replica has applied every update in the client's context `known`. If not, it cannot interpret the text
+    /// positions in the client's edit.
     fn has_applied(&self, known: Option<&Context>) -> bool {
         known.is_none_or(|known| known.is_subset(&self.replica.durable.delivered))
     }

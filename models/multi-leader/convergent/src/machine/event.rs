@@ -1,4 +1,4 @@
-//! Events: updates in the form in which replicas send them to each other.
+//! Defines events, which are updates in the form in which replicas send them to each other.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,13 +13,13 @@ use holdfast_contract::vocabulary::{Author, Context, Dot, Key, Outcome, ReplicaI
 pub struct Event {
     /// The unique id of the update: its origin (the replica that created it) and a counter.
     pub dot: Dot,
-    /// The causal past: all updates that the origin had seen when it created this one.
+    /// The causal past: all updates that the creating replica had seen when it created this one.
     pub past: Context,
     /// The timestamp of the update.
     pub stamp: Stamp,
     /// The client and the request that caused the update.
     pub author: Author,
-    /// The outcome that the origin sent to the client.
+    /// The outcome that the creating replica sent to the client.
     pub outcome: Outcome,
     /// The key that is updated.
     pub key: Key,
@@ -34,7 +34,8 @@ pub enum Change {
     Write(Option<Value>),
     /// Adds this amount to a counter.
     Add(i64),
-    /// Raises the origin's share of a counter to this sum. Unlike `Add`, this change is idempotent.
+    /// Raises a counter's totals of increments and decrements for the creating replica to those given. Unlike `Add`, this change
+    /// is idempotent.
     Bring(Sum),
     /// Adds this element to a set.
     Include(Value),
@@ -42,7 +43,8 @@ pub enum Change {
     Exclude {
         /// The element to remove.
         element: Value,
-        /// The dots of the additions of this element that were in the origin's set at the time of the removal.
+        /// The ids of the updates that had added this element, as far as the removing replica knew. Only these additions are
+        /// removed.
         additions: Vec<Dot>,
     },
     /// Inserts an element into a text. The stamp of the event becomes the id of the element.
@@ -61,12 +63,12 @@ pub enum Change {
         /// The dots of the siblings that stay because the client had not seen them.
         beside: BTreeSet<Dot>,
     },
-    /// Transfers escrow rights (permission to decrement a counter) to another replica. The author of the event is the request
-    /// that the other replica had to refuse for lack of rights.
+    /// Transfers escrow quota (permission to decrement a counter) to another replica. The event's `author` is the client request
+    /// that the other replica had to refuse because its quota was too small.
     Give {
-        /// The replica that receives the rights.
+        /// The replica that receives the escrow quota.
         to: ReplicaId,
-        /// The total of all rights that the origin has ever given to that replica, this transfer included.
+        /// The total escrow quota that the giving replica has ever transferred to replica `to`, this transfer included.
         rights: u64,
     },
 }

@@ -11,8 +11,8 @@ impl Turn<'_> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `propagation states`: rules 1.3 and 2.3 send the complete state in a `State` message (rule 5.1) instead of `Events` and
-    ///   `Have`. A replica drops any `Events` or `Have` that it receives, and keeps nothing in `events`.
+    /// - `propagation states`: after each update (rule 1.3) and on each `Gossip` timeout (rule 2.3), a replica sends its complete
+    ///   state in a `State` message (rule 5.1). It drops any `Events` or `Have` that it receives, and keeps nothing in `events`.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         if self.drop_tombstones() {
@@ -43,10 +43,11 @@ impl Turn<'_> {
     /// Handles another replica's report of the updates that it has applied, and sends it the missing ones, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. Add the dots in the message to `known[sender]`.
-    /// 2. From `events`, choose up to `batch` events whose dots are not in the message. To choose them, go through the origins in
-    ///    the order of their ids. Take each origin's events in order, for as long as every dot in the event's `past` is in
-    ///    `known[sender]` or has already been chosen. Repeat this pass until it chooses nothing more.
+    /// 1. The message lists the dots of the updates that the sender has applied. Add them to `known[sender]`.
+    /// 2. Choose up to `batch` events that the sender lacks from the retransmission buffer `events`. To choose them, go through
+    ///    the origins in the order of their ids. Take each origin's events in order, and stop at the first one that the sender
+    ///    could not apply. The sender can apply an event if every dot in its `past` is in `known[sender]` or has already been
+    ///    chosen. Repeat this pass until it chooses nothing more.
     /// 3. If any events were chosen, send them back in `Events`, sorted by dot.
     /// 4. Remove from `events` each event that every other replica has, according to `known`. Persist if any event was removed.
     ///
@@ -102,8 +103,8 @@ impl Turn<'_> {
         let known = &self.replica.known;
         let has = |to: ReplicaId, dot| known.get(&to).is_some_and(|dots| dots.contains(dot));
         let is_done = |event: &&Event| neighbours.iter().all(|to| has(to, event.dot));
-        // If no context has gaps, a replica that lacks one update of an origin lacks all later ones too, so the scan can stop
-        // there.
+        // If no replica has reported a gap, each has applied a prefix of every origin's updates. The scan can then stop at the
+        // first update that is still needed.
         let has_gaps = known.values().any(Context::has_gaps);
         let done = self.policy.ids().flat_map(|maker| {
             let mut events = self.replica.durable.events_of(maker, 0);
@@ -123,7 +124,7 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// The events kept for retransmission that replica `maker` created and whose counters are above `reached`, in order.
+    /// The events of replica `maker` in the retransmission buffer, in order, starting after the sequence number `reached`.
     fn events_of(&self, maker: ReplicaId, reached: u64) -> impl Iterator<Item = &Event> {
         let events = self.events.after(Some(&Dot { replica: maker, counter: reached }));
         events.map(|(_, event)| event).take_while(move |event| event.dot.replica == maker)

@@ -32,7 +32,7 @@ pub enum Message {
     Have(Context),
     /// The sender's complete state.
     State(Told),
-    /// A request for escrow rights, which allow the sender to decrement a counter.
+    /// A request for escrow quota, which allows the sender to decrement a counter.
     Want(Want),
     /// Sent by a recovering replica: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
     Recover {
@@ -50,30 +50,31 @@ pub enum Message {
     },
 }
 
-/// A request for escrow rights, from a replica that had too few to decrement a counter.
+/// A request for escrow quota (permission to decrement a counter), from a replica that had too little for a client's decrement.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Want {
     /// The key of the counter.
     pub key: Key,
-    /// How many more rights the sender would have needed.
+    /// How much more escrow quota the sender would have needed.
     pub lacking: u64,
-    /// The total of rights that the sender has received from the receiver so far. If the receiver has already given more than
-    /// that, it treats this request as a duplicate.
+    /// The total escrow quota that the receiver of this request has given to its sender, as far as the sender knows. If the
+    /// receiver has already given more than that, it treats this request as a duplicate.
     pub given: u64,
-    /// The client request that the sender refused for lack of rights.
+    /// The client request that the sender refused because its escrow quota was too small.
     pub author: Author,
 }
 
 /// A snapshot of a replica's state, which another replica can merge into its own.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Told {
-    /// The dots of the updates that the snapshot includes.
+    /// The ids (dots) of the updates that the snapshot includes.
     pub delivered: Context,
     /// The sender's logical clock.
     pub time: u64,
     /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// Tombstones of sets: maps the dot of a removed addition to the dot of its removal.
+    /// The tombstones of set elements. Each maps the id of the update that added an element to the id of the update that removed
+    /// it.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,

@@ -12,7 +12,8 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
                 && events.iter().all(|event| delivered.contains(event.dot))
         }
         (Message::State(told), Propagation::States) => {
-            // A refused request changes the client table without adding a dot, so comparing `delivered` alone is not enough.
+            // A refused request changes the client table without creating an update, so comparing only the applied updates is not
+            // enough.
             let mut answers = told.answered.iter();
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)

@@ -1,4 +1,4 @@
-//! Registers, and the rules that resolve conflicts between concurrent writes to them.
+//! Implements registers (plain values that are overwritten as a whole), and resolves conflicts between concurrent writes to them.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +8,8 @@ use super::event::Stamp;
 use crate::{RegisterRule, Ties};
 use holdfast_contract::vocabulary::{Author, Context, Dot, Outcome, Value};
 
-/// The versions of a register that no other write has replaced, sorted by dot. Only [`RegisterRule::KeepAll`] keeps several
-/// versions (siblings); every other rule keeps at most one.
+/// A plain value, stored as those of its versions that no other write has replaced, sorted by dot (update id). Only
+/// [`RegisterRule::KeepAll`] keeps several versions (siblings); every other rule keeps at most one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register(Vec<Version>);
 
@@ -67,8 +67,9 @@ impl Register {
         self.0.iter().map(|version| version.dot).filter(|dot| !known.contains(*dot)).collect()
     }
 
-    /// The value for readers that expect a single one: that of the sibling with the highest dot, ignoring deletions. Replicas
-    /// with the same siblings therefore return the same value, like CouchDB's deterministic winner.
+    /// The value for readers that expect a single value. Among the concurrent versions (siblings) that are not deletions, the one
+    /// with the highest dot (update id) wins. Replicas with the same siblings therefore return the same value, like CouchDB's
+    /// deterministic winner.
     #[must_use]
     pub fn value(&self) -> Option<&Value> {
         self.0.iter().rev().find_map(|version| version.value.as_ref())
@@ -91,16 +92,16 @@ impl Register {
     ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: the last writer wins, so a register keeps only
-    ///   the version with the highest `(stamp, dot)`. The time in an event's stamp is the replica's clock with `wall-clock`,
-    ///   `time + 1` with `lamport-clock`, and the greater of the two with `hybrid-clock`. With a Lamport or hybrid clock,
-    ///   applying any event sets `time := max(time, stamp.time)`.
+    ///   the version with the highest timestamp, comparing `(stamp, dot)`. The time in an event's stamp is the replica's clock
+    ///   with `wall-clock`, `time + 1` with `lamport-clock`, and the greater of the two with `hybrid-clock`. With a Lamport or
+    ///   hybrid clock, applying any event sets `time := max(time, stamp.time)`.
     /// - `register wall-clock-ties-by-arrival`, `register lamport-clock-ties-by-arrival`,
     ///   `register hybrid-clock-ties-by-arrival`: the last writer wins by the named clock, but of two versions with the same
     ///   time, a replica keeps the one that arrived later.
     /// - `register last-arrived`, `register highest-replica`: a register keeps only one version. With `last-arrived` it is the
     ///   version that arrived last, and with `highest-replica` the version with the highest dot.
-    /// - `register keep-winner`: a register keeps only one version. Of two versions, it keeps the one that has the other in its
-    ///   `past`. If they are concurrent, it keeps the one with the higher dot.
+    /// - `register keep-winner`: a register keeps only one version. Of two versions, it keeps the causally later one, which has
+    ///   the other in its `past`. If they are concurrent, it keeps the one with the higher dot.
     pub(crate) fn apply(&mut self, rule: RegisterRule, new: Version) {
         if rule == RegisterRule::KeepAll {
             return self.keep_all(new);
@@ -122,7 +123,7 @@ impl Register {
     }
 }
 
-/// Whether version `new` replaces version `old`, under a rule that keeps only one version.
+/// Whether version `new` replaces version `old`, under a conflict resolution rule that keeps only one version.
 fn wins(rule: RegisterRule, new: &Version, old: &Version) -> bool {
     match rule {
         RegisterRule::LastArrived => true,

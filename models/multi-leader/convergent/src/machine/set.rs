@@ -1,4 +1,4 @@
-//! Sets (observed-remove sets): how concurrent additions and removals are merged.
+//! Implements observed-remove sets, in which a removal affects only the additions that the removing replica had seen.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,8 @@ pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
 pub(crate) struct Memory<'a> {
     /// The dots of the updates that the replica has applied.
     pub(crate) delivered: &'a Context,
-    /// Tombstones: maps the dot of a removed addition to the lowest dot of any update that removed it.
+    /// The tombstones. Each maps the id of the update that added an element to the lowest id of any update that removed that
+    /// addition.
     pub(crate) removed: &'a Map<Dot, Dot>,
 }
 
@@ -63,8 +64,8 @@ impl Set {
         self.0.set(element.clone(), (!left.is_empty()).then_some(left));
     }
 
-    /// Merges another replica's copy of this set into this one. `mine` and `theirs` determine which additions each side has
-    /// removed.
+    /// Merges another replica's copy of this set into this one. `mine` and `theirs` are the applied updates and tombstones of the
+    /// two replicas, which show what each replica has removed.
     pub(crate) fn merge(
         &mut self,
         rule: SetRule,
@@ -74,7 +75,7 @@ impl Set {
     ) {
         let own = std::mem::take(self);
         let is_gone = |set: &Self, memory: Memory<'_>, element, addition| match rule {
-            // These rules keep no record of removals, so the merge is a plain union.
+            // These settings keep no record of removals, so the merge is a plain union.
             SetRule::Elements | SetRule::Additions => false,
             SetRule::Tombstones => memory.removed.get(&addition).is_some(),
             // If a replica has applied the addition but its set does not contain it, the replica must have applied a removal too.

@@ -40,7 +40,7 @@ pub struct Recovery {
 /// `delivered`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The number of updates that this replica has created. The dot of its next update has the counter `taken + 1`.
+    /// The number of updates that this replica has created. Its next update gets the sequence number `taken + 1`.
     pub taken: u64,
     /// A logical clock: the highest timestamp that this replica has assigned to an update or seen on one.
     pub time: u64,
@@ -51,15 +51,15 @@ pub struct Durable {
     pub seen: Context,
     /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// Tombstones of sets: maps the dot of a removed addition to the dot of its removal, or to the lowest such dot if there were
-    /// several removals. The set rule decides which tombstones are kept.
+    /// The tombstones of set elements. Each maps the dot of the update that added an element to the dot of the update that
+    /// removed it. Of several removals, the lowest dot is kept. The setting `set` decides which tombstones are kept.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
     pub answered: Map<ClientId, Answered>,
     /// Applied events that are kept for retransmission, because another replica may not have them yet.
     pub events: Map<Dot, Event>,
-    /// Set while this replica is recovering because its disk may have lost updates, and holds the nonce that identifies this
-    /// recovery.
+    /// The nonce that identifies the current recovery. It is set only while this replica is recovering from a possible loss of
+    /// data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }

@@ -100,7 +100,8 @@ impl Turn<'_> {
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
-            // ignored: giving rights creates an update, and a recovering replica might reuse the dot of an update that it lost.
+            // ignored: giving away escrow quota creates an update, and a recovering replica might reuse the id of an update that
+            // it lost.
             (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);
@@ -109,7 +110,7 @@ impl Turn<'_> {
             (Message::Recovered { nonce, told }, _) => {
                 self.on_recovered(from, nonce, told.as_ref());
             }
-            // ignored: no replica sends this kind of message under the configured propagation.
+            // ignored: no replica sends this kind of message with the configured value of the setting `propagation`.
             (Message::State(_), Propagation::Events)
             | (Message::Events(_) | Message::Have(_), Propagation::States) => {}
         }

@@ -1,4 +1,5 @@
-//! Texts (replicated sequences): how all replicas put concurrent insertions into the same order.
+//! Implements collaboratively edited texts (replicated sequences), so that all replicas put concurrent insertions into the same
+//! order.
 //!
 //! Each element has an id (`name` in the code), which is the stamp of its insertion. A new id is higher than every id that the
 //! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it
@@ -92,9 +93,9 @@ impl Text {
     /// Applies an insertion, which may be a duplicate.
     ///
     /// # Rule 3.4: Texts
-    /// 1. Refuse an edit with `Behind` unless the request's context is a subset of `delivered`. The position in an edit counts
-    ///    only the elements that the client sees: those for which the context contains the insertion and no erasure. If the
-    ///    request has no context, the position counts all elements that are not erased.
+    /// 1. Refuse an edit with `Behind` unless this replica has applied every update in the request's causal context. The position
+    ///    in an edit counts only the elements that the client sees: those for which the context contains the insertion and no
+    ///    erasure. If the request has no context, the position counts all elements that are not erased.
     /// 2. `Insert` has the outcome `Done`, and the event's stamp becomes the id of the new element. The change records two
     ///    neighbours. `left` is the element before the position, or the last element that the client sees if the position is
     ///    beyond the end. `right` is the first element after `left` whose insertion the client has seen, even if that element is
@@ -103,13 +104,14 @@ impl Text {
     ///    changes, and the outcome is `Found` without a value. To apply `Erase`, clear the element's value and add the event's
     ///    dot to its `erased_by`. The element stays in the text as a tombstone.
     /// 4. To apply `Insert`, scan the elements that lie between `left` and `right`, from left to right. These were inserted
-    ///    concurrently. Stop before the first element whose own left neighbour lies before `left`, or that has the same two
-    ///    neighbours as the new element and a higher stamp.
+    ///    concurrently. Stop before the first element whose own left neighbour lies before `left`. Also stop before an element
+    ///    that has the same two neighbours as the new element and a higher stamp.
     /// 5. During the scan, keep a flag `is_undecided`, which is false at first. At each element whose left neighbour is `left`,
-    ///    set the flag to whether that element's right neighbour lies before `right`. Other elements leave the flag unchanged.
-    /// 6. Insert the new element directly after the last scanned element that left the flag false, or directly after `left` if
-    ///    there is no such element. This is the order of the FugueMax algorithm, which keeps concurrently typed words from
-    ///    interleaving.
+    ///    set the flag to true if that element's right neighbour lies before `right`, and to false otherwise. Other elements
+    ///    leave the flag unchanged.
+    /// 6. Insert the new element directly after the last scanned element at which the flag ended up false. If there is no such
+    ///    element, insert it directly after `left`. This is the order of the FugueMax algorithm, which keeps concurrently typed
+    ///    words from interleaving.
     ///
     /// # Other settings
     /// - `text later-first`: a new element is placed by the RGA algorithm. Start directly after its left neighbour, skip elements
@@ -152,7 +154,8 @@ impl Text {
         }
     }
 
-    /// The index at which RGA inserts `new` (Roh et al. 2011). `start` is the index after its left neighbour.
+    /// The index at which the RGA (replicated growable array) algorithm inserts `new` (Roh et al. 2011). `start` is the index
+    /// after its left neighbour.
     ///
     /// Of several insertions after the same element, the one with the highest id comes first, so elements with higher ids are
     /// skipped. That also skips whatever was inserted after those elements, because its ids are higher still.
@@ -164,8 +167,8 @@ impl Text {
         start + later.count()
     }
 
-    /// The index at which FugueMax inserts `new` among the elements that were concurrently inserted between its neighbours
-    /// (Weidner & Kleppmann 2023). `start` is the index after its left neighbour.
+    /// The index at which the FugueMax algorithm inserts `new` among the elements that were concurrently inserted between its
+    /// neighbours (Weidner & Kleppmann 2023). `start` is the index after its left neighbour.
     ///
     /// A concurrent element is not separated from the elements that were inserted next to it. Of two elements with the same left
     /// neighbour, the one whose right neighbour is further to the right comes first.
@@ -180,7 +183,8 @@ impl Text {
                 break;
             }
             if other_start == start {
-                // If the right neighbour of `other` is nearer, the rest of the scan decides whether `new` goes before `other`.
+                // If the right neighbour of `other` lies before that of `new`, the rest of the scan decides whether `new` goes
+                // before `other`.
                 is_undecided = other_right < right;
             }
             if !is_undecided {

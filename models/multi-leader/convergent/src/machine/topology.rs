@@ -1,4 +1,4 @@
-//! Topologies: to which other replicas a replica sends and forwards updates.
+//! Determines to which other replicas a replica sends and forwards updates: all-to-all, in a ring, or in a star.
 
 use crate::{Convergent, Topology};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
@@ -20,7 +20,8 @@ impl Convergent {
         told.without(me)
     }
 
-    /// The replicas to which `me` forwards an update that it received from replica `from` and that replica `maker` created.
+    /// The replicas to which `me` forwards an update. Replica `maker` created the update, and `me` received it from replica
+    /// `from`.
     #[must_use]
     pub fn passes_on(&self, me: ReplicaId, from: ReplicaId, maker: ReplicaId) -> ReplicaSet {
         match self.topology {

@@ -1,5 +1,5 @@
-//! Client requests. The replica that receives a request decides it from its own state, and answers without waiting for other
-//! replicas.
+//! Handles client requests. The replica that receives a request decides it from its own state, and answers without waiting for
+//! other replicas.
 //!
 //! A client may track its causal context (the updates that it has seen) and send it with each request. In that case a read
 //! returns all siblings of a register, a write replaces only the siblings that the client has seen, and positions in a text refer
@@ -25,12 +25,12 @@ impl Turn<'_> {
     /// Answers a client's read from the updates that this replica has applied.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. Determine the key's *visible type*. It is the first of these that the key's cell contains: a counter with at least one
-    ///    sum, a text that ever had an element, a set with an element, or a register with a value.
+    /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a counter that any replica has
+    ///    updated, a text that ever had an element, a set with an element, or a register with a value.
     /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer `Elements`.
-    /// 3. Otherwise, ignore the siblings that are deletions. Answer `Found` with the value of the sibling that has the highest
-    ///    dot, or without a value if there is no sibling. But if the request has a context and the siblings have different
-    ///    values, answer `Siblings` with those values.
+    /// 3. Otherwise, read the register's concurrent versions (siblings), ignoring deletions. Answer `Found` with the value of the
+    ///    sibling that has the highest dot, or without a value if there is no sibling. But if the request has a context and the
+    ///    siblings have different values, answer `Siblings` with those values.
     /// 4. The reply has a context only if the request has one. That context is empty for a counter or a set, and `delivered` in
     ///    all other cases.
     ///
@@ -50,24 +50,25 @@ impl Turn<'_> {
     /// Handles a client's update: applies it, persists it, sends it to the other replicas, and answers the client.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Look up the client in `answered`. If the request is older than the recorded one, drop it. If it is the recorded
-    ///    request, it is a retry: send the recorded outcome again, and stop. The context of that reply follows steps 6 and 7 if
-    ///    the entry has a dot, and is the request's context otherwise.
+    /// 1. Look up the client's last request in the client table `answered`. If the request is older than the recorded one, drop
+    ///    it. If it is the recorded request, it is a retry: send the recorded outcome again, and stop. If the recorded request
+    ///    created an update, compute the causal context of that reply as for a new update (steps 6 and 7). Otherwise, return the
+    ///    request's context unchanged.
     /// 2. Refuse with `Behind` if the request's context is not a subset of `seen`, because the client has then seen updates that
-    ///    this replica lacks. Otherwise, refuse a membership change with `ChangeImpossible`, and refuse with `AnotherKind` if the
-    ///    key has a visible type that does not match the operation. Otherwise, compute the change and the outcome by the rule for
-    ///    the data type.
-    /// 3. If the request is refused or changes nothing, record the outcome in `answered` without a dot, persist, answer with the
-    ///    request's context, and stop.
-    /// 4. Set `taken := taken + 1`. Create an event with the change and the outcome, the request as its `author`,
-    ///    `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for an insertion into a text, and `(0, me)`
-    ///    otherwise.
+    ///    this replica lacks. Otherwise, refuse a membership change with `ChangeImpossible`. Refuse with `AnotherKind` if readers
+    ///    see another type of data at the key than the operation needs. Otherwise, compute the change and the outcome by the rule
+    ///    for the data type.
+    /// 3. If the request is refused or changes nothing, create no event. Record the outcome in the client table `answered`,
+    ///    without a dot. Then persist, answer with the request's context unchanged, and stop.
+    /// 4. Take the next sequence number: `taken := taken + 1`. Create an event with the change and the outcome, the request as
+    ///    its `author`, `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for an insertion into a text, and
+    ///    `(0, me)` otherwise.
     /// 5. *Apply* the event, persist, send the event to all other replicas in `Events`, and answer the client.
     /// 6. The reply has a context only if the request has one. For a counter or a set, it is the request's context. For a
-    ///    register or a text, it is the request's context plus the event's dot, adjusted by step 7.
-    /// 7. If that context contains every sibling of the register, or every insertion and erasure of the text, the client is up to
-    ///    date on this key: reply with `delivered` instead. Otherwise, for a register, remove from the context every dot that is
-    ///    not the dot of a sibling.
+    ///    register or a text, it is the request's context plus the event's dot, adjusted as the next step describes.
+    /// 7. If the reply's context contains every sibling of the register, or every insertion and erasure of the text, the client
+    ///    is up to date on this key: reply with `delivered` instead. Otherwise, for a register, remove from the context every dot
+    ///    that is not the dot of a sibling.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -117,7 +118,7 @@ impl Turn<'_> {
         dot
     }
 
-    /// Answers an update request that is refused or changes nothing. Part of rule 1.3.
+    /// Answers an update request that is refused or changes nothing (see rule 1.3).
     ///
     /// The client treats the reply as final, so the outcome is recorded and a duplicate of the request gets the same one.
     /// `Unsupported` need not be recorded, because a duplicate would be refused in the same way.
@@ -159,8 +160,8 @@ impl Turn<'_> {
                 if cell.register.unknown_to(&known).is_empty() {
                     return Some(self.replica.durable.delivered.clone());
                 }
-                // The dots of the current siblings suffice: a replica that has a sibling has dropped the versions that it
-                // replaced.
+                // The context needs only the ids of the current versions. Any replica that has one of these versions has already
+                // dropped the older versions that it replaced.
                 let kept = cell.register.versions().iter().map(|version| version.dot);
                 return Some(kept.filter(|dot| known.contains(*dot)).collect());
             }
@@ -249,7 +250,7 @@ impl Turn<'_> {
         Ok((key.clone(), change, outcome))
     }
 
-    /// What a compare-and-set compares its expected value with: the outcome that a read by the same client would have.
+    /// The current value for a compare-and-set to test. It is what a read by the same client would return.
     ///
     /// For a client with a context, a match implies that no sibling has a different value, so the write may replace all siblings.
     fn compared(&self, key: &Key, known: Option<&Context>) -> Outcome {
@@ -288,22 +289,24 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.2: Counters
-    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's new sum. The new sum is the current one
-    ///    with `plus := plus + amount`, or with `minus := minus + abs(amount)` if the amount is negative.
+    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's totals of increments (`plus`) and
+    ///    decrements (`minus`). They are updated with `plus := plus + amount`, or with `minus := minus + abs(amount)` if the
+    ///    amount is negative.
     /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed over all replicas. If that total
     ///    does not fit into an `i64`, refuse with `OutOfRange`.
-    /// 3. To apply `Bring`, update the sum of the event's origin: `plus := max(plus, change.plus)` and
+    /// 3. To apply `Bring`, raise the totals that the counter stores for the event's origin: `plus := max(plus, change.plus)` and
     ///    `minus := max(minus, change.minus)`.
     ///
     /// # Other settings
     /// - `counter additions`: the change is `Add`, which carries only the amount. Applying it adds the amount to the sum of the
     ///   event's origin.
-    /// - `counter larger-total`, `counter sum-of-totals`: updates work as with `additions`. When rule 5.1 merges two states,
-    ///   `larger-total` keeps the counter with the larger total, and `sum-of-totals` adds the two counters.
+    /// - `counter larger-total`, `counter sum-of-totals`: updates work as with `additions`. When a replica merges a received
+    ///   state into its own (rule 5.1), `larger-total` keeps the counter with the larger total, and `sum-of-totals` adds the two
+    ///   counters.
     /// - `limit checked`: a replica refuses a negative amount with `Unavailable` if the counter's total would fall below 0.
-    /// - `limit escrow`: a replica refuses a negative amount with `Unavailable` if its rights would fall below 0. Its rights are
-    ///   its own `plus - minus`, plus the rights that it has received, minus those that it has given away. After refusing, it
-    ///   sends `Want` (rule 5.2) to each replica that has rights.
+    /// - `limit escrow`: a replica refuses a negative amount with `Unavailable` if its escrow quota would fall below 0. Its quota
+    ///   is its own `plus - minus`, plus the quota that it has received, minus the quota that it has given away. After refusing,
+    ///   it asks for more by sending `Want` (rule 5.2) to each replica that has quota.
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);

@@ -1,5 +1,5 @@
-//! The actions of the convergence theorem: the abstract steps that a replica can take. The first argument of each action is that
-//! replica.
+//! Defines the abstract steps (actions) that a replica can take in the proof of convergence. The first argument of each action is
+//! that replica.
 
 use holdfast_prove::prelude::*;
 

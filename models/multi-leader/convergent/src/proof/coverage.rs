@@ -1,4 +1,4 @@
-//! Which configurations the convergence theorem covers, and which of the model checker's properties follow from it.
+//! Determines which configurations the convergence theorem covers, and which of the model checker's properties follow from it.
 
 use holdfast_cluster::{Client, Conditions, Environment, Step};
 use holdfast_contract::vocabulary::{Edit, Operation};

@@ -1,6 +1,7 @@
 //! The theorem about recovery after a loss of data: the recovering replica merges the states of all other replicas, and sends
-//! them the result. Home regions recover in the same way, so the theorem identifies an update by an abstract *name*, which stands
-//! for a dot in this protocol and for the number of a log entry in home regions.
+//! them the result. The home-region protocol recovers in the same way, so the theorem covers both protocols and identifies an
+//! update by an abstract *name*. A name is an update id (dot) in this protocol, and the number of a log entry in the home-region
+//! protocol.
 //!
 //! The theorem assumes that only one replica is recovering at a time. Otherwise the recovery could miss an update: a replica that
 //! has not answered yet could send the update to one that has already answered, and then lose its own copy (Michael and others,

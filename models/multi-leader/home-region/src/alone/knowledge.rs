@@ -1,5 +1,5 @@
-//! A reference model of what a region knows, for the postconditions to compare with. It is a join-semilattice: a log entry and a
-//! complete state are both added by the same join operation, which never drops a version.
+//! A reference model of what a region knows, for the postconditions to compare with. The model adds a log entry and a complete
+//! state by the same merge operation (a semilattice join), which never drops a version.
 
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 

@@ -1,8 +1,9 @@
 //! The single-replica check for home regions: it runs one region in isolation against every input that its peers may send.
 //!
-//! `peers` generates the logs of the other regions, and `worlds` lists the cases that are explored. A step is correct if the
-//! theorem allows it, it takes every action that the theorem requires, and it meets the postconditions in `duties`. `knowledge`
-//! computes what a region should know after receiving given entries and states.
+//! `peers` generates the logs of the other regions, and `worlds` lists the cases that are explored. Each step of the region is
+//! compared with the abstract protocol in `proof/`. The step must take only actions that are allowed there, and every action that
+//! is required. It must also meet the postconditions in `duties`. `knowledge` computes what a region should know after receiving
+//! given entries and states.
 
 mod duties;
 mod knowledge;

@@ -1,5 +1,5 @@
-//! The cases of the single-replica check: each role that a region can have for a key, combined with each cluster size and each
-//! setting.
+//! Lists the cases in which one region is checked in isolation: each role that a region can have for a key, combined with each
+//! cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};

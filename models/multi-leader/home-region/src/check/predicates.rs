@@ -1,4 +1,4 @@
-//! Predicates on the states of regions, from which the properties and witnesses are built.
+//! Defines predicates on the states of regions. The model checker's properties and reachability checks (witnesses) use them.
 
 use crate::{Disaster, Durable, HomeRegion, Record, Replica, Timer};
 use holdfast_cluster::View;

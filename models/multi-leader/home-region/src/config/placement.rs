@@ -1,5 +1,5 @@
-//! The initial placement of keys. A key's first home depends only on a hash of the key, so all regions agree on it without
-//! communicating.
+//! Chooses each key's first home, the region that initially executes its updates. The choice depends only on a hash of the key,
+//! so all regions agree on it without communicating.
 
 use crate::HomeRegion;
 use holdfast_contract::vocabulary::{Key, ReplicaId};

@@ -1,4 +1,4 @@
-//! Which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
+//! Decides which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
 
 use holdfast_contract::vocabulary::{Operation, Request};
 
@@ -21,8 +21,8 @@ impl HomeRegion {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. } => true,
-            // Operations on several keys would span several homes, keys cannot hold sets or texts, and the cluster file fixes the
-            // members.
+            // Multi-key operations are unsupported because different regions may own the keys. This protocol also has no sets or
+            // texts, and no membership changes.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Transact { .. }

@@ -1,7 +1,7 @@
-//! Recovery of a region whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
+//! Recovers a region whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
 //! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a region `doubt`.
 //!
-//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost, and the other regions have
+//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost. Also, the other regions have
 //! already discarded the entries that it once confirmed. So it serves neither reads nor updates until it has completed two
 //! phases. First it merges the states of all other regions. Then it sends them the merged state, because some of its lost entries
 //! may have reached only one of them.
@@ -12,8 +12,8 @@ use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl HomeRegion {
-    /// The durable state with which a region begins a recovery, or `None` if it begins none. See
-    /// [`holdfast_contract::protocol::Protocol::doubting`].
+    /// Decides at startup whether the region must recover lost data. Returns the durable state to start the recovery with, or
+    /// `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostEntriesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -24,13 +24,14 @@ impl Turn<'_> {
     /// If this region is recovering, sends `Recover` to the regions that have not answered yet.
     ///
     /// # Rule 3.1: Recover
-    /// 1. If a region finds at its start that synced data is missing, and there are other regions, it sets `doubt` to a new nonce
-    ///    and persists.
-    /// 2. At every start at which `doubt` is set, begin phase 1: send `Recover` with the nonce and without a state to all other
-    ///    regions. As soon as all have answered, begin phase 2: send them `Recover` with the nonce and this region's state.
-    /// 3. While `doubt` is set, the timer `Gossip` first sends `Recover` again to the regions that have not answered in the
-    ///    current phase.
-    /// 4. While `doubt` is set, refuse every request with `Behind`, including forwarded requests.
+    /// 1. If a region finds at startup that synced data is missing, and there are other regions, it records that it is
+    ///    recovering: it sets `doubt` to a new nonce and persists.
+    /// 2. Whenever the region starts with `doubt` set, begin phase 1: ask all other regions for their states, by sending
+    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them `Recover` with the nonce
+    ///    and this region's state.
+    /// 3. While the region is recovering, each `Gossip` timeout begins by resending `Recover` to the regions that have not
+    ///    answered in the current phase.
+    /// 4. While the region is recovering, refuse every request with `Behind`, including forwarded requests.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -40,19 +41,19 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a message from a region that is recovering, or that relays a silent region's entries.
+    /// Handles a message from a region that is recovering, or that passes on the log entries of an unresponsive third region.
     ///
     /// # Rule 3.2: On message `Recover`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. Answer `Recovered` with `m.nonce`. Include this region's state if the message contains no state. Also include it if
-    ///    `m.nonce` is not 0 and `applied[sender]` is greater here than in the received state, because the sender then still
-    ///    lacks some of its own entries.
+    /// 2. Answer `Recovered` with `m.nonce`. Include this region's state if the message contains no state. Also include it if a
+    ///    recovering sender still lacks some of its own entries. That is the case if `m.nonce` is not 0, and `applied[sender]` is
+    ///    greater here than in the received state.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
         }
-        // More of the sender's entries may have reached us since our answer in phase 1, from a third region that then lost them
-        // before it sent its own answer. In that case we send our state again.
+        // Since our answer in phase 1, a third region may have sent us more of the sender's entries, and lost them before it
+        // answered the sender. The sender then still lacks those entries, so we send our state again.
         let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
         let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
         let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
@@ -63,8 +64,8 @@ impl Turn<'_> {
     ///
     /// # Rule 3.3: On message `Recovered`, if its nonce equals `doubt`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. Count the sender as having answered if the message fits the current phase. In phase 1 it must contain a state, and in
-    ///    phase 2 it must not.
+    /// 2. In phase 1 (collecting states), count the sender as having answered only if the message contains a state. In phase 2
+    ///    (sharing the merged state), count the sender only if the message contains no state.
     /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
@@ -100,9 +101,9 @@ impl Turn<'_> {
     /// # Rule 3.4: *Merge* a state
     /// 1. Keep the greater of the local and the received value for `time`, for each region's count in `applied`, and for each
     ///    other region's time in `closed`. In `answered`, keep the later request of each client.
-    /// 2. Raise `closed[sender]` to the `time` of the received state.
-    /// 3. For each key whose received record differs from the local one, keep the greater `(epoch, home)`, and add the received
-    ///    versions. Then drop old versions, as after applying an entry (rule 2.2).
+    /// 2. Raise the sender's closed timestamp, `closed[sender]`, to the `time` of the received state.
+    /// 3. For each key whose received record differs from the local one, keep the more recent home region, which is the greater
+    ///    pair `(epoch, home)`. Add the received versions. Then drop old versions, as after applying an entry (rule 2.2).
     /// 4. Persist if the durable state has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();

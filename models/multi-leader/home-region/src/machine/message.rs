@@ -24,8 +24,9 @@ use crate::{Answered, Entry, Record};
 use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{ClientId, Epoch, Key, Map, ReplicaId, Reply, Request};
 
-/// A reserved nonce that no recovery uses. It marks the messages that relay a silent region's entries: [`Message::Recovered`]
-/// with this nonce asks for a relay, and [`Message::Recover`] with this nonce carries the relayed state.
+/// A reserved nonce that no recovery uses. It identifies the messages of a relay, in which regions pass on the log entries of an
+/// unresponsive region. [`Message::Recovered`] with this nonce asks for a relay, and [`Message::Recover`] with this nonce carries
+/// the relayed state.
 ///
 /// Reusing these messages keeps earlier releases compatible: they ignore the request, and merge the relayed state.
 pub const RELAY: u64 = 0;
@@ -35,8 +36,8 @@ pub const RELAY: u64 = 0;
 pub enum Message {
     /// Consecutive entries of the sender's own log.
     Entries(Vec<Entry>),
-    /// A periodic report of how many of the receiver's entries the sender has applied, how many entries it has created (`made`),
-    /// and its clock.
+    /// A periodic progress report. It has the number of the receiver's log entries that the sender has applied, the length of the
+    /// sender's own log (`made`), and the sender's clock.
     Have {
         /// How many entries of the receiver's log the sender has applied.
         applied: u64,
@@ -45,7 +46,7 @@ pub enum Message {
         /// The sender's clock. It serves as a closed timestamp: all future entries of the sender will have later times.
         time: u64,
     },
-    /// A client's request, forwarded to the home of its key.
+    /// A client's request, forwarded to its key's home region, which executes all updates of that key.
     Forward {
         /// The client that sent the request.
         client: ClientId,
@@ -53,7 +54,7 @@ pub enum Message {
         request: Request,
         /// The region to which the client sent the request, and through which the reply must go.
         by: ReplicaId,
-        /// The epoch in which the sender believes the receiver to be the key's home.
+        /// The key's epoch as the sender knows it. The sender believes that the receiver is the key's home region in this epoch.
         epoch: Epoch,
     },
     /// The reply to a forwarded request, which the receiver passes on to its client.
@@ -65,7 +66,7 @@ pub enum Message {
     },
     /// Sent by a recovering region: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
     Recover {
-        /// The nonce that identifies this recovery, or `RELAY` if the message relays a silent region's entries.
+        /// The nonce that identifies this recovery, or `RELAY` if the message passes on the entries of an unresponsive region.
         nonce: u64,
         /// The sender's state, or `None` in phase 1.
         told: Option<Told>,
@@ -75,7 +76,8 @@ pub enum Message {
         /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message asks for a relay.
         nonce: u64,
         /// The sender's state. In phase 2 it is `None`, unless the recovering region still lacks some of its own entries. In a
-        /// request for a relay, it holds only the number of the silent region's entries that the sender has applied.
+        /// request to relay an unresponsive region's entries, it holds only the number of those entries that the sender has
+        /// applied.
         told: Option<Told>,
     },
 }
@@ -89,7 +91,7 @@ pub struct Told {
     pub applied: BTreeMap<ReplicaId, u64>,
     /// For each other region, the time up to which the snapshot includes all of that region's entries.
     pub closed: BTreeMap<ReplicaId, u64>,
-    /// The home, the epoch and the versions of each key.
+    /// The home region, the epoch and the versions of each key.
     pub records: Map<Key, Record>,
     /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,

@@ -1,5 +1,5 @@
-//! Read requests. Depending on the setting `read`, they are answered by the key's home, from the local copy, or from a local
-//! snapshot.
+//! Handles read requests. Depending on the setting `read`, they are answered by the key's home region (which executes its
+//! updates), from the local copy, or from a local snapshot.
 
 use super::relocation::Role;
 use super::step::{Asked, Turn};
@@ -10,17 +10,17 @@ impl Turn<'_> {
     /// Handles a client's read, which either came directly from the client or was forwarded by another region.
     ///
     /// # Rule 1.2: On request to read
-    /// 1. If this region is not the key's home and the request's token is greater than the stable time, refuse with `Behind`,
-    ///    because the client may have seen entries that have not arrived here. The stable time is the minimum of `time` and of
-    ///    `closed[r]` for every other region `r`.
+    /// 1. Compute the stable time, up to which this region has every entry: it is the minimum of `time` and of `closed[r]` for
+    ///    every other region `r`. If this region is not the key's home and the request's session token is greater than the stable
+    ///    time, refuse with `Behind`. The client may have seen entries that have not arrived here.
     /// 2. Answer `Found` with the value of the key's latest version, and with that version's time as the token. If the key has no
     ///    version, the token is 0.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `read home`: only the key's home answers a read. Other regions forward it as they forward an update, but a read never
-    ///   causes a takeover.
+    /// - `read home`: only the key's home region answers a read. Other regions forward it as they forward an update, but a read
+    ///   never makes a region take over the key.
     /// - `read snapshot`: every region, even the key's home, refuses a read whose token is greater than its stable time.
     ///   Otherwise it answers with the version that the key had at the stable time, and returns the stable time as the token. A
     ///   region therefore keeps that version and all later ones.
@@ -47,7 +47,7 @@ impl Turn<'_> {
     }
 
     /// Answers a read from the local copy, provided that everything the client's session has seen has arrived here. The key's
-    /// home needs no such check, because it always has the latest version.
+    /// home region needs no such check, because it always has the latest version.
     fn read_copy(&mut self, key: &Key, asked: &Asked) {
         let is_home = self.replica.durable.record(self.policy, key).home == self.me;
         if is_home || !self.is_behind(asked) {
@@ -73,8 +73,8 @@ impl Turn<'_> {
         self.answer(asked, Outcome::Found(record.value().cloned()), time);
     }
 
-    /// Whether the request's session token is beyond the stable time, so that the client may have seen entries that have not
-    /// arrived here.
+    /// Whether the request's session token is later than the time up to which this region has all entries. If so, the client may
+    /// have seen entries that have not arrived here.
     fn is_behind(&self, asked: &Asked) -> bool {
         asked.request.token.0.0 > self.stable()
     }

@@ -1,4 +1,4 @@
-//! What a region stores about one key: the key's home and its versions.
+//! Defines what a region stores about one key: the key's versions, and its home (the region that executes its updates).
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,31 +7,32 @@ use serde::{Deserialize, Serialize};
 
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Value};
 
-/// What a region stores about one key: the key's home, the epoch of that home, and the versions of the value.
+/// What a region stores about one key: the versions of the value, the key's home (the region that executes its updates), and an
+/// epoch that grows whenever the home changes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Record {
     /// The key's home: the one region that accepts updates of the key.
     pub home: ReplicaId,
-    /// The key's epoch, which starts at 1 and grows each time the key gets a new home.
+    /// The key's epoch, which starts at 1 and grows each time the key moves to a new home region.
     pub epoch: Epoch,
     /// The latest version, and any older versions that snapshot reads still need. A deletion is a version with the value `None`.
     pub versions: BTreeMap<Stamp, Option<Value>>,
 }
 
-/// The timestamp of a version, which orders the versions of a key. Stamps compare by epoch first, so a write by a later home wins
-/// over every write by an earlier home.
+/// The timestamp of a version, which orders the versions of a key. Stamps compare by epoch first, and the epoch grows whenever
+/// another region takes over the key. So the new owner's writes win over all writes of earlier owners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// The key's epoch when the version was written.
     pub epoch: Epoch,
     /// The Lamport time of the write, which is higher than every time that the home had seen.
     pub time: u64,
-    /// The region that wrote the version, as the key's home.
+    /// The region that wrote the version, which was the key's home region at that time.
     pub home: ReplicaId,
 }
 
 impl Record {
-    /// The record of a key that was never written or moved, and whose first home is `home`.
+    /// The record of a key that was never written or moved, and that initially belongs to the region `home`.
     #[must_use]
     pub const fn new(home: ReplicaId) -> Self {
         Self { home, epoch: Epoch(1), versions: BTreeMap::new() }
@@ -55,15 +56,15 @@ impl Record {
         self.latest()?.1.as_ref()
     }
 
-    /// Records that `home` is the key's home from `epoch` on, unless a later epoch is already known. If two regions took the key
-    /// over in the same epoch, the one with the higher id wins, so that all regions agree.
+    /// Records that `home` is the key's home region from `epoch` on, unless a later epoch is already known. If two regions took
+    /// the key over in the same epoch, the one with the higher id wins, so that all regions agree.
     pub(crate) fn move_to(&mut self, epoch: Epoch, home: ReplicaId) {
         if (epoch, home) > (self.epoch, self.home) {
             (self.epoch, self.home) = (epoch, home);
         }
     }
 
-    /// Adds a version. Only a key's home writes versions, so the stamp also shows which region was the home in its epoch.
+    /// Adds a version. Only a key's home region writes versions, so the stamp also shows which region was the home in its epoch.
     pub(crate) fn put(&mut self, stamp: Stamp, value: Option<Value>) {
         self.move_to(stamp.epoch, stamp.home);
         self.versions.insert(stamp, value);

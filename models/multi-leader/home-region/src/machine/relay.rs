@@ -1,4 +1,4 @@
-//! Relaying the last entries of a silent region.
+//! Passes on (relays) the last log entries of a region that has stopped responding, called the silent region.
 //!
 //! Each region sends only its own log. If a region fails for good after sending an entry to only some of the others, the
 //! remaining regions would therefore disagree forever. They cannot forward the entry itself, because they store only its effects.
@@ -10,8 +10,8 @@ use crate::{HomeRegion, Message, RELAY, Timer, Told};
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 
 impl HomeRegion {
-    /// Whether relaying is used. It needs at least three regions: the silent one, one that has its entries, and one that lacks
-    /// them.
+    /// Whether regions pass on the log entries of an unresponsive region. That takes at least three regions: the unresponsive
+    /// one, one that has its entries, and one that lacks them.
     pub(crate) const fn relays(&self) -> bool {
         self.replicas >= 3
     }
@@ -34,9 +34,9 @@ impl Turn<'_> {
     }
 
     /// # Rule 4.3: On message `Recovered` with the nonce 0
-    /// 1. The message asks for a relay. If this region is not recovering, and has applied more entries of some region than the
-    ///    message lists for that region, answer `Recover` with the nonce 0 and this region's state. The receiver merges that
-    ///    state by rule 3.2.
+    /// 1. The sender asks for the entries of an unresponsive region, and lists how many of them it has applied. If this region
+    ///    has applied more of them and is not recovering, answer `Recover` with the nonce 0 and this region's state. The sender
+    ///    then merges that state into its own (rule 3.2).
     pub(crate) fn relay(&mut self, to: ReplicaId, theirs: &Told) {
         let durable = &self.replica.durable;
         let has_more =

@@ -1,4 +1,4 @@
-//! Moving a key to a new home.
+//! Moves a key to a new home, that is, changes which region executes the key's updates.
 //!
 //! The old home appends a `Move` entry to its own log, and from then on executes no more updates of the key. The new home starts
 //! once it has applied that entry. Logs are applied in order, so by then it also has every earlier entry of the old home.
@@ -12,9 +12,9 @@ use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 pub(crate) enum Role {
     /// This region is the key's home, and executes its updates.
     Home,
-    /// The key is moving to this region, but the old home's entries up to the move have not all arrived yet.
+    /// The key is moving to this region, but the previous owner's log entries up to the move have not all arrived yet.
     NotYetHome,
-    /// The given region is the key's home, and has been since the given epoch.
+    /// The given region is the key's home, and has executed its updates since the given epoch.
     Elsewhere(ReplicaId, Epoch),
 }
 
@@ -34,8 +34,8 @@ impl Turn<'_> {
 
     /// Forwards a request to the region that is the key's home in `epoch`.
     ///
-    /// Forwarding cannot loop: each further hop follows a move to a later epoch, so the request ends at the home, or at a region
-    /// that is not the home yet and refuses it.
+    /// Forwarding cannot loop: each further hop follows a move to a later epoch, and epochs only grow. The request ends at the
+    /// key's home region, or is refused by a region to which the key is still moving.
     pub(crate) fn forward(&mut self, home: ReplicaId, epoch: Epoch, asked: Asked) {
         let Asked { client, request, by, .. } = asked;
         self.send(home, Message::Forward { client, request, by, epoch });
@@ -56,8 +56,8 @@ impl Turn<'_> {
         self.policy.disaster == Disaster::TakeOver && self.replica.suspected.contains(home)
     }
 
-    /// Makes this region the home of `key` without the old home's consent. Updates that the old home decided but that have not
-    /// arrived here are lost.
+    /// Makes this region the home (the owner) of `key` without the previous owner's consent. Updates that the previous owner
+    /// executed but that have not arrived here are lost.
     pub(crate) fn take_over(&mut self, key: &Key) -> Entry {
         let record = self.replica.durable.record(self.policy, key);
         self.make(key.clone(), record.epoch.next(), self.move_to(&record, self.me), 0)
@@ -70,9 +70,10 @@ impl Turn<'_> {
         Change::Move { to, latest, answered: self.replica.durable.answered.clone() }
     }
 
-    /// Handles an entry that arrived before earlier entries of the same log. Part of rule 2.1: the entry is dropped.
+    /// Handles an entry that arrived before earlier entries of the same log. The entry is dropped (see rule 2.1).
     ///
-    /// Only if the safeguard `NewHomeDrained` is switched off does a region act on an early `Move`, to show what then goes wrong.
+    /// A scenario can switch off the safeguard `NewHomeDrained` to show what then goes wrong. In that case a region acts on a
+    /// `Move` entry even if it arrives early.
     pub(crate) fn on_early_entry(&mut self, entry: &Entry) {
         if let Change::Move { to, latest: _, answered } = &entry.change
             && *to == self.me
@@ -92,7 +93,8 @@ impl Turn<'_> {
     /// # Rule 4.1: On timer `Silence`
     /// 1. The timer is used only if there are at least three regions. It is armed at the start for each other region, and each
     ///    `Have` from that region restarts it.
-    /// 2. When the timer fires, *ask for a relay* of the silent region's entries.
+    /// 2. When the timer fires, *ask for a relay*: ask the other regions to pass on the entries of the region that has stopped
+    ///    sending.
     ///
     /// # Other settings
     /// - `disaster take-over`: the timer `Silence` is used even with two regions, and when it fires, it adds the silent region to
@@ -110,8 +112,8 @@ impl Turn<'_> {
         }
     }
 
-    /// If takeovers are enabled, any message from `region` ends the suspicion that it has failed, and restarts its silence timer.
-    /// Part of rule 4.1.
+    /// If takeovers are enabled, any message from `region` ends the suspicion that it has failed, and restarts its `Silence`
+    /// timer (see rule 4.1).
     pub(crate) fn on_sign_of_life(&mut self, region: ReplicaId) {
         if self.policy.disaster == Disaster::TakeOver {
             self.replica.suspected = self.replica.suspected.without(region);

@@ -1,4 +1,4 @@
-//! Log replication between regions. Each region sends its own log to all others, which apply it in order and without gaps.
+//! Replicates logs between regions. Each region sends its own log to all others, which apply it in order and without gaps.
 
 use super::record::Stamp;
 use super::state::{Change, Entry};
@@ -34,13 +34,14 @@ impl Turn<'_> {
     /// 1. Set `applied[origin] := entry.number` and `time := max(time, entry.time)`. If the origin is another region, also set
     ///    `closed[origin] := max(closed[origin], entry.time)`.
     /// 2. If the key has no record yet, create one with the key's first home and epoch 1.
-    /// 3. A `Put` adds a version with the stamp `(entry.epoch, entry.time, origin)`. A `Move` adds the version that it carries,
-    ///    if any. Then keep only the key's latest version.
-    /// 4. For a `Put`, update the record with `(epoch, home) := max((epoch, home), (entry.epoch, origin))`. For a `Move`, do the
-    ///    same with the new home `to` in place of the origin.
-    /// 5. For a `Put` or a `Keep`, record the request in `answered`, with its outcome and the entry's time, unless that request
-    ///    or a later one of the same client is already there. A `Move` carries a whole client table: record each of its rows
-    ///    under the same condition.
+    /// 3. A `Put` (a write or a deletion) adds a version with the stamp `(entry.epoch, entry.time, origin)`. A `Move` adds the
+    ///    version that it carries, if any. Then keep only the key's latest version.
+    /// 4. Update the key's home region, unless a more recent one is known. For a `Put`, set
+    ///    `(epoch, home) := max((epoch, home), (entry.epoch, origin))`. For a `Move`, do the same with the new home `to` in place
+    ///    of the origin.
+    /// 5. For a `Put` or a `Keep`, record the request in the client table `answered`, with its outcome and the entry's time. Skip
+    ///    this if the table already has that request or a later one of the same client. A `Move` carries a whole client table:
+    ///    record each of its rows under the same condition.
     ///
     /// This is one of the core rules, which the specification lists first.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
@@ -80,7 +81,8 @@ impl Turn<'_> {
         is_new
     }
 
-    /// The earliest time whose versions must be kept: the stable time if reads use snapshots, and otherwise `None`.
+    /// The time of the oldest snapshot that a read may still use, or `None` if reads use no snapshots. It is the stable time, up
+    /// to which this region has every entry.
     pub(crate) fn kept_from(&self) -> Option<u64> {
         match self.policy.read {
             ReadRule::Snapshot => Some(self.stable()),
@@ -123,7 +125,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`, `m.made := applied[me]` and `m.time := time`.
+    /// 1. Report this region's progress to each other region `r`: send `Have` with `m.applied := applied[r]`,
+    ///    `m.made := applied[me]` and `m.time := time`.
     /// 2. Arm the timer again.
     ///
     /// This is one of the core rules, which the specification lists first.
@@ -147,11 +150,12 @@ impl Turn<'_> {
     /// 1. If there are at least three regions, restart the timer `Silence` for the sender. In any case, set
     ///    `known[sender] := max(known[sender], m.applied)`.
     /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created, so set
-    ///    `closed[sender] := max(closed[sender], m.time)`. This adds the sender to `closed` if it is missing there, even if
+    ///    `closed[sender] := max(closed[sender], m.time)`. If `closed` has no value for the sender yet, store one, even if
     ///    `m.time` is 0.
     /// 3. Remove from `entries` each entry that every other region has applied, according to `known`. Persist if `closed` or
     ///    `entries` has changed.
-    /// 4. If `entries` has entries with numbers above `m.applied`, send the first `batch` of them back in `Entries`.
+    /// 4. The sender lacks this region's entries with numbers above `m.applied`. If the retransmission buffer `entries` has any,
+    ///    send up to `batch` of them in an `Entries` message, oldest first.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {

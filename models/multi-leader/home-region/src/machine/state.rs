@@ -45,15 +45,15 @@ pub struct Durable {
     /// The closed timestamp of each other region: all entries of that region up to this time have been applied here, and its
     /// future entries will have later times.
     pub closed: BTreeMap<ReplicaId, u64>,
-    /// The home, the epoch and the versions of each key that has been written or moved.
+    /// The home region, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
     /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
     pub answered: Map<ClientId, Answered>,
     /// The entries of this region's own log that are kept for retransmission because another region may lack them, indexed by
     /// number.
     pub entries: Map<u64, Entry>,
-    /// Set while this region is recovering because its disk may have lost entries, and holds the nonce that identifies this
-    /// recovery.
+    /// The nonce that identifies the current recovery. It is set only while this region is recovering from a possible loss of
+    /// data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
@@ -69,48 +69,48 @@ pub struct Answered {
     pub time: u64,
 }
 
-/// An entry of a region's log: one decision of that region about one key.
+/// An entry of a region's log: the result of one update of a key, or the move of a key to another region.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Entry {
     /// The index of the entry in its region's log, starting at 1.
     pub number: u64,
     /// The Lamport timestamp of the entry.
     pub time: u64,
-    /// The key that the decision is about.
+    /// The key that the entry is about.
     pub key: Key,
-    /// The key's epoch, which grows with each move of its home. For a `Move`, this is the new epoch.
+    /// The key's epoch, which grows each time the key moves to another home region. For a `Move`, this is the new epoch.
     pub epoch: Epoch,
-    /// What was decided.
+    /// What the entry does to the key.
     pub change: Change,
 }
 
 /// What a log entry does to its key: `Put` writes or deletes the value, `Keep` only records the outcome of a request that changed
-/// nothing, and `Move` gives the key a new home.
+/// nothing, and `Move` hands the key over to another region, its new home.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Change {
-    /// The key's home has written or deleted the value.
+    /// The key's home region has written or deleted the value.
     Put {
         /// The new value; `None` for a deletion.
         value: Option<Value>,
         /// The request that caused the write, and its outcome.
         settled: Settled,
     },
-    /// The key's home has decided a request without changing the value, for example a compare-and-set that failed.
+    /// The key's home region has executed a request without changing the value, for example a compare-and-set that failed.
     Keep(Settled),
-    /// The key gets a new home, starting with the epoch of this entry.
+    /// Another region becomes the key's home and executes its updates, starting with the epoch of this entry.
     Move {
         /// The region that becomes the key's home.
         to: ReplicaId,
-        /// The key's latest version, if it has one. The move carries it because an earlier home may have written it, and that
-        /// region's log entries may reach the new home later than this entry does.
+        /// The key's latest version, if it has one. A region that owned the key earlier may have written this version. That
+        /// region's log may reach the new owner later than this entry does, so the move carries the version.
         latest: Option<(Stamp, Option<Value>)>,
-        /// The client table of the region that created this entry, including what it has learned from earlier homes. The new home
-        /// needs it to recognise retries of requests whose log entries have not arrived yet.
+        /// The client table of the region that created this entry, including what it has learned from the key's earlier owners.
+        /// The new owner needs the table to recognise retries of requests whose log entries have not arrived yet.
         answered: Map<ClientId, Answered>,
     },
 }
 
-/// A client's request, together with the outcome that the key's home decided for it.
+/// A client's request, together with the outcome that it had when the key's home region executed it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Settled {
     /// The client and the id of its request.
@@ -136,7 +136,8 @@ impl Durable {
         self.applied.get(&region).copied().unwrap_or_default()
     }
 
-    /// This region's record of `key`. A key that was never written or moved has no versions, and is at its first home.
+    /// This region's record of `key`. A key that was never written or moved has no versions, and belongs to the region that its
+    /// hash selects.
     #[must_use]
     pub fn record(&self, policy: &HomeRegion, key: &Key) -> Record {
         let known = self.records.get(key).cloned();

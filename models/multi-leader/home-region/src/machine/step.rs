@@ -91,8 +91,8 @@ pub(crate) struct Asked {
     pub(crate) request: Request,
     /// The region to which the client sent the request, and through which the reply must go.
     pub(crate) by: ReplicaId,
-    /// The epoch in which the forwarding region believed this region to be the key's home. It is 0 if the request was not
-    /// forwarded.
+    /// The epoch in which the forwarding region believed this region to be the key's home (its owner). It is 0 if the request was
+    /// not forwarded.
     pub(crate) epoch: Epoch,
 }
 

@@ -1,4 +1,4 @@
-//! Update requests. Only the home of a key executes them, and every other region forwards them to the home.
+//! Handles update requests. Each key has one home region that executes its updates, and every other region forwards them there.
 
 use super::relocation::Role;
 use super::state::{Change, Entry, Settled};
@@ -14,20 +14,21 @@ impl Turn<'_> {
     /// Handles a client's update, which either came directly from the client or was forwarded by another region.
     ///
     /// # Rule 1.3: On request to update
-    /// 1. Look up the client in `answered`. If the request is older than the recorded one, drop it. If it is the recorded
-    ///    request, it is a retry: send the recorded outcome again, with the recorded time as the token, and stop.
+    /// 1. Look up the client's last request in the client table `answered`. If the request is older than the recorded one, drop
+    ///    it. If it is the recorded request, it is a retry: send the recorded outcome again, with the recorded time as the token,
+    ///    and stop.
     /// 2. Refuse with `Behind` if `token > time + 2³²`. This keeps a client's token from making the clock overflow.
-    /// 3. If this region is the key's home, *decide* the request.
+    /// 3. If this region is the key's home, *decide* the request: execute it and log the result.
     /// 4. Otherwise, if the request was forwarded with a later epoch than this region knows for the key, refuse with
     ///    `Unavailable`. The key is moving here, but the move has not arrived yet.
-    /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set `epoch` to the key's epoch, and `by` to the
-    ///    region that the client contacted.
+    /// 5. Otherwise, send the request to the key's home region in a `Forward` message. Set `epoch` to the key's epoch, and `by`
+    ///    to the region that the client contacted.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `disaster take-over`: a region that suspects the key's home (rule 4.1) does not forward an update. It appends a `Move`
-    ///   entry that makes itself the home in the key's next epoch, and then decides the update.
+    /// - `disaster take-over`: a region does not forward an update if it suspects that the key's home region has failed (rule
+    ///   4.1). It appends a `Move` entry that makes itself the home in the key's next epoch, and then decides the update.
     pub(crate) fn on_update(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.register().cloned() else {
             let (_, refused) = resulting(&asked.request.operation, None);
@@ -60,13 +61,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Executes an update at the key's home: logs and persists the result, sends it to the other regions, and answers the client.
+    /// Executes an update at the key's home region: logs and persists the result, sends it to the other regions, and answers the
+    /// client.
     ///
     /// # Rule 1.4: *Decide* a request
     /// 1. Execute the operation on the value of the key's latest version.
     /// 2. Create the next entry of this region's log, with the key's epoch and the time `max(time, token) + 1`. Its change is
-    ///    `Put` if the operation writes or deletes the value. Otherwise it is `Keep`, which also records refusals such as
-    ///    `NotANumber`.
+    ///    `Put` if the operation writes or deletes the value. Otherwise it is `Keep`, which records only the outcome, for example
+    ///    the refusal `NotANumber`.
     /// 3. *Apply* the entry. If there are other regions, keep it in `entries` for retransmission. Persist, and send the entry to
     ///    all other regions in `Entries`.
     /// 4. Answer the client, with the entry's time as the token.
@@ -74,9 +76,9 @@ impl Turn<'_> {
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `homing follows-writers`: after deciding a forwarded update (rule 1.4), the home also appends a `Move` entry. That entry
-    ///   makes the region `by`, which the client contacted, the home in the key's next epoch. It carries the key's latest version
-    ///   and the table `answered`.
+    /// - `homing follows-writers`: after executing a forwarded update (rule 1.4), the key's home region hands the key over to the
+    ///   region that the client contacted (`by`). To do so, it appends a `Move` entry in the key's next epoch. That entry carries
+    ///   the key's latest version and the client table `answered`.
     fn decide(&mut self, key: &Key, asked: &Asked, mut new: Vec<Entry>) {
         let record = self.replica.durable.record(self.policy, key);
         let operation = &asked.request.operation;
@@ -117,7 +119,8 @@ fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Val
         },
         Operation::Take { .. } => (value.map(|_| None), Outcome::Found(value.cloned())),
         Operation::Read { .. } => (None, Outcome::Found(value.cloned())),
-        // Operations on several keys would span several homes, and only the convergent protocol has sets and texts.
+        // Multi-key operations are unsupported because different regions may own the keys. Only the convergent protocol has sets
+        // and texts.
         Operation::Clear
         | Operation::Edit { .. }
         | Operation::Transact { .. }

@@ -1,5 +1,5 @@
-//! The refinement mapping: for each key, it translates a step of the state machine into actions of the theorem. The theorem then
-//! determines whether those actions are allowed.
+//! The refinement mapping: for each key, it translates a step of the state machine into the abstract actions of the proof in
+//! `theorem.rs`. The theorem then determines whether those actions are allowed.
 //!
 //! The proof relies on this mapping to state the order of stamps and epochs correctly. Values and replies are not checked here,
 //! but by the postconditions in `alone/duties`.

@@ -1,4 +1,5 @@
-//! The theorem about the home of one key: its abstract actions, and the invariants that they preserve.
+//! States the theorem that only one region at a time executes a key's updates. This module defines the theorem's abstract
+//! actions, and the invariants that they preserve.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Scenarios in which every key stays at its first home.
+//! Scenarios in which every key stays at its first home region, the one that the key's hash selects.
 
 use super::*;
 

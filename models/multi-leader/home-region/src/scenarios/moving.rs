@@ -1,4 +1,4 @@
-//! Scenarios in which a key's home moves to the region from which the key is updated.
+//! Scenarios in which the ownership of a key moves to the region whose clients update it.
 
 use super::*;
 

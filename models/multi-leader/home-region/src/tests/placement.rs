@@ -1,4 +1,4 @@
-//! Tests of how a key's first home is chosen.
+//! Tests of how a key's first home region is chosen.
 
 use crate::HomeRegion;
 use holdfast_contract::vocabulary::{Key, ReplicaId};

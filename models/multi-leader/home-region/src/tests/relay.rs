@@ -1,4 +1,4 @@
-//! Tests of relaying, by which a silent region's entries reach a region through a third one.
+//! Tests of relaying: when a region stops responding, the other regions pass its last log entries on to each other.
 
 use super::bench::{Bench, add, number};
 use crate::{Disaster, Durable, HomeRegion, Message, RELAY, Timer};

@@ -1,4 +1,4 @@
-//! Tests of moving a key to a new home.
+//! Tests of moving a key to a new home region.
 
 use super::bench::{Bench, add, forwarded, number, outcome, passed_on, record, replicated};
 use crate::{Disaster, Entry, HomeRegion, Homing, Message, Timer};

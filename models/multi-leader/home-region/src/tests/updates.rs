@@ -1,4 +1,4 @@
-//! Tests of how a key's home handles a client's update.
+//! Tests of how a key's home region handles a client's update.
 
 use super::bench::{Bench, add, asked_after, forwarded, number, outcome, passed_on};
 use crate::HomeRegion;

@@ -1,5 +1,6 @@
-//! Postconditions (`duties` in the code) for the single-replica check. They cover what the specification requires of a step but
-//! the theorem leaves out: the outcomes of requests, the recipients of messages, the exchange of complete states, and recovery.
+//! Postconditions (`duties` in the code) for the single-replica check. That check runs one replica in isolation. The
+//! postconditions cover what the specification requires of each step but the convergence proof leaves out: the outcomes of
+//! requests, the recipients of messages, the exchange of complete states, and recovery.
 
 mod gossiping;
 mod merging;

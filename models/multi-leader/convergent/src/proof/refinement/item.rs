@@ -1,5 +1,5 @@
-//! Maps updates and cells to the theorem's *items*. An item is what an update stores at its key, for example a version of a
-//! register.
+//! Maps updates and stored data to the *items* of the convergence theorem. An item is what an update stores at its key, for
+//! example a version of a register.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,5 +1,5 @@
 //! Checks steps that merge a complete state. A merge must give the same result as receiving the state's updates one by one. By
-//! the theorem, that result depends only on the set of updates, and not on their order.
+//! the convergence theorem, that result depends only on the set of updates, and not on their order.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
-//! The refinement mapping: it translates each step of the state machine into actions of the theorem, and its states and messages
-//! into the theorem's relations. The theorem then determines whether those actions are allowed.
+//! The refinement mapping: it connects the implementation to the abstract protocol of the convergence theorem. Each step of the
+//! state machine is translated into the theorem's actions, and states and messages into its relations. The theorem then
+//! determines whether those actions are allowed.
 //!
-//! `item` translates the contents of cells, and `things` assigns the theorem's objects to updates, items and replies. `merge`
-//! checks the merging of complete states separately, because the theorem has no action for it.
+//! `item` translates the data stored at each key, and `things` assigns the theorem's objects to updates, items and replies.
+//! `merge` checks the merging of complete states separately, because the theorem has no action for it.
 
 mod item;
 pub(crate) mod merge;

@@ -1,5 +1,6 @@
-//! Assigns an object of the theorem (a `Thing`) to each update, item and reply that occurs in a step, and states the relations
-//! between these objects that no action changes. The proof relies on these relations without checking them.
+//! Represents each update, stored item and reply of a step as an abstract object (a `Thing`) of the convergence theorem. This
+//! module also states the fixed relations between these objects, which no action changes. The proof relies on these relations
+//! without checking them.
 
 use std::collections::BTreeMap;
 use std::fmt;

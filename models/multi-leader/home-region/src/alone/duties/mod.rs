@@ -1,5 +1,6 @@
-//! Postconditions (`duties` in the code) for the single-replica check. They cover what the specification requires of a step but
-//! the theorem leaves out: values and replies, the recipients of messages, and recovery.
+//! Postconditions (`duties` in the code) for the single-replica check. That check runs one region in isolation. The
+//! postconditions cover what the specification requires of each step but the proof in `proof/` leaves out: values and replies,
+//! the recipients of messages, and recovery.
 
 mod copying;
 mod serving;
