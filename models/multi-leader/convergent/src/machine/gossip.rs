@@ -44,7 +44,7 @@ impl Turn<'_> {
     ///
     /// # Rule 2.4: On message `Have`
     /// 1. The message lists the dots of the updates that the sender has applied. Add them to `known[sender]`.
-    /// 2. Choose up to `batch` events that the sender lacks from the retransmission buffer `events`. To choose them, go through
+    /// 2. From the retransmission buffer `events`, choose up to `batch` events that the message does not list. To do so, go through
     ///    the origins in the order of their ids. Take each origin's events in order, and stop at the first one that the sender
     ///    could not apply. The sender can apply an event if every dot in its `past` is in `known[sender]` or has already been
     ///    chosen. Repeat this pass until it chooses nothing more.
