@@ -1,4 +1,4 @@
-//! Descriptions of configurations, faults and clients.
+//! Describes configurations, faults and clients in words, for reports.
 
 use holdfast_cluster::{
     At, Client, CrashPoints, Directive, Environment, FaultBudget, Links, NetworkKind, Session,

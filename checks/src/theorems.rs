@@ -1,4 +1,4 @@
-//! Proving the theorems of the protocols that a run covers.
+//! Proves the theorems of the protocols that a run covers.
 
 use std::time::Instant;
 

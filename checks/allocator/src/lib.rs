@@ -1,4 +1,4 @@
-//! The global allocator of the programs that explore: `use holdfast_allocator as _;`.
+//! Declares the global allocator of the model-checking programs. A program selects it with `use holdfast_allocator as _;`.
 //!
 //! Every allocation passes through the package that declares the allocator. This one is optimised in debug builds, too.
 

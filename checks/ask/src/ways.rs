@@ -1,4 +1,4 @@
-//! The known ways to violate a property.
+//! Keeps the known *ways* to violate each property, so that `check ask` can try them on the user's configuration.
 //!
 //! Each scenario that violates the property contributes one way, which consists of the faults and requests in its shortest
 //! counterexample.

@@ -1,4 +1,5 @@
-//! The catalogue of protocol families, each with its scenarios grouped into sections. The types of the protocols are erased.
+//! The catalogue lists the protocol families, and groups the scenarios of each into sections. A family is one protocol with all its
+//! settings and scenarios. The catalogue hides the protocols' Rust types, so that one list can hold them all.
 
 mod by_flags;
 

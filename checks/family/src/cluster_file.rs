@@ -1,4 +1,5 @@
-//! Converts the configuration in a cluster file into the settings of a protocol family, so that it can be model-checked.
+//! Converts the configuration in the nodes' cluster file into the model checker's settings for the same protocol, so that a deployment
+//! can be model-checked.
 
 use holdfast_cluster::interned;
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};

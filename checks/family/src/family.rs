@@ -1,4 +1,5 @@
-//! The interface through which the command line uses a protocol family.
+//! Defines the interface through which the command line uses a protocol family, which is one protocol with all its settings and
+//! scenarios.
 
 mod by_hand;
 mod command_line;

@@ -1,5 +1,5 @@
-//! Converts between command-line flags and settings. Callers of this module deal with command lines, and the code that it calls sees
-//! only names of settings with their values.
+//! Converts between command-line flags and settings, so that the code behind this module sees only names of settings with their
+//! values.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::parser::ValueSource;

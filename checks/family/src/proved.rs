@@ -1,5 +1,5 @@
-//! Finds the properties of a configuration that a theorem proves for any number of replicas. A theorem is cited only if it covers every
-//! environment that the question allows.
+//! Finds the properties of a configuration that a theorem proves for any number of replicas. A theorem is cited only if it covers
+//! every network and fault that the user's flags allow.
 //!
 //! To be cited, a theorem has to cover every kind of network, and crashes, unless a flag rules them out. No theorem is cited if the
 //! configuration never acknowledges a write, or if the loss of one replica can lose a write.

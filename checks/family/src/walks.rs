@@ -1,4 +1,4 @@
-//! Takes random walks through several clusters, which take turns.
+//! Takes random walks through the states of several scenarios, and switches between the scenarios in turn.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};

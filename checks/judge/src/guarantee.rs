@@ -1,4 +1,4 @@
-//! The guarantees with their names, definitions and implications.
+//! Lists the consistency guarantees that can be checked, with their names and definitions, and says which guarantee implies which.
 
 use std::fmt;
 use std::str::FromStr;

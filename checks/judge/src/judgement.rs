@@ -1,4 +1,4 @@
-//! The question that the judge is asked about a history, and the verdicts with which it answers.
+//! Defines which guarantees a recorded history of client operations is checked for, and the verdicts that the check returns.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! Normalizes numbers and booleans that a history contains both as such and as text. For example, many stores return `"1"` after a
-//! write of 1.
+//! Normalizes numbers and booleans that appear in a history both as plain values and as strings. For example, many stores return `"1"`
+//! after a write of 1.
 
 use crate::history::{History, Outcome};
 use crate::value::Value;

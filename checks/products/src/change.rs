@@ -1,4 +1,4 @@
-//! The changes of settings that make a product safer, each with its cost.
+//! Lists the changes of settings that make a database product safer, each with its cost.
 
 use super::{Chosen, Product};
 

@@ -1,4 +1,4 @@
-//! DRBD, which replicates a block device to a peer.
+//! Describes the settings of DRBD, which replicates a block device to a peer.
 
 use super::file::Format;
 use super::setting::setting;

@@ -1,4 +1,4 @@
-//! Elasticsearch and OpenSearch.
+//! Describes the settings of Elasticsearch and OpenSearch.
 
 use super::file::Format;
 use super::mysql::MYSQL;

@@ -1,4 +1,4 @@
-//! Apache Kafka.
+//! Describes the settings of Apache Kafka.
 
 use super::file::Format;
 use super::postgresql::persistence;

@@ -1,4 +1,4 @@
-//! Products in which every replica accepts updates.
+//! Describes the settings of database products in which every replica accepts updates.
 
 use super::file::Format;
 use super::mysql::MYSQL;

@@ -1,4 +1,4 @@
-//! Products that replicate a log by majorities, as in Raft.
+//! Describes the settings of database products that replicate a log by majorities, as in Raft.
 
 use super::file::Format;
 use super::postgresql::persistence;

@@ -1,4 +1,4 @@
-//! MongoDB replica sets.
+//! Describes the settings of MongoDB replica sets.
 
 use super::file::Format;
 use super::postgresql::persistence;

@@ -1,4 +1,4 @@
-//! MySQL and MariaDB with asynchronous or semi-synchronous replicas.
+//! Describes the settings of MySQL and MariaDB with asynchronous or semi-synchronous replicas.
 
 use super::change::Change;
 use super::file::Format;

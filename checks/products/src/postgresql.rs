@@ -1,4 +1,4 @@
-//! PostgreSQL, with and without Patroni.
+//! Describes the settings of PostgreSQL, with and without Patroni.
 
 use super::change::Change;
 use super::file::Format;

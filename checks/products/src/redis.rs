@@ -1,4 +1,4 @@
-//! Redis and Valkey with Sentinel.
+//! Describes the settings of Redis and Valkey with Sentinel.
 
 use super::file::Format;
 use super::postgresql::{READS, reads};

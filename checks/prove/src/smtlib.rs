@@ -1,4 +1,4 @@
-//! Formulas as SMT-LIB 2, so that another solver can confirm a proof.
+//! Exports formulas as SMT-LIB 2, so that another solver can confirm a proof.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Consul servers.
+//! Runs real Consul servers.
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;

@@ -1,4 +1,4 @@
-//! etcd clusters.
+//! Runs real etcd clusters.
 
 use std::path::PathBuf;
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! MongoDB replica sets.
+//! Runs real MongoDB replica sets.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

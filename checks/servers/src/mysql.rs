@@ -1,4 +1,4 @@
-//! MySQL or MariaDB servers with replicas.
+//! Runs real MySQL or MariaDB servers with replicas.
 
 use std::collections::BTreeMap;
 use std::fs;

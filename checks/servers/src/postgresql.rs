@@ -1,4 +1,4 @@
-//! PostgreSQL servers with streaming replication.
+//! Runs real PostgreSQL servers with streaming replication.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,4 +1,4 @@
-//! Redis or Valkey servers with replicas.
+//! Runs real Redis or Valkey servers with replicas.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,4 +1,5 @@
-//! Checks the history that the clients recorded with `check judge`, and reports the verdict.
+//! Passes the operations that the clients of real servers recorded to the consistency checker (`check judge`), and reports its
+//! verdict.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;

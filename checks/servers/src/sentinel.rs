@@ -1,4 +1,4 @@
-//! Sentinels, which watch a Redis primary and promote one of its replicas.
+//! Runs Redis Sentinel processes, which watch a Redis primary and promote one of its replicas.
 
 use std::path::Path;
 use std::process::{Command, Output};

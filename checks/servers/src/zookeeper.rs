@@ -1,4 +1,4 @@
-//! ZooKeeper ensembles.
+//! Runs real ZooKeeper ensembles.
 
 use std::fs;
 use std::io::{Read, Write};

@@ -1,4 +1,5 @@
-//! The implementation of [`Explorable`] that does the actual work. It explores a cluster whose protocol type has been erased.
+//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation for typed clusters forwards to this
+//! one.
 
 mod audited;
 

@@ -1,4 +1,5 @@
-//! Shrinks a cluster to fewer requests and faults. It either keeps only those that a given path uses, or removes one at a time.
+//! Shrinks a scenario to fewer requests and faults. It either keeps only the requests and faults that a given path uses, or removes
+//! them one at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! Adapts a cluster for random walks. A walk asks for one step at a time, of a replica without its inbox.
+//! Adapts a cluster for random walks. A walk asks for one step of one replica at a time, and keeps track of the messages in flight
+//! itself.
 
 use holdfast_cluster::{Address, NetworkKind, Shared};
 use holdfast_contract::protocol::{Protocol, Purpose};

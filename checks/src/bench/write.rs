@@ -78,7 +78,9 @@ pub fn markdown(report: &Report) -> String {
 fn machine(report: &Report) -> String {
     let often = match report.repetitions {
         1 => "Everything once.".to_owned(),
-        times => format!("Everything {times} times, in turns; median and ends."),
+        times => format!(
+            "Everything {times} times, in turns. Each result is the median, with the lowest and highest value in parentheses."
+        ),
     };
     format!("{}. {often}", report.machine.told())
 }
@@ -136,7 +138,7 @@ fn others(report: &Report) -> impl Iterator<Item = String> {
         let early = tier.truncated.as_ref().map(|cause| format!("; truncated: {cause}"));
         let early = early.unwrap_or_default();
         format!(
-            "Quick tier: {} states in {}, of which all threads together computed {}{early}.",
+            "The quick tier explores {} states in {}, and the processor time of all threads together is {}{early}.",
             thousands(tier.states),
             tier.seconds.told(seconds),
             tier.computed.told(seconds)
@@ -156,7 +158,7 @@ fn others(report: &Report) -> impl Iterator<Item = String> {
     });
     let start = report.start.map(|start| {
         let time = start.told(|value| format!("{:.0} ms", value * 1e3));
-        format!("A small scenario from start to verdict: {time}.")
+        format!("The time from starting the program to the verdict on a small scenario is {time}.")
     });
     tier.into_iter().chain(verdicts).chain(start)
 }
@@ -166,11 +168,15 @@ fn noise(report: &Report) -> String {
     let percent = |value: f64| format!("{:.0} %", value * 100.0);
     let spread = report.noisiest().filter(|_| report.repetitions > 1).map(|(compared, row)| {
         let (spread, scenario) = (percent(row.rate.spread()), &compared.scenario);
-        format!("The ends of a rate are at most {spread} of it apart ({scenario}: {}).", row.name)
+        format!(
+            "The ends of a rate, which are its lowest and highest measurement, differ by at most {spread} of the median. \
+             They differ most for the search \"{}\" in the scenario {scenario}.",
+            row.name
+        )
     });
     let share = report.share().map(|share| {
         let share = share.told(percent);
-        format!("A thread had a processor for {share} of its time: the rest went to other work.")
+        format!("A thread was running on a processor for {share} of the elapsed time. Other work on the machine took the rest.")
     });
     let said: Vec<_> = spread.into_iter().chain(share).collect();
     if said.is_empty() { "How noisy it was is not known.".to_owned() } else { said.join(" ") }

@@ -1,4 +1,4 @@
-//! Implements `--accept`, which rewrites the claims in the scenarios' source code to match the results that the run found.
+//! Implements `--accept`, which rewrites the expected verdicts in the scenarios' source code to match the results that the run found.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Finds handlers, properties and mappings in the sources of a family.
+//! Finds where a protocol's source code defines a handler, a property, or the mapping from its steps to a theorem's actions.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! `check atlas`: prints which guarantees hold in each configuration of a family.
+//! `check atlas` prints which guarantees hold in each configuration of a protocol.
 
 use std::collections::BTreeSet;
 use std::io::Write;

@@ -1,4 +1,5 @@
-//! `judge` for a protocol that has its own request and reply types: checks recorded calls against the properties of its scenarios.
+//! Implements the command `judge` for a protocol that has its own request and reply types. It checks recorded requests and replies
+//! against the properties of the protocol's scenarios.
 
 use std::collections::BTreeSet;
 use std::io::Write;

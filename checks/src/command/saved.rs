@@ -1,4 +1,5 @@
-//! Turns a finding into the source code of a scenario: a row of `scenarios!` that can be pasted into the table of its family.
+//! Turns a violation that a command has found into the source code of a scenario. The result is a row of `scenarios!` that can be
+//! pasted among the protocol's handwritten scenarios.
 
 use std::time::Duration;
 

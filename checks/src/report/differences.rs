@@ -1,4 +1,4 @@
-//! Finds the differences between results and claims, and orders them by severity (`Gravity` in the code).
+//! Finds the results that differ from the verdicts that their scenarios expect, and orders them by severity (`Gravity` in the code).
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};

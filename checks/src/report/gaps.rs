@@ -1,4 +1,5 @@
-//! Messages, timers and field values that a stage of the run never delivered.
+//! Reports the messages, timers and field values that a protocol can produce, but that a stage of the run never delivered to a
+//! replica.
 
 use std::fmt;
 

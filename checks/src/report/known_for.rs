@@ -1,4 +1,5 @@
-//! Chooses the property that answers a scenario's question. Reports show this property unless the user names another.
+//! Chooses the main property of a scenario, which is the one that the scenario was written to test. Reports show this property unless
+//! the user names another.
 
 use holdfast_cluster::Verdict;
 

@@ -1,4 +1,5 @@
-//! All results of one run. The exit code and the headline come from here, so that every format agrees with them.
+//! Collects all results of one `check run`. The exit code and the headline are computed here, so that all output formats agree on
+//! them.
 
 use super::alone::Isolated;
 use super::differences::{Difference, Gravity, differences};

@@ -1,4 +1,4 @@
-//! The summary of a run: the results that differ from their claims, a line for each family, and suggestions for what to run next.
+//! Prints the summary of a run: the unexpected results, a line for each protocol, and suggestions for what to run next.
 
 use std::io::{self, Write};
 use std::time::Duration;

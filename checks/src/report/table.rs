@@ -1,4 +1,4 @@
-//! Results as tables, one for each section, with the shortest trace of each difference.
+//! Prints the results as one table for each section of scenarios, with the shortest trace for each unexpected result.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Traces as numbered sentences, with the effects of each step.
+//! Prints a trace as numbered sentences, with the effects of each step.
 
 use holdfast_cluster::{Field, Film, Row};
 

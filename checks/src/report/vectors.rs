@@ -1,4 +1,4 @@
-//! The behaviour diff: how the code differs from its recorded test vectors.
+//! Reports where the behaviour of the current code differs from its recorded test vectors.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,5 @@
-//! Computes a protocol's behaviour diff by replaying its test vectors, and rewrites the vectors when a change is accepted.
+//! Replays a protocol's test vectors to find where its behaviour has changed, and rewrites the vectors when the user accepts the
+//! change.
 
 use std::collections::BTreeMap;
 use std::path::Path;

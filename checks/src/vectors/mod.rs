@@ -1,5 +1,5 @@
-//! The test vectors of Holdfast's own protocols: where their files are, which rules they exercise, and the behaviour diff that `check`
-//! prints.
+//! Manages the test vectors of Holdfast's own protocols. It finds their files, determines which rules they exercise, and computes
+//! where the code's behaviour differs from them.
 
 mod diff;
 mod files;

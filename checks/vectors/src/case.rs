@@ -1,4 +1,4 @@
-//! The file format of test vectors. A case has one line that begins it, followed by one line for each step.
+//! Defines the file format of test vectors. Each test case has a header line, followed by one line for each step.
 //!
 //! A file of test vectors has one line for each step, so that the diff of a pull request shows exactly which steps have changed.
 

@@ -1,5 +1,5 @@
-//! Explores the scenarios of a question in rounds with growing time limits. A search that exceeds the limit is paused until the next
-//! round.
+//! Explores the scenarios for one `check ask` question in rounds with growing time limits. A search that exceeds the limit is paused
+//! until the next round.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};

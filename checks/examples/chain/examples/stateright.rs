@@ -1,7 +1,7 @@
 //! The same protocol written for Stateright's actors, for comparison: `cargo run --example stateright`.
 //!
-//! Reads at the tail or anywhere, without crashes: Stateright's clients would crash, too, and number their requests
-//! from the start again. They ask any server, so servers pass requests on.
+//! Reads are served either at the tail or at any replica. Crashes are left out, because Stateright would also crash the clients,
+//! which would then reuse their request numbers. Stateright's clients contact any server, so the servers forward requests.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

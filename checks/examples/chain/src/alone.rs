@@ -1,4 +1,5 @@
-//! Each replica of a long chain alone, against all that the one before it may say: `cargo run -- run chain:alone`.
+//! Checks each replica of a long chain in isolation, against every message that its predecessor may send. Run it with
+//! `cargo run -- run chain:alone`.
 
 use holdfast::prelude::*;
 

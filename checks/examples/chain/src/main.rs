@@ -1,4 +1,4 @@
-//! Chain replication: `cargo run`, then `cargo run -- explain reads-anywhere`.
+//! An example that model-checks chain replication. Try `cargo run`, and then `cargo run -- explain reads-anywhere`.
 
 mod alone;
 mod proof;

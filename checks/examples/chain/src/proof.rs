@@ -1,4 +1,4 @@
-//! Acknowledged writes are stored by all replicas, in chains of any length: `cargo run -- prove`.
+//! Proves that all replicas store every acknowledged write, in chains of any length. Run it with `cargo run -- prove`.
 
 use holdfast::prelude::{Outcome, ReplicaId};
 use holdfast::prove::prelude::*;

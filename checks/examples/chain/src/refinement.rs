@@ -1,4 +1,5 @@
-//! Which actions of the theorem a step of the chain takes. The theorem says whether they are allowed.
+//! Maps each step of a replica to actions of the abstract model in `proof.rs`, so that the checker can test whether the proof allows
+//! the step.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,4 @@
-//! The guarantees of chain replication, and the purpose of each rule.
+//! These scenarios check the guarantees of chain replication, and show why each of its rules is needed.
 
 use holdfast::prelude::*;
 

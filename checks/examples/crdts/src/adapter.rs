@@ -1,4 +1,5 @@
-//! The map of multi-value registers of the crate `crdts`, unchanged. Replicas send each other their operations.
+//! Connects the model checker to an unmodified map of multi-value registers from the crate `crdts`. Replicas send each other their
+//! operations.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The crate `crdts` as a black box: `cargo run -- explain delete-beside-writes`.
+//! An example that checks the crate `crdts` as a black box. Try `cargo run -- explain delete-beside-writes`.
 
 mod adapter;
 

@@ -1,4 +1,4 @@
-//! What the lock service promises, and the purpose of leases and tokens.
+//! These scenarios check the guarantees of the lock service, and show why it needs leases and fencing tokens.
 
 use holdfast::prelude::*;
 

@@ -1,4 +1,5 @@
-//! A job queue, with requests and answers of its own: `cargo run -- explain requests-forgotten`.
+//! An example that checks a job queue, which defines its own types of requests and replies. Try
+//! `cargo run -- explain requests-forgotten`.
 
 mod protocol;
 mod scenarios;

@@ -1,4 +1,4 @@
-//! A job queue with one broker. There are no registers: clients push jobs and pop them.
+//! Implements a job queue with one broker. Clients push and pop jobs, instead of reading and writing keys.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,4 +1,4 @@
-//! The guarantees of a job queue, and how they are violated.
+//! These scenarios check the guarantees of a job queue, and show how they can be violated.
 
 use holdfast::prelude::*;
 

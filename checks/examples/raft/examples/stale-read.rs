@@ -1,4 +1,5 @@
-//! The trace of the stale read, by hand and without Holdfast: default settings, unique contexts, two repeated messages.
+//! Reproduces a stale read in the crate `raft` step by step, without using Holdfast. It uses the crate's default settings and a unique
+//! context for each read, and delivers two messages twice.
 
 use raft::prelude::*;
 use raft::storage::MemStorage;

@@ -1,4 +1,4 @@
-//! The crate `raft`, unchanged, under one register.
+//! Connects the model checker to the unmodified crate `raft`, which here replicates a single value that clients read and write.
 
 use std::collections::BTreeSet;
 

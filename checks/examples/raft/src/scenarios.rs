@@ -1,4 +1,4 @@
-//! What Raft promises, and the worlds in which the library is asked for it.
+//! Defines the guarantees of Raft, and the scenarios in which the crate `raft` is checked against them.
 
 use holdfast::cluster::{Directive, Stage, Verdict};
 use holdfast::prelude::*;

@@ -1,4 +1,4 @@
-//! What scenarios choose, and what their properties see.
+//! Defines the settings that a scenario can choose, and the parts of a replica's state that properties can read.
 
 use holdfast::prelude::*;
 use raft::{Config, ReadOnlyOption};

@@ -1,5 +1,5 @@
-//! Explores the workloads of a question, as a thin layer over the scheduler. It remains because it is part of the published API.
-//! `check ask` itself uses `holdfast_ask::Decision`.
+//! Explores the small test clusters (workloads) for a configuration, as a thin layer over the scheduler. This module is kept because
+//! it is part of the published API. `check ask` itself uses `holdfast_ask::Decision`.
 #![allow(deprecated)]
 
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Groups the properties of a question by their subject, in the order of their importance to users.
+//! Groups the properties that `check ask` reports by their subject, in the order of their importance to users.
 
 use holdfast_cluster::Property;
 use holdfast_contract::protocol::Protocol;

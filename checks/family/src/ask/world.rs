@@ -1,4 +1,5 @@
-//! The environment of a question (`World` in the code), such as its network and the faults that it allows.
+//! Defines the environment in which `check ask` checks a configuration (`World` in the code), such as the network and the allowed
+//! faults.
 
 mod table;
 

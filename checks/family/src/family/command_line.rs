@@ -1,4 +1,4 @@
-//! The command-line flags of a family, and their conversion into a question.
+//! Defines the command-line flags of a protocol, and converts them into the configuration and the properties that `check ask` checks.
 
 use clap::{Arg, ArgAction, Args, Command};
 

@@ -1,4 +1,5 @@
-//! The features (values of settings, and events) that generated scenarios of one protocol can combine, and sets of such features.
+//! Defines the features that a generated scenario can combine, and sets of such features. A feature is a value of a setting, or an
+//! event such as a crash.
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::Deployment;

@@ -1,4 +1,4 @@
-//! Completes the sketch of a generated scenario with the environment and the clients, so that the search can explore it.
+//! Adds the network, the faults and the clients to the outline (sketch) of a generated scenario, so that the search can explore it.
 
 use holdfast_cluster::script::Limited;
 use holdfast_cluster::{

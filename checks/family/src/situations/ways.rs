@@ -1,4 +1,4 @@
-//! Tries the known ways to violate a property on another configuration.
+//! Tests whether the requests and faults of a known counterexample also violate the same property in another configuration.
 //!
 //! A handwritten scenario that violates a property shows one *way* to violate it. The way consists of the scenario's clients, network
 //! and faults, reduced to those that the shortest trace uses. The result is small, so a configuration can be explored completely in

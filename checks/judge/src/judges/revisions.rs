@@ -1,5 +1,5 @@
-//! Checks keys with revisions, as etcd's robustness tests record them. The revision in each reply gives the position of its operation
-//! in the total order, so no search is needed.
+//! Checks histories from etcd's robustness tests, in which each reply carries a revision number. The revision gives the position of
+//! the operation in the total order, so no search is needed.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Records the steps that led to each configuration, so that the search can reconstruct the order of operations at the end.
+//! Records the steps that led to each state of the linearizability search, so that the search can reconstruct the order of operations
+//! at the end.
 
 use crate::order::by_key;
 

@@ -1,4 +1,4 @@
-//! Reports of the judge's verdicts: text for people, JSON for programs, and HTML or SVG for browsers.
+//! Formats the verdicts on a recorded history: as text for people, as JSON for programs, and as HTML or SVG for browsers.
 
 mod html;
 mod json;

@@ -1,4 +1,4 @@
-//! The worker's side of testing with test vectors. It replays recorded cases and random runs with one mutant switched on.
+//! Replays test vectors and random runs in the worker process, with one mutant switched on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,7 +1,7 @@
-//! Unit tests of the protocols, as a second trial for faults that no scenario notices.
+//! Runs the protocols' unit tests against the mutants that no scenario detects.
 //!
-//! They read private fields, and call code that only nodes use. Building them takes minutes, so their findings are
-//! recorded in a file.
+//! Unit tests can detect further mutants, because they read private fields and call code that only nodes use. Building the tests
+//! takes minutes, so their results are recorded in a file.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,4 +1,5 @@
-//! Advice for the author of a change when a step is not allowed by the theorem: whether to edit the refinement mapping or the theorem.
+//! Produces advice for when the code takes a step that its theorem does not allow. The advice says whether to edit the theorem, or the
+//! mapping from the code's steps to the theorem's actions.
 
 use std::panic::Location;
 

@@ -1,4 +1,5 @@
-//! Evaluates the account of one step: checks the guards of its actions, computes the state after them, and describes any mismatch.
+//! Checks one step of a replica against a theorem. It evaluates the guards of the abstract actions that the step claims to take,
+//! computes the state after these actions, and describes any mismatch.
 
 use std::cell::Cell;
 

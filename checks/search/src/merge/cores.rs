@@ -1,4 +1,5 @@
-//! Computes the *core* of a state, which is the state without its messages in flight. Also has the tables that give each row a number.
+//! Computes the *core* of a state, which is the state without its messages in flight. The module also has the tables that number the
+//! rows of the merged search.
 
 use hashbrown::HashTable;
 

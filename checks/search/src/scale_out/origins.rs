@@ -1,5 +1,6 @@
-//! Records the *origin* of each part's number, which is a state that has a successor with that number. From the origins, a peer builds
-//! the lessons that another peer needs in order to translate a state into its own numbers.
+//! Helps the peers of a distributed search to translate each other's numbers for the parts of states. For each number, it records an
+//! *origin*, which is a state with a successor that contains the number. A peer sends the origin and its successors (a lesson) to
+//! another peer, which recomputes the successors to learn what the number refers to.
 
 use crate::step::lessons::{Lesson, Successors, Teller};
 use crate::store::cache::entry;

@@ -1,5 +1,5 @@
-//! Returns the last steps of the paths to some of the most recent states of a truncated search. They may show why the search does not
-//! end, for example because a counter grows without bound.
+//! Helps to explain why a search did not finish. It takes some of the most recently found states, and returns the last steps of the
+//! path to each. These steps may show, for example, that a counter grows without bound.
 
 use crate::found::Row;
 use crate::search::Search;

@@ -1,4 +1,5 @@
-//! Decides when the merged search gets a turn to run, between the levels of the exact search.
+//! Decides when to pause the exact search between two breadth-first levels, and run the search that merges states which differ only in
+//! their messages in flight.
 
 use super::Search;
 use super::round::Round;

@@ -5,11 +5,11 @@
 //! visited = [initial state]
 //! while some visited state is not expanded:
 //!     for each of the next thousands of states of this level, on all threads:
-//!         for each step of its nodes, its front and its clocks that its front allows:
-//!             next = its row, with the numbers that the step changes, and what the step breaks
-//!         judge the state by the properties that are still open
-//!     add each next row that is not visited, in the order of the states that lead there
-//! once all are expanded: judge liveness on the graph of steps that are no faults
+//!         for each step of a node, the front or the clocks, if the front allows that step:
+//!             next = the state's row, updated with the changed parts and the properties that the step violates
+//!         evaluate the undecided properties in the state
+//!     add each unvisited next row to visited, in the order of their parents
+//! finally, check liveness on the graph of all steps except faults
 //! ```
 
 pub(crate) mod checkpoint;

@@ -1,5 +1,5 @@
-//! One thread's index of the parts that it has seen (nodes and fronts). The steps of a node are stored next to all data that they need,
-//! so that expanding a state touches few cache lines.
+//! Each thread keeps this index of the parts of states that it has seen, such as a replica with its inbox. A replica's steps are
+//! stored next to all data that they need, so that expanding a state touches few cache lines.
 
 use super::parts::Parts;
 use crate::store::cache::entry;

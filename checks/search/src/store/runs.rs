@@ -1,4 +1,4 @@
-//! Sorted runs of rows on disk. Many rows are looked up together, in one pass over a run.
+//! Keeps visited states on disk in sorted files (runs). Many states are looked up together, in one pass over a file.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! A random walker's cache of the results that the model has computed for it.
+//! Caches the results that the model has computed for a random walk, so that they are not computed again.
 
 use std::hash::Hash;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! The result of one cell of the atlas: the strongest guarantee for reads, and whether acknowledged writes are kept.
+//! Defines the result for one leaderless configuration in the table of `check atlas`: the strongest guarantee for reads, and whether
+//! acknowledged writes are kept.
 
 use crate::atlas::multi_leader::Mark;
 use holdfast_ask::Decision;

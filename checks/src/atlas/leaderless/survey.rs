@@ -1,4 +1,4 @@
-//! Explores the cells of the atlas, in the same way as `check ask` would.
+//! Explores each leaderless configuration in the table of `check atlas`, in the same way as `check ask` would.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

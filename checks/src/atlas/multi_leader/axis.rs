@@ -1,4 +1,4 @@
-//! The axes of a chart. An axis lists the values of the settings that the chart varies.
+//! Defines the axes of a table (chart) in `check atlas`. An axis lists the values of the settings that the table varies.
 
 /// Flags that change together, with their values.
 #[derive(Clone, Debug)]

@@ -1,4 +1,5 @@
-//! Defines the charts of each multi-leader protocol, by choosing the settings that each chart varies.
+//! Defines the tables (charts) that `check atlas` prints for each multi-leader protocol, by choosing the settings that each table
+//! varies.
 
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 

@@ -1,4 +1,4 @@
-//! Explores the lines of the charts, in the same way as `check ask` would.
+//! Explores each multi-leader configuration in the tables of `check atlas`, in the same way as `check ask` would.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The flags that every question has: limits, properties and output.
+//! Defines the flags that all forms of `check ask` share. They set the limits, the properties to check, and the output format.
 
 use std::path::PathBuf;
 

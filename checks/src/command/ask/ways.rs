@@ -1,4 +1,4 @@
-//! `check ask ways`: writes the table of known ways to violate properties.
+//! `check ask ways` regenerates the table of known counterexamples, which `check ask` tries on the user's configuration.
 
 use std::io::Write;
 

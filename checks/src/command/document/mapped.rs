@@ -1,4 +1,5 @@
-//! Puts the atlases into the manual. They are generated from recorded results, because exploring an atlas takes minutes.
+//! Puts the tables of `check atlas` into the manual. They are generated from recorded results, because exploring all their
+//! configurations takes minutes.
 
 use std::path::{Path, PathBuf};
 

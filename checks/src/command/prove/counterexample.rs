@@ -1,4 +1,4 @@
-//! Counterexamples to induction, in words and as diagrams.
+//! Prints a failed step of a proof (a counterexample to induction), in words and as a diagram.
 
 use std::io::Write;
 

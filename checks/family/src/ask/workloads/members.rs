@@ -1,4 +1,4 @@
-//! Workloads in which the members change while a client writes, and one replica is suspected to have failed.
+//! Builds test clusters in which the members change while a client writes, and in which one replica is suspected to have failed.
 
 use holdfast_cluster::{Ask, Narrate, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};

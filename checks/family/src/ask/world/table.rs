@@ -1,4 +1,4 @@
-//! Declares the environment of a question as a table of settings, from which its command-line flags are derived.
+//! Declares the network and the faults that `check ask` assumes as a table of settings, from which the command-line flags are derived.
 
 use holdfast_cluster::FaultBudget;
 use holdfast_contract::settings;

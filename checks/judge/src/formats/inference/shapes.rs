@@ -1,5 +1,5 @@
-//! Extracts entries that are nested in other values. They may be inside a field, grouped by client, keyed by row number, or stored
-//! column by column.
+//! Extracts log entries that are nested in other values. The entries may be inside a field, grouped by client, keyed by row number, or
+//! stored column by column.
 
 use crate::formats::syntax::cells::shown_value;
 use crate::formats::words::fields::{Role, is_field, roles, unit};

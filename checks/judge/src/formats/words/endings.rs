@@ -1,4 +1,4 @@
-//! The words that test clients use for the beginning and the outcome of an operation.
+//! Lists the words with which test clients log that an operation has begun, and how it has ended.
 
 use super::names::{plain, split};
 use crate::value::Value;
