@@ -328,7 +328,9 @@ fn what_alter_system_has_set_is_read_in_the_data_directory() {
     let Answer { word, text, .. } = ask("");
     assert!(word == "open" && text.contains("postgresql.auto.conf)"), "{text}");
     assert_eq!(ask("'fsync = off'").word, "no");
-    let facts = format!("{SOUND} {PAIR}");
+    let lasts =
+        if data.path().starts_with("/tmp") { "--accept-unknown=data_directory" } else { "" };
+    let facts = format!("{SOUND} {PAIR} {lasts}");
     for (altered, word) in
         [("# Do not edit", "yes"), ("fsync = 'off'", "no"), ("fsync = 'on'", "yes")]
     {
@@ -394,6 +396,8 @@ fn a_fact_that_contradicts_the_input_is_refused_with_both() {
         ("postgresql", "postgresql-star-three-slots.conf", "--standbys 1", "s1,s2,s3"),
         ("postgresql", "postgresql-stat-sync.txt", "--replication off", "replication: on"),
         ("zookeeper", "zookeeper-tmp.cfg", "--disks lasting", "/tmp"),
+        ("consul", "consul.json", "--members 5", "bootstrap_expect = 3"),
+        ("kafka", "kafka-relative-tmp.properties", "--replication off", "factor=3"),
         ("drbd", "drbd-three-nodes.res", "--members 2", "a, b, c"),
     ] {
         let words = split(&format!("{product} --config {file} --overrides none {flags}"));
@@ -432,6 +436,7 @@ fn a_report_proves_only_what_it_shows() {
         ("pg", table(" a | streaming | sync\n(1 row)"), PAIR, "open"),
         ("mariadb", "Slaves_connected\t0\nSlave_running\tON".to_owned(), mariadb, "open"),
         ("kafka", topic.to_owned(), kafka, "no"),
+        ("kafka", topic.replace("min.insync.replicas=2", "flush.messages=1"), kafka, "open"),
         ("kafka", topic.replace("Replicas: 1\n", "Replicas: 2,3,1\n"), kafka, "yes"),
     ] {
         let flags = format!("--disks lasting --overrides none {flags}");

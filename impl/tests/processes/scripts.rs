@@ -1,6 +1,7 @@
 //! What libraries for locks, rate limits and caches need from a cluster: scripts, `SCAN`, `SENTINEL` and a timely answer.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::scope;
 
 use super::cluster::{Processes, encode};
@@ -47,6 +48,27 @@ fn a_script_that_loops_changes_nothing_and_does_not_stall_scripts_on_its_key() {
     let error = looping.line();
     assert!(error.starts_with("-ERR ") && error.contains("nothing"), "{error}");
     assert_eq!(nodes.ask_again(leader, &["GET", "n"]), "1");
+}
+
+#[test]
+fn a_slow_script_commits_while_fast_ones_keep_changing_its_key() {
+    let (nodes, leader) = started("single-leader", "slow-script", "[clients]\ndeadline = \"60s\"");
+    let slow = format!("local x = 0 for i = 1, 300000 do x = x + i end {INCREMENT}");
+    let is_done = AtomicBool::new(false);
+    let answer = scope(|threads| {
+        for _ in 0..4 {
+            threads.spawn(|| {
+                let mut wire = connect(&nodes, leader);
+                while !is_done.load(Ordering::Relaxed) {
+                    wire.ask_long(&["EVAL", INCREMENT, "1", "n"]);
+                }
+            });
+        }
+        let answer = nodes.ask(leader, &["EVAL", &slow, "1", "n"]).unwrap_or_default();
+        is_done.store(true, Ordering::Relaxed);
+        answer
+    });
+    assert!(answer.starts_with(':'), "{answer}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Run-time switches that choose between the correct code and one of many mutants, so that one build serves all mutants.
 //!
 //! `seed-faults` inserts calls to these functions into a copy of the protocols. Each call identifies its mutants by number, starting at
-//! 1. At most one mutant is switched on at a time, for the whole process. While the process records which mutants a scenario reaches,
+//! one. At most one mutant is switched on at a time, for the whole process. While the process records which mutants a scenario reaches,
 //! all mutants are switched off.
 
 use std::io::{self, Write};

@@ -76,6 +76,10 @@ impl Chosen<'_> {
     #[doc(hidden)]
     #[must_use]
     pub fn implied_by(&self, name: &str) -> Vec<(&'static str, Claim)> {
+        let (count, one) = self.product.count();
+        if name == count && self.count(count).is_ok_and(|it| it > one) {
+            return vec![("replication", Claim::IsNot("off"))];
+        }
         let named = (self.product.named)(self);
         if name != "synchronous-standby-names" || named.is_empty() {
             return Vec::new();
@@ -94,8 +98,19 @@ pub(super) fn of_a_file(product: &Product, text: &str, items: &[Item]) -> Vec<Im
     all.extend(replication(product, text, &pairs));
     for pair in pairs {
         let is_called = |names: &[&str]| names.iter().any(|name| is_same(name, &pair.name));
-        if is_called(&DATA_DIRECTORIES) && Path::new(&pair.value).starts_with("/tmp") {
+        if is_called(DATA_DIRECTORIES)
+            && pair.value.split(',').any(|it| Path::new(it.trim()).starts_with("/tmp"))
+        {
             all.push(Implication::by(pair, "disks", Claim::IsNot("lasting")));
+        } else if is_called(&["replicaof", "slaveof", "primary_conninfo"])
+            && !["", "no one"].contains(&&*pair.value)
+        {
+            // The value may hold a password, so only the name is quoted.
+            let on = Claim::IsNot("off");
+            all.push(Implication::new(pair.line, &pair.name, &pair.name, "replication", on));
+        } else if product.name == "consul" && is_called(&["bootstrap_expect"]) && pair.value != "0"
+        {
+            all.push(Implication::by(pair, "members", Claim::Is(pair.value.clone())));
         } else if is_called(&["synchronized_standby_slots"]) && !pair.value.is_empty() {
             let slots = Claim::AtLeast(pair.value.split(',').count());
             all.push(Implication::by(pair, "standbys", slots));
@@ -107,8 +122,17 @@ pub(super) fn of_a_file(product: &Product, text: &str, items: &[Item]) -> Vec<Im
     all
 }
 
-const DATA_DIRECTORIES: [&str; 7] =
-    ["datadir", "datalogdir", "log.dirs", "log.dir", "dbpath", "storage.dbpath", "store_dir"];
+const DATA_DIRECTORIES: &[&str] = &[
+    "dir",
+    "data_directory",
+    "datadir",
+    "datalogdir",
+    "log.dirs",
+    "log.dir",
+    "dbpath",
+    "storage.dbpath",
+    "store_dir",
+];
 
 /// The last release that has the setting `name` and the first one without it, if it was removed.
 pub(super) fn retired(product: &Product, name: &str) -> Option<(&'static str, &'static str)> {

@@ -116,9 +116,14 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         } else if let Some((setting, _)) = line.split_once(" sensitive=") {
             items.extend(assigned(setting));
         } else if let Some(factor) = after("ReplicationFactor:") {
-            let (line, factor) = weakest_partition(lines, number, factor);
+            let (line, least) = fewest_replicas(lines, number, factor);
+            // Fewer replicas are not always worse: with `acks=1`, a single one has no failover that could lose a message.
+            let differ = "partitions with different numbers of replicas";
+            let is_mixed = least != factor
+                || partitions(lines, number).any(|(count, _)| count.to_string() != least);
+            items.extend(is_mixed.then(|| Item::Unread(line, differ.to_owned())));
             let topic = Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default()));
-            items.extend([Item::Report, topic, Item::Fact(line, "replication-factor", factor)]);
+            items.extend([Item::Report, topic, Item::Fact(line, "replication-factor", least)]);
             items.push(Item::Fact(number, "replication", "on".to_owned()));
             items.extend(after("Configs:").unwrap_or_default().split(',').filter_map(assigned));
         } else if !line.contains("Partition:") && !line.starts_with('$') {
@@ -130,15 +135,20 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
 
 /// The fewest replicas of any partition of the topic in line `heading`, with the line that shows them. The heading's `factor` is only
 /// that of the first partition.
-fn weakest_partition(lines: &[(&str, usize)], heading: usize, factor: &str) -> (usize, String) {
-    let below = lines.iter().filter(|(_, number)| *number > heading);
-    let own = below.take_while(|(line, _)| !line.contains("ReplicationFactor:"));
-    let counts = own.filter_map(|(line, number)| {
-        let replicas = line.split_once("Replicas:")?.1.split_whitespace().next()?;
-        Some((replicas.split(',').count(), *number))
-    });
-    match counts.min().filter(|(least, _)| factor.parse().is_ok_and(|it: usize| *least < it)) {
+fn fewest_replicas(lines: &[(&str, usize)], heading: usize, factor: &str) -> (usize, String) {
+    let fewest = partitions(lines, heading).min();
+    match fewest.filter(|(least, _)| factor.parse().is_ok_and(|it: usize| *least < it)) {
         Some((least, number)) => (number, least.to_string()),
         None => (heading, factor.to_owned()),
     }
+}
+
+/// The number of replicas and the line of each partition of the topic in line `heading`.
+fn partitions(lines: &[(&str, usize)], heading: usize) -> impl Iterator<Item = (usize, usize)> {
+    let below = lines.iter().filter(move |(_, number)| *number > heading);
+    let own = below.take_while(|(line, _)| !line.contains("ReplicationFactor:"));
+    own.filter_map(|(line, number)| {
+        let replicas = line.split_once("Replicas:")?.1.split_whitespace().next()?;
+        Some((replicas.split(',').count(), *number))
+    })
 }

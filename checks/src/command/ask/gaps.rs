@@ -52,7 +52,8 @@ impl Gaps {
         let is_missing = |name: &str| missing.iter().any(|it| it.name == name);
         let is_open = |name: &str| (hides_settings || is_missing(name)) && !scope.gives(name);
         // A report that is not understood, such as a replica's, shows nothing about the primary.
-        let shows_nothing = said.has_only_reports && has_unknown;
+        let shows_nothing =
+            said.has_only_reports && has_unknown && !scope.given.iter().any(|it| it.is_reported);
         let possible = if shows_nothing { Vec::new() } else { chosen.possible(&is_open) };
         let mut certain = if possible.is_empty() { Vec::new() } else { properties.to_vec() };
         for chosen in &possible {

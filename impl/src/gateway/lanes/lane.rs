@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{
-    Key, LogPosition, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Token, Until, Value,
+    Key, LogPosition, Only, Operation, Outcome, Refusal, Timed, Token, Until, Value,
 };
 
 use super::slow::{Ran, exceeded};
@@ -44,7 +44,7 @@ pub(super) enum Next {
 
 pub(super) struct Lane {
     key: Option<Key>,
-    /// The register of the key's turn, and what it holds while this node has the turn.
+    /// The register of the key's turn, and what it holds while this lane has the turn.
     turn: Option<(Key, Value)>,
     /// Whether its only job needs a thread.
     is_slow: bool,
@@ -68,11 +68,11 @@ enum Phase {
 }
 
 impl Lane {
-    pub(super) fn new(job: Job, claimant: Option<ReplicaId>, is_slow: bool) -> Self {
+    pub(super) fn new(job: Job, claimant: Option<Value>, is_slow: bool) -> Self {
         let key = job.scripted.first_key();
         let turn = key.as_ref().zip(claimant).map(|(key, me)| {
             let name = format!("{TURNS}{:016x}", digest(b"holdfast turn", key.as_bytes()));
-            (Key::from(&*name), Value::from(i64::from(me.0)))
+            (Key::from(&*name), me)
         });
         let (waiting, batch, seen) = ([job].into(), Vec::new(), Token::default());
         let (phase, read_at) = (Phase::Running, LogPosition::ZERO);

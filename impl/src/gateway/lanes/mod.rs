@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{Key, ReplicaId, Terms, Token};
+use holdfast_models::vocabulary::{Key, ReplicaId, Terms, Token, Value};
 
 use super::mailbox::Mailbox;
 use super::pipeline::Place;
@@ -119,7 +119,10 @@ impl Lanes {
 
     fn open(&mut self, job: Job, is_slow: bool) -> LaneId {
         self.last.0 += 1;
-        self.lanes.insert(self.last, Lane::new(job, self.claimant, is_slow));
+        // A slow script also competes with the shared lane of its own node, so it claims turns under a name of its own.
+        let lane = if is_slow { self.last.0 } else { 0 };
+        let claimant = self.claimant.map(|me| Value::from(&*format!("{}.{lane}", me.0)));
+        self.lanes.insert(self.last, Lane::new(job, claimant, is_slow));
         self.last
     }
 

@@ -65,6 +65,32 @@ pub(crate) enum Time {
     Until(Instant),
 }
 
+/// Measures whether a limit on time is exceeded.
+pub(crate) struct Timer {
+    limit: Time,
+    /// The thread's processor time at the first look at the clock. Most scripts end before that.
+    began: Cell<Option<Duration>>,
+}
+
+impl Timer {
+    pub(crate) const fn new(limit: Time) -> Self {
+        Self { limit, began: Cell::new(None) }
+    }
+
+    pub(crate) fn is_over(&self) -> bool {
+        match self.limit {
+            Time::Until(deadline) => Instant::now() >= deadline,
+            Time::Processor(most) => {
+                let now = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime));
+                let now = now.unwrap_or_default();
+                let began = self.began.get().unwrap_or(now);
+                self.began.set(Some(began));
+                now > began + most
+            }
+        }
+    }
+}
+
 /// Why a run was ended. No script can catch that.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Stop {
@@ -180,8 +206,7 @@ fn no_memory() -> mlua::Error {
 /// The state of a run outside Lua.
 struct Run {
     limits: Limits,
-    /// The thread's processor time at the first look at the clock. Most scripts end before that.
-    began: Cell<Option<Duration>>,
+    timer: Timer,
     stop: Cell<Option<Stop>>,
     /// The line of the script at which it has failed.
     line: Cell<Option<usize>>,
@@ -191,8 +216,8 @@ struct Run {
 
 impl Run {
     fn new(limits: Limits) -> Self {
-        let (began, stop, line, random) = Default::default();
-        Self { limits, began, stop, line, random }
+        let (stop, line, random) = Default::default();
+        Self { limits, timer: Timer::new(limits.time), stop, line, random }
     }
 
     fn end(&self, stop: Stop) -> mlua::Error {
@@ -201,17 +226,7 @@ impl Run {
     }
 
     fn check_time(&self) -> mlua::Result<()> {
-        let is_over = match self.limits.time {
-            Time::Until(deadline) => Instant::now() >= deadline,
-            Time::Processor(most) => {
-                let now = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime));
-                let now = now.unwrap_or_default();
-                let began = self.began.get().unwrap_or(now);
-                self.began.set(Some(began));
-                now > began + most
-            }
-        };
-        if is_over { Err(self.end(Stop::Time)) } else { Ok(()) }
+        if self.timer.is_over() { Err(self.end(Stop::Time)) } else { Ok(()) }
     }
 
     /// Executes a function of the prelude that is written in Rust. Returns its result, and the message of an ordinary error.

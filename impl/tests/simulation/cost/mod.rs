@@ -51,7 +51,7 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let drill = Drill::ALL[(seed % ROUND / 6) as usize];
     // Every other round draws its policies.
     let round = (seed / ROUND) as usize;
-    let policies = if round % 2 == 0 {
+    let policies = if round.is_multiple_of(2) {
         P::POLICIES[round / 2 % P::POLICIES.len()].to_vec()
     } else {
         drawn::<P>(3, &[], Guarantees::Kept, &mut Random::new(seed)).1

@@ -24,7 +24,8 @@ fixed! {
     contested(epoch: Epoch),
 }
 
-const RECOVERY_AND_CHANGES: &str = "recovery while members change (otherwise: raft-recovery)";
+const RECOVERY_AND_CHANGES: &str =
+    "recovery while members change (the theorem raft-recovery covers recovery with fixed members)";
 
 /// The theorem.
 pub(crate) const RAFT: Theorem = Theorem {

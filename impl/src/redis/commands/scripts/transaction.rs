@@ -18,7 +18,7 @@ use crate::redis::commands::planner::checked;
 use crate::redis::commands::table::{Kind, Meaning, find};
 use crate::redis::commands::task::{Queued, Task, Watched};
 use crate::redis::commands::view::View;
-use crate::redis::lua::{Limits, Stop};
+use crate::redis::lua::{Limits, Stop, Timer};
 use crate::redis::resp::{Arguments, Response};
 
 /// The greatest number of keys that a transaction with scripts reads, and that it writes.
@@ -104,8 +104,11 @@ impl Scripted {
 
     fn responses(&self, snapshot: &mut Snapshot, limits: Limits) -> Result<Response, Stop> {
         let (mut responses, mut length) = (Vec::new(), 0);
+        // The scripts of one `EXEC` share the limit, or else a thousand short ones would stall all other clients.
+        let timer = Timer::new(limits.time);
         for command in &self.commands {
             let response = match command {
+                Queued::Script(_) if self.is_exec && timer.is_over() => return Err(Stop::Time),
                 Queued::Answer(response) => response.clone(),
                 Queued::Task(task) => snapshot.execute(task)?,
                 Queued::Script(invocation) => {
