@@ -8,28 +8,17 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::{LogPosition, Refusal};
+use holdfast_models::vocabulary::Refusal;
 
-use super::mailbox::{Letter, Mailbox};
-use super::pipeline::Place;
+use super::mailbox::{Letter, Looking, Mailbox};
 use crate::hosted::Contents;
 use crate::native::Failure;
-use crate::redis::commands::{Cursors, Look, failed};
+use crate::redis::commands::{Cursors, failed};
 use crate::redis::resp::Response;
 use crate::submission::Submitter;
 
 /// The pause before a store that lags is read again.
 const PAUSE: Duration = Duration::from_millis(5);
-
-/// A command that waits for the local store.
-pub(super) struct Looking {
-    pub(super) connection: u64,
-    pub(super) place: Place,
-    pub(super) look: Look,
-    /// The position that the store must have applied, if there is a log.
-    pub(super) needed: LogPosition,
-    pub(super) deadline: Instant,
-}
 
 /// A command on its way to the driver. It gets a letter in any case.
 struct Asking(Arc<Mailbox>, Option<Looking>);

@@ -2,12 +2,15 @@
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Reply};
+use holdfast_models::vocabulary::{ClientId, LogPosition, Reply};
 
-use super::lanes::{LaneId, Ran};
-use super::looks::Looking;
+use super::pipeline::Place;
 use crate::hosted::Contents;
+use crate::redis::commands::{Look, Scripted, Snapshot};
+use crate::redis::lua::Stop;
+use crate::redis::resp::Response;
 use crate::submission::{Announcer, Submitter};
 
 /// A message from the driver's thread to the gateway's.
@@ -22,6 +25,27 @@ pub(super) enum Letter {
     Store(Looking, Option<Contents>),
     /// The result of a script's thread.
     Ran(LaneId, Box<Ran>),
+}
+
+/// A command that waits for the local store.
+pub(super) struct Looking {
+    pub(super) connection: u64,
+    pub(super) place: Place,
+    pub(super) look: Look,
+    /// The position that the store must have applied, if there is a log.
+    pub(super) needed: LogPosition,
+    pub(super) deadline: Instant,
+}
+
+/// The number of a lane. It is never used again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct LaneId(pub(super) usize);
+
+/// The result of a thread that has run a slow script.
+pub(super) struct Ran {
+    pub(super) scripted: Scripted,
+    pub(super) snapshot: Snapshot,
+    pub(super) result: Result<Option<Response>, Stop>,
 }
 
 /// A queue that wakes the gateway. The driver's limits bound its length.

@@ -166,6 +166,7 @@ impl Ask {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let asked = product::chosen(product, &self.flags)?;
+        conflicts::refuse_contradictions(product, &asked)?;
         let configured = |chosen: &Chosen<'_>| self.configured(families, chosen);
         let (scope, gaps, causes) = self.weakest(families, product, &asked)?;
         let chosen = &gaps.as_ref().map_or(&scope.chosen, |gaps| &gaps.shown).clone();

@@ -7,7 +7,6 @@ use holdfast_products::{Chosen, Product};
 use super::conflicts::Evidence;
 use super::product::{ACCEPT, Asked, Scope};
 use crate::catalog::program;
-use crate::error::Failure;
 
 /// A fact that the user has not stated.
 #[derive(Clone, Debug)]
@@ -48,17 +47,6 @@ impl Missing {
         let value = format!("<{}>", if choices.is_empty() { name } else { &choices });
         Self { name, value, help: Some(help) }
     }
-}
-
-/// # Errors
-/// If the value of a flag is still a placeholder.
-pub(super) fn refuse_placeholder(flag: &str, value: &str) -> Result<(), Failure> {
-    if value.starts_with('<') && value.ends_with('>') {
-        return Err(Failure::Usage(format!(
-            "--{flag} {value} is a placeholder. Replace each placeholder by the value for your servers."
-        )));
-    }
-    Ok(())
 }
 
 /// The question again, with the `missing` facts. Pasted lines may hold passwords, so their settings are repeated as flags.

@@ -12,9 +12,7 @@ use holdfast_products::{
     Chosen, PRODUCTS, Product, Setting, Translation, find, is_switch, release,
 };
 
-use super::conflicts::refuse_contradictions;
 use super::lines::{is_alike, lines};
-use super::placeholders::refuse_placeholder;
 use super::said::{COMMAND_LINE, Given, Said, name_in};
 use crate::catalog::{self, Family, family};
 use crate::error::Failure;
@@ -204,7 +202,7 @@ impl Scope {
 /// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one counts.
 ///
 /// # Errors
-/// If a file cannot be read, or a value is invalid or contradicts the input.
+/// If a file cannot be read, or a value is invalid.
 pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<Asked, Failure> {
     for flag in matches.ids() {
         let values = matches.try_get_raw(flag.as_str()).ok().flatten().into_iter().flatten();
@@ -253,9 +251,18 @@ pub(super) fn chosen(product: &'static Product, matches: &ArgMatches) -> Result<
         matches.contains_id(MORE).then(|| "--".to_owned()).into_iter().chain(more(matches)),
     );
     let scopes = scopes(product, &said, release.as_ref());
-    let asked = Asked { scopes, said, release, is_accepted, repeated };
-    refuse_contradictions(product, &asked)?;
-    Ok(asked)
+    Ok(Asked { scopes, said, release, is_accepted, repeated })
+}
+
+/// # Errors
+/// If the value of a flag is still a placeholder.
+fn refuse_placeholder(flag: &str, value: &str) -> Result<(), Failure> {
+    if value.starts_with('<') && value.ends_with('>') {
+        return Err(Failure::Usage(format!(
+            "--{flag} {value} is a placeholder. Replace each placeholder by the value for your servers."
+        )));
+    }
+    Ok(())
 }
 
 /// Notes the release on the command line.

@@ -8,9 +8,10 @@ use holdfast_models::vocabulary::{
     Key, LogPosition, Only, Operation, Outcome, Refusal, Timed, Token, Until, Value,
 };
 
-use super::slow::{Ran, exceeded};
+use super::slow::exceeded;
 use super::{Done, Job, Output};
 use crate::digest::digest;
+use crate::gateway::mailbox::Ran;
 use crate::gateway::wanted::Finished;
 use crate::native::{Failure, fits_answer};
 use crate::redis::commands::{Scripted, Snapshot, Updated, failed, too_much_named};

@@ -17,18 +17,13 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Key, ReplicaId, Terms, Token, Value};
 
-use super::mailbox::Mailbox;
+use super::mailbox::{LaneId, Mailbox, Ran};
 use super::pipeline::Place;
 use super::wanted::{Finished, Owner, Wanted};
 use crate::redis::commands::{Scripted, Updated};
 use crate::redis::resp::Response;
 use lane::{Lane, Next};
-pub(super) use slow::Ran;
 use slow::Threads;
-
-/// The number of a lane. It is never used again.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct LaneId(usize);
 
 /// A transaction of a connection.
 pub(super) struct Job {

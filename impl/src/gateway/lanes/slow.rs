@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::LaneId;
-use crate::gateway::mailbox::{Letter, Mailbox};
+use crate::gateway::mailbox::{LaneId, Letter, Mailbox, Ran};
 use crate::redis::commands::{Scripted, Snapshot};
 use crate::redis::lua::{Limits, STACK, Stop, Time};
 use crate::redis::resp::Response;
@@ -18,13 +17,6 @@ const MEMORY: usize = 64 << 20;
 
 /// The greatest number of threads.
 const MOST: usize = 16;
-
-/// What a thread hands back.
-pub(in crate::gateway) struct Ran {
-    pub(super) scripted: Scripted,
-    pub(super) snapshot: Snapshot,
-    pub(super) result: Result<Option<Response>, Stop>,
-}
 
 pub(super) struct Threads {
     mailbox: Arc<Mailbox>,
