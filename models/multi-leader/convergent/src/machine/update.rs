@@ -118,7 +118,7 @@ impl Turn<'_> {
         dot
     }
 
-    /// Answers an update request that is refused or changes nothing (see rule 1.3).
+    /// Answers an update request that is refused or changes nothing. Part of rule 1.3.
     ///
     /// The client treats the reply as final, so the outcome is recorded and a duplicate of the request gets the same one.
     /// `Unsupported` need not be recorded, because a duplicate would be refused in the same way.

@@ -70,7 +70,7 @@ impl Turn<'_> {
         Change::Move { to, latest, answered: self.replica.durable.answered.clone() }
     }
 
-    /// Handles an entry that arrived before earlier entries of the same log. The entry is dropped (see rule 2.1).
+    /// Handles an entry that arrived before earlier entries of the same log. The entry is dropped. Part of rule 2.1.
     ///
     /// A scenario can switch off the safeguard `NewHomeDrained` to show what then goes wrong. In that case a region acts on a
     /// `Move` entry even if it arrives early.
@@ -113,7 +113,7 @@ impl Turn<'_> {
     }
 
     /// If takeovers are enabled, any message from `region` ends the suspicion that it has failed, and restarts its `Silence`
-    /// timer (see rule 4.1).
+    /// timer. Part of rule 4.1.
     pub(crate) fn on_sign_of_life(&mut self, region: ReplicaId) {
         if self.policy.disaster == Disaster::TakeOver {
             self.replica.suspected = self.replica.suspected.without(region);
