@@ -156,7 +156,7 @@ fn python() -> Option<&'static str> {
 #[test]
 fn no_two_clients_hold_a_lock_and_fencing_tokens_grow_through_failovers() {
     let Some(python) = python() else { return };
-    let found = compete(&mut Processes::started("single-leader", "locks", ""), python);
+    let found = compete(&mut Processes::started("single-leader", "redis-locks", ""), python);
     assert_eq!(found, Violations { overlaps: 0, stale_tokens: 0 });
 }
 
