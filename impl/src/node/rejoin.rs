@@ -34,7 +34,7 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         && let Some(blank) = blank_in_doubt(protocol, me)
     {
         tracing::error!(
-            "this disk has lost synced data, and the replica has run on it since. The replica now copies the state of the \
+            "forgotten writes: this disk has lost synced data, and the replica has run on it since. The replica now copies the state of the \
              other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
         );
         let recent = first_request(store.lineage().last_count().unwrap_or_default());
@@ -53,12 +53,12 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     match (evidence, &doubting) {
         (Some(evidence), Some(_)) => tracing::error!(
             %evidence,
-            "this disk has lost synced data: the replica serves no client until it has recovered from the other replicas. GET \
+            "forgotten writes: this disk has lost synced data: the replica serves no client until it has recovered from the other replicas. GET \
              /readyz shows what it is waiting for. See spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (Some(evidence), None) => tracing::error!(
             %evidence,
-            "this disk has lost synced data, but the replica takes part without recovering: the next failover may lose \
+            "forgotten writes: this disk has lost synced data, but the replica takes part without recovering: the next failover may lose \
              acknowledged writes. See `rejoin` in spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (None, Some(_)) => tracing::info!(
