@@ -76,7 +76,7 @@ fn what_nothing_could_have_broken_is_not_said_to_hold() {
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--down", "1"]);
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
     for promise in [LOST, "linearizable", "quiet-means-converged"] {
-        assert!(answer(&asked, promise).contains("never put to the test"), "{}", asked.out);
+        assert!(answer(&asked, promise).contains("never exercised"), "{}", asked.out);
     }
     assert!(answer(&asked, "an-update-is-acknowledged").contains("unreachable"), "{}", asked.out);
     // This invariant does not depend on acknowledgements.

@@ -130,8 +130,14 @@ fn sloppy_quorums_do_not_overlap() {
 #[test]
 fn impossible_quorums_are_refused() {
     for (flags, said) in [
-        (["--n", "3", "--w", "4"], "a key has 3 homes, so no update would be acknowledged"),
-        (["--n", "3", "--r", "4"], "a key has 3 homes, so no read would be answered"),
+        (
+            ["--n", "3", "--w", "4"],
+            "a key has 3 homes (replicas that store it), so no update would be acknowledged",
+        ),
+        (
+            ["--n", "3", "--r", "4"],
+            "a key has 3 homes (replicas that store it), so no read would be answered",
+        ),
         (["--n", "3", "--replicas", "2"], "there are 2 replicas"),
         (["--n", "3", "--fallback", "keeps-hints"], "of 4 replicas one is"),
         (["--versions", "siblings", "--agreement", "everything"], "have no siblings"),

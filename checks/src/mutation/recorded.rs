@@ -33,7 +33,7 @@ pub struct Tally {
     /// Those that only a unit test notices.
     #[serde(default)]
     pub unit_tested: usize,
-    /// Those that were never put to the test: no scenario reaches them in a state where they matter, no unit test
+    /// Those that were never exercised: no scenario reaches them in a state where they matter, no unit test
     /// notices them, and they are not known to do no harm.
     pub idle: usize,
     /// Those that survive and are known to do no harm.

@@ -42,6 +42,8 @@ impl<P: Hosted> OwnDisk<P> {
         if self.synced.take().as_ref() == Some(message) {
             return Ok(());
         }
-        Err(format!("the replica was told {message:?} before its disk had synced that"))
+        Err(format!(
+            "the replica was notified of a sync ({message:?}) before its disk had synced that data"
+        ))
     }
 }

@@ -39,7 +39,8 @@ impl fmt::Display for Divergence {
 
 impl std::error::Error for Divergence {}
 
-const CONTRADICTION: &str = "the machine finds that its state contradicts itself";
+const CONTRADICTION: &str =
+    "the state machine panicked, for example because its state is inconsistent";
 
 /// The result of `run`, unless it panics. Inputs of a node are checked, but an edited trace may have any.
 fn caught<T>(run: impl FnOnce() -> T) -> Option<T> {
@@ -85,7 +86,10 @@ pub(super) fn replayed<P: Hosted>(
         let (payload, end) = match find_record(trace, offset) {
             Found::Record { header, payload, end } if header.sequence == step => (payload, end),
             Found::Record { header, .. } => {
-                return diverges(format!("step {} is in its place", header.sequence));
+                return diverges(format!(
+                    "the record is missing or out of order: found step {} instead",
+                    header.sequence
+                ));
             }
             // A crash has interrupted the last record.
             Found::End | Found::Incomplete => return Ok((player.replayed, player.replies.left)),
@@ -121,7 +125,9 @@ impl<P: Hosted> Player<'_, P> {
         let (written, now, input) = match entry {
             Entry::Started { me, configuration, durable, now, digests } => {
                 if configuration != self.configuration {
-                    return Err("it is a trace of another configuration".to_owned());
+                    return Err(
+                        "the trace was recorded with a different cluster configuration".to_owned()
+                    );
                 }
                 let start = || self.protocol.start(me, durable.as_ref(), now, &mut effects);
                 self.running = Some((me, caught(start).ok_or(CONTRADICTION)?));
@@ -132,7 +138,7 @@ impl<P: Hosted> Player<'_, P> {
             }
             Entry::Stepped { now, pace, input, digests } => {
                 let Some((me, replica)) = &mut self.running else {
-                    return Err("a step of a replica that was not started".to_owned());
+                    return Err("the trace has a step before the replica's boot".to_owned());
                 };
                 let protocol = self.protocol.clone().at_pace(pace);
                 let input = input.input();
@@ -163,10 +169,14 @@ impl<P: Hosted> Player<'_, P> {
         let (me, replica) = self.running.as_ref().ok_or("nothing runs")?;
         let found = Digests::of(replica, &effects, written.state.is_some());
         if found.effects != written.effects {
-            return Err("the state machine has other effects".to_owned());
+            return Err(
+                "the replayed step has different effects than the trace recorded".to_owned()
+            );
         }
         if found.state != written.state {
-            return Err("the state machine reaches another state".to_owned());
+            return Err(
+                "the replayed step reaches a different state than the trace recorded".to_owned()
+            );
         }
         self.replayed.states += u64::from(written.state.is_some());
         self.replies.add(&effects);

@@ -76,7 +76,7 @@ impl Replies {
         let Some(given) = self.given.iter().position(is_it).and_then(|at| self.given.remove(at))
         else {
             return Err(format!(
-                "{to} got a reply that the state machine had not given, or not again"
+                "{to} got a reply that the state machine had not given, or had given fewer times"
             ));
         };
         let Writes { written, synced } = self.writes;

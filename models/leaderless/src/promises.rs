@@ -16,15 +16,19 @@ use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
-    Promise::new(&[MAKES_PROGRESS], "where disks remember or are doubted", Leaderless::remembers),
+    Promise::new(
+        &[MAKES_PROGRESS],
+        "where no disk loses synced data, or a replica recovers after such a loss",
+        Leaderless::remembers,
+    ),
     Promise::new(
         &[REPLICAS_RECOVER],
-        "with anti-entropy, where all replicas order versions alike and keep tombstones",
+        "with anti-entropy, where all replicas order versions in the same way and keep tombstones",
         |policy, under| policy.orders_alike(under) && policy.anti_entropy == AntiEntropy::Ranges,
     ),
     Promise::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST],
-        "where later writes get later versions, no stored write is refused, and fewer than w disks are lost or forget",
+        "where later writes get later versions, no stored write is reported as failed, and fewer than w disks are lost or lose synced data",
         |policy, under| {
             // A refused write may live on with a higher version than the client's next one, and replace that.
             policy.orders_writes(under)
@@ -38,7 +42,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
             ACKNOWLEDGED_UPDATES_ARE_STORED,
             ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
         ],
-        "where later writes get later versions, quorums and not majorities decide, and no disk is lost or forgets",
+        "where later writes get later versions, Paxos is not used, and no disk is lost or loses synced data",
         |policy, under| {
             policy.orders_writes(under)
                 && policy.agreement == Agreement::Nothing
@@ -48,24 +52,24 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where later writes get later versions, w + r > n, reads write back, and updates that read first are agreed on",
+        "where later writes get later versions, w + r > n, reads write back, and read-modify-write operations use Paxos",
         Leaderless::is_linearizable,
     ),
     Promise::new(
         &[EQUAL_VERSIONS_ARE_EQUAL, VERSIONS_NEVER_DECREASE, PROMISES_NEVER_DECREASE],
-        "where versions name their authors, and no disk forgets",
+        "where a version includes its author to break ties, and no disk loses synced data",
         |policy, under| {
             policy.orders_alike(under) && policy.ties == TieBreak::Author && under.disks_remember()
         },
     ),
     Promise::new(
         &[TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE],
-        "where later writes get later versions, tombstones are kept, and no disk is lost or forgets",
+        "where later writes get later versions, tombstones are kept, and no disk is lost or loses synced data",
         |policy, under| policy.orders_writes(under) && under.disks_remember() && under.lost() == 0,
     ),
     Promise::new(
         &[HINTS_ARE_KEPT_UNTIL_HANDED_OVER],
-        "where hints do not expire, and no disk is lost or forgets",
+        "where hints do not expire, and no disk is lost or loses synced data",
         |policy, under| {
             policy.orders_alike(under)
                 && policy.hints == HintExpiry::Never
@@ -80,12 +84,12 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[STEPS_ARE_PROVED],
-        "with the settings of the theorems, where no disk forgets and no client names its own quorum",
+        "with the settings that the theorems assume, where no disk loses synced data and no client chooses its own quorum",
         |policy, under| policy.steps_as_proved(under.clients) && under.disks_remember(),
     ),
     Promise::new(
         &[STEPS_ARE_RIGHT],
-        "with all safeguards, where homes stay and no client names its own quorum",
+        "with all safeguards, where membership is fixed and no client chooses its own quorum",
         |policy, under| {
             policy.safeguards == Safeguards::ALL
                 && policy.membership == Membership::Configured
@@ -96,7 +100,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     .in_the_table(),
     Promise::new(
         &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
-        "where messages are repeated until they arrive, and nothing else goes wrong",
+        "where messages are resent until they arrive, and no other fault occurs",
         |policy, under| policy.remembers(under) && under.only_delays(),
     )
     .in_the_table(),
@@ -117,7 +121,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
             SETTLED_CHANGES_ARE_KNOWN,
             SETTLED_CHANGES_ARE_HANDED_OVER,
         ],
-        "where later writes get later versions, and no disk is lost or forgets",
+        "where later writes get later versions, and no disk is lost or loses synced data",
         |policy, under| policy.orders_writes(under) && under.disks_remember() && under.lost() == 0,
     )
     .in_the_table(),

@@ -76,7 +76,7 @@ impl Answer<'_> {
         if self.holds() && self.is_open {
             Finding::Undecided.to_string()
         } else if self.is_vacuous() {
-            "never put to the test".to_owned()
+            "never exercised".to_owned()
         } else if self.is_not_asked() {
             "not asked".to_owned()
         } else {

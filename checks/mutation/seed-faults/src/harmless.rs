@@ -52,7 +52,7 @@ impl Harmless {
         let entries =
             in_scope.flat_map(|it| it.faults.iter().map(|name| (&*it.protocol, name.clone())));
         let needless = entries.filter(|entry| !undetected.contains(entry));
-        needless.map(|(protocol, name)| format!("{FILE}: delete {name:?} of {protocol}. That fault is detected, or no longer exists.")).collect()
+        needless.map(|(protocol, name)| format!("{FILE}: delete {name:?} of {protocol}. That mutant is detected, or no longer exists.")).collect()
     }
 
     /// Why `fault` does no harm, if that is known.

@@ -213,7 +213,7 @@ fn try_faults(
             .collect(),
     };
     for (fault, listed) in &faults.alone {
-        eprintln!("{}: a build of its own", fault.id);
+        eprintln!("{}: needs a separate build", fault.id);
         if let Some(why) = copy::build_with(root, listed, scope, sources)? {
             results.unusable.push((fault, why));
             continue;

@@ -62,7 +62,7 @@ impl Reached {
             let asked = Asked { scenario, fault: None, states: usize::MAX, time };
             match worker.ask(&Question::Scenario(asked), time)? {
                 Heard::Answer(Answer::Reached(reach)) => Ok(reach),
-                other => Err(format!("{name} without a fault: {other:?}")),
+                other => Err(format!("{name} without any mutant: {other:?}")),
             }
         })?;
         reached.scenarios.extend(missing.iter().map(|name| (**name).to_owned()).zip(found));

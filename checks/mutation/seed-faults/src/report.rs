@@ -30,7 +30,7 @@ pub(crate) fn list(faults: &[&Fault], out: &mut dyn Write) -> io::Result<u8> {
     for Fault { id, function, what, .. } in faults {
         writeln!(out, "{id} in {function}: {what}")?;
     }
-    writeln!(out, "{} faults", faults.len())?;
+    writeln!(out, "{} mutants", faults.len())?;
     Ok(0)
 }
 
@@ -112,8 +112,8 @@ impl Results<'_> {
             let Detections { harmful, by_vectors, .. } = detections[name];
             writeln!(
                 out,
-                "{name:15} {tried:5} faults: {noticed} noticed ({harmful} as harmful, {by_vectors} by test vectors), {unit_tested} only by unit tests, {idle} never put to \
-                 the test, {harmless} harmless, {} survived",
+                "{name:15} {tried:5} mutants: {noticed} detected ({harmful} as harmful, {by_vectors} by test vectors), {unit_tested} only \
+                 by unit tests, {idle} never exercised, {harmless} harmless, {} survived",
                 tally.unexplained()
             )?;
         }
@@ -127,7 +127,7 @@ impl Results<'_> {
         let (word, said) = match (fate, by_test.or_else(harmless)) {
             (Fate::Noticed { scenario, noticed }, _) => {
                 let word = match noticed.by {
-                    By::Verdict | By::Panic => "noticed",
+                    By::Verdict | By::Panic => "detected",
                     By::Behaviour => "behaviour",
                     By::Vector => "vector",
                     By::Steps => "steps",
@@ -137,24 +137,24 @@ impl Results<'_> {
             }
             (Fate::Idle, None) => (
                 "idle",
-                "never put to the test: no scenario reaches it in a state where it matters"
+                "never exercised: no scenario reaches the mutated code in a state where the change matters"
                     .to_owned(),
             ),
             (Fate::Idle | Fate::Unreached | Fate::Survived { .. }, Some((word, why))) => {
                 (word, why.to_owned())
             }
-            (Fate::Unreached, None) => ("UNREACHED", "no scenario gets there".to_owned()),
+            (Fate::Unreached, None) => ("UNREACHED", "no scenario reaches the mutated code".to_owned()),
             (Fate::Survived { tried, unfinished, left }, None) => {
                 let tried = tried - unfinished;
                 let unfinished = match unfinished {
                     0 => String::new(),
-                    count => format!("; {count} grew too large"),
+                    count => format!("; {count} had too many states to finish"),
                 };
                 let left = match left {
                     0 => String::new(),
                     left => format!("; {left} others were not tried"),
                 };
-                ("SURVIVED", format!("{tried} scenarios come out as claimed{unfinished}{left}"))
+                ("SURVIVED", format!("{tried} scenarios still have their expected verdicts{unfinished}{left}"))
             }
         };
         let Fault { id, function, what, .. } = fault;

@@ -103,7 +103,7 @@ impl Selection {
         };
         let is_known = |name: &String| selected.all().any(|fault| fault.is(name));
         match self.faults.iter().find(|name| !is_known(name)) {
-            Some(unknown) => Err(format!("there is no fault called \"{unknown}\"")),
+            Some(unknown) => Err(format!("there is no mutant called \"{unknown}\"")),
             None => Ok(selected),
         }
     }

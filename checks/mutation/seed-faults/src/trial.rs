@@ -30,7 +30,7 @@ const STEPS_AFTER_A_CHANGE: usize = 100_000;
 pub(crate) enum Fate {
     /// A scenario noticed it.
     Noticed { scenario: String, noticed: Noticed },
-    /// It was never put to the test: no scenario reaches it in a state where it matters.
+    /// It was never exercised: no scenario reaches it in a state where it matters.
     Idle,
     /// No scenario reaches its place.
     Unreached,

@@ -14,7 +14,7 @@ use crate::catalog::Family;
 const LEGEND: &str = "\
 .  kept in everything that was explored
 6  broken in a run of 6 steps
--  never put to the test: what it is about never happens
+-  never exercised: the situation that the guarantee covers never occurs
 ?  the search ended early: nothing is known to be wrong, and nothing to be right
    nothing, where it was not asked
 

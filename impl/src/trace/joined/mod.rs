@@ -83,7 +83,10 @@ impl fmt::Display for Disagreement {
         match self {
             Self::Diverges { divergence, .. } => divergence.fmt(f),
             Self::Unsent { step, from, message, .. } => {
-                write!(f, "step {step}: {from} had not sent this replica, or not again, {message}")
+                write!(
+                    f,
+                    "step {step}: this replica received a message that {from} had not sent to it, or had sent fewer times: {message}"
+                )
             }
         }
     }

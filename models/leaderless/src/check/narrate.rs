@@ -61,16 +61,16 @@ impl Narrate for Leaderless {
                 format!("{ballot} is less than {promised}, which is promised")
             }
             Message::Gather { tag, .. } => {
-                format!("homes are {}; what do you hold?", tag.homes.members)
+                format!("members are {}; what do you hold?", tag.homes.members)
             }
             Message::Gathered { piece, .. } => contents(piece),
             Message::Settle { piece, .. } => format!("hold {}", contents(piece)),
             Message::Settled { .. } => "I hold all that".to_owned(),
-            Message::Outdated { homes } => format!("homes are {}", homes.members),
+            Message::Outdated { homes } => format!("members are {}", homes.members),
             Message::Disregard(_) => {
-                "my disk may have forgotten what I stored: do not count on it".to_owned()
+                "my disk may have lost data: do not count my earlier answers".to_owned()
             }
-            Message::Disregarded(_) => "I do not count on it".to_owned(),
+            Message::Disregarded(_) => "I no longer count your earlier answers".to_owned(),
             Message::Recover { .. } => "what do you hold?".to_owned(),
             Message::Recovered { piece, .. } => contents(piece),
         }
@@ -78,13 +78,13 @@ impl Narrate for Leaderless {
 
     fn timeout(timer: Timer) -> String {
         let told = match timer {
-            Timer::Resend => "repeats what may have been lost",
-            Timer::Fallback => "turns to stand-ins",
+            Timer::Resend => "resends messages that may have been lost",
+            Timer::Fallback => "tries fallback replicas",
             Timer::Deadline => "stops waiting",
-            Timer::CommitWait => "checks whether its clock has passed",
-            Timer::Handoff => "offers its hints to their homes",
+            Timer::CommitWait => "checks whether its commit wait is over",
+            Timer::Handoff => "offers its hints to their intended replicas",
             Timer::ExpireHints => "drops expired hints",
-            Timer::Compare => "compares keys with other homes",
+            Timer::Compare => "compares keys with other replicas",
             Timer::Reap => "drops expired tombstones",
         };
         told.to_owned()
@@ -156,10 +156,10 @@ impl Narrate for Leaderless {
             told.extend(ballot.map(|ballot| format!("promises {} for {key}", ballot_of(*ballot))));
         }
         if is.homes != was.homes {
-            told.push(format!("homes are {}", is.homes.members));
+            told.push(format!("members are {}", is.homes.members));
         }
         if was.unsettled.is_some() && is.unsettled.is_none() {
-            told.push("the change is settled".to_owned());
+            told.push("the membership change is complete".to_owned());
         }
         for (author, pending) in &after.pending {
             let stage = waits_for(&pending.stage);
@@ -200,11 +200,11 @@ impl Narrate for Leaderless {
 const fn waits_for(stage: &Stage) -> &'static str {
     match stage {
         Stage::Asking { .. } => "answers",
-        Stage::Storing { .. } => "homes to store it",
+        Stage::Storing { .. } => "replicas to store it",
         Stage::Preparing { .. } => "promises",
-        Stage::Accepting { .. } => "homes to accept it",
-        Stage::Gathering { .. } => "the registers of the old homes",
-        Stage::Settling { .. } => "the new homes to store them",
+        Stage::Accepting { .. } => "replicas to accept it",
+        Stage::Gathering { .. } => "the registers of the old members",
+        Stage::Settling { .. } => "the new members to store them",
     }
 }
 

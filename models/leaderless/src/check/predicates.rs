@@ -258,8 +258,10 @@ pub(crate) fn is_well_formed(policy: &Leaderless, id: ReplicaId, replica: &Repli
     expect_that(
         registers_fit,
         "a replica stores only its own keys, each with sorted versions that it has seen",
-    ) && expect_that(hints_fit, "a hint is kept for a replica of its key, by a node that is none")
-        && expect_that(counts_fit, "a coordinator counts only the replicas of the key")
+    ) && expect_that(
+        hints_fit,
+        "a hint is intended for a replica of its key, and is kept by a node that is not a replica of that key",
+    ) && expect_that(counts_fit, "a coordinator counts only the replicas of the key")
 }
 
 /// Whether only homes of the key are counted.

@@ -94,13 +94,14 @@ impl Leaderless {
             ("r", read_quorum, "read would be answered"),
         ] {
             if quorum > copies {
-                let problem = format!("a key has {copies} homes, so no {never}");
+                let problem =
+                    format!("a key has {copies} homes (replicas that store it), so no {never}");
                 return senseless(setting, quorum.to_string(), problem);
             }
         }
         if self.fallback != Fallback::Nobody && replicas == copies {
             let problem = format!(
-                "every replica is a home, and none is left to stand in; of {} replicas one is",
+                "every replica stores every key, so none is left as a fallback; that needs at least {} replicas",
                 copies + 1
             );
             return senseless("fallback", spelt(Fallback::CHOICES, self.fallback), problem);

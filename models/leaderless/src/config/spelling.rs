@@ -48,7 +48,7 @@ pub fn versions(text: &str) -> Result<Versions, String> {
         None if text == "siblings" => Ok(Versions::Siblings),
         Some(("commit-wait", ticks)) => match ticks.parse() {
             Ok(uncertainty) => Ok(Versions::CommitWait { uncertainty }),
-            Err(error) => Err(format!("\"{ticks}\" is no number that fits: {error}")),
+            Err(error) => Err(format!("\"{ticks}\" is not a valid number of ticks: {error}")),
         },
         None | Some(_) => Err(choices.to_owned()),
     }

@@ -52,10 +52,10 @@ fixed! {
 }
 
 const LEFT_OUT: &[&str] = &[
-    "recovery, beyond the theorem quorum-recovery",
-    "changes of homes",
-    "requests that run twice",
-    "a client's own quorum",
+    "recovery from data loss, except for what the theorem quorum-recovery covers",
+    "membership changes",
+    "requests that are executed twice",
+    "quorums that a client chooses",
 ];
 
 /// The theorem about reads that write back what they found.
@@ -75,7 +75,7 @@ pub const QUORUM_REGISTER: Theorem = Theorem {
 /// The theorem about reads that do not.
 pub const QUORUM_READS: Theorem = Theorem {
     name: "quorum-reads",
-    sentence: "With w + r > n, a read returns a write that is no older than any that was acknowledged when it began.",
+    sentence: "With w + r > n, a read returns a write at least as new as every write that was acknowledged before the read began.",
     system: |safeguards| {
         System::from(Protocol {
             axioms: axioms(safeguards),

@@ -16,13 +16,13 @@ use super::{
 /// The theorem.
 pub(crate) const QUORUM_PROGRESS: Theorem = Theorem {
     name: "quorum-progress",
-    sentence: "If its coordinator, r homes and w homes are up, and its deadline does not pass, a read or a write is answered.",
+    sentence: "A read or a write is answered if its coordinator, a read quorum and a write quorum are up, and its deadline does not pass.",
     system: |_| {
         let goal = |s: &Quorums| {
             s.acknowledged(request(), new()) | exists(|x| s.returned(request(), latest(), x))
         };
         System::from(Run { axioms: axioms(), from, stages, goal, statements })
-            .leaving_out(&["replicas in doubt", "other requests at the same time"])
+            .leaving_out(&["recovering replicas", "other requests at the same time"])
     },
 };
 

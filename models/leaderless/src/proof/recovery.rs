@@ -17,11 +17,11 @@ state! {
         counts(coordinator: Replica, replica: Replica, version: Version),
         /// {version} was acknowledged, as stored by {quorum}
         acknowledged(version: Version, quorum: WriteQuorum),
-        /// {replica} is in doubt
+        /// {replica} is recovering
         doubts(replica: Replica),
-        /// {coordinator} disregards what the replica in doubt has said before
+        /// {coordinator} disregards what the recovering replica has said before
         disregards(coordinator: Replica),
-        /// {replica} has answered the one in doubt
+        /// {replica} has answered the recovering replica
         answered(replica: Replica),
         /// the answer of {replica} has {version} or a newer one
         told(replica: Replica, version: Version),
@@ -31,16 +31,16 @@ state! {
 /// The theorem.
 pub(crate) const QUORUM_RECOVERY: Theorem = Theorem {
     name: "quorum-recovery",
-    sentence: "With w of two or more, a replica that ends its doubt holds again every acknowledged write that it had stored.",
+    sentence: "With w of two or more, a replica that finishes recovering from data loss again holds every acknowledged write that it had stored.",
     system: |safeguards| {
         let s = &Recovering::before();
         let has_two = forall(|q| exists(|(n, m)| stores(n, q) & stores(m, q) & !n.is(m)));
         let axioms = vec![safeguards.demand("two-replicas-store", has_two)];
         let actions = [writes(s), recovery(s, safeguards)].concat();
         System::from(Protocol { axioms, actions, statements }).leaving_out(&[
-            "two replicas in doubt at a time",
-            "a disk that forgets and is not doubted",
-            "hints, ballots and changes of homes",
+            "two replicas that recover at the same time",
+            "a disk that loses synced data without the loss being detected",
+            "hints, Paxos ballots and membership changes",
         ])
     },
 };

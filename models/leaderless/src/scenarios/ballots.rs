@@ -26,7 +26,7 @@ const CHANGE_AND_LOOK: &[Client] =
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
     "writes-agree-too"
-        "Is a key linearizable if replicas agree on both writes and compare-and-sets?"
+        "Is a key linearizable if both writes and compare-and-sets use Paxos?"
         ONE_COPY, ONCE,
         &[
             client(&[write("x", "1", 0)]),
@@ -36,7 +36,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "additions-agree-in-turn" [C34]
-        "Does a second addition survive if the first one's author wins ties?"
+        "Does the second of two additions survive if the author of the first wins ties between versions?"
         agreeing(3), ONCE, IN_TURN;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds NO_ACKNOWLEDGED_UPDATE_IS_LOST, REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -48,7 +48,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED, LINEARIZABLE;
 
     "coordinator-hears-of-higher-ballots"
-        "Is a coordinator that missed several ballots refused only once?"
+        "Is a coordinator that missed several Paxos ballots rejected only once?"
         ONE_COPY, ONCE,
         &[client(&[add("n", 1, 1), add("n", 1, 1), add("n", 1, 1), add("n", 1, 0), read("n", 0)])];
         reached AN_UPDATE_IS_REFUSED, A_READ_FINDS_A_VALUE;
@@ -63,14 +63,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "plain-write-beside-a-read" [C36]
-        "Does a plain write survive if replicas agree on a read at the same time?"
+        "Does a plain write survive a concurrent read that uses Paxos?"
         Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE, WRITE_AND_READ_TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 16, LINEARIZABLE 17;
 
     "proposal-is-given-up"
-        "Can a reader see a proposal after its coordinator gave it up?"
+        "Can a reader see a proposed value after the coordinator abandoned the proposal?"
         FLEXIBLE, suspicions(1, &[0]),
         &[
             client(&[compare_and_set("x", None, "1", 0), Step::Tell(1)]),
@@ -90,13 +90,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
     "serial-read-proposes" [C35]
-        "Can a serial read see a change in progress that a later one misses?"
+        "Can a serial (Paxos) read see an update in progress that a later serial read misses?"
         FLEXIBLE, ONCE, CHANGE_AND_LOOK;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "serial-read-only-asks" [C35]
-        "Are serial reads linearizable if they do not propose what they found?"
+        "Are serial (Paxos) reads linearizable if they do not propose the value that they found?"
         without(Safeguard::SerialReadsPropose, FLEXIBLE), ONCE, CHANGE_AND_LOOK;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
@@ -113,7 +113,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "change-is-asked-for-again-after-a-read" [C37]
-        "What is a client told that retries a compare-and-set after others have read the value?"
+        "What answer does a client get if it retries a compare-and-set after others have read the value?"
         ONE_COPY, RETRYING,
         &[
             client(&[Step::Ask(Ask::CompareAndSet("x", None, "1"), At::Any)]),
@@ -123,7 +123,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "one-proposer-for-two-clients"
-        "Does at most one of two compare-and-sets succeed if one replica that is no home proposes both?"
+        "Does at most one of two compare-and-sets succeed if both have the same coordinator, which does not store the key?"
         ONE_COPY, ONCE,
         &[client(&[compare_and_set("x", None, "1", 0)]), client(&[compare_and_set("x", None, "2", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;

@@ -83,7 +83,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks";
         holds REGISTERS_ARE_WELL_FORMED, ROWS_ARE_OF_ONE_WRITER;
 
     "commit-wait" [C14]
-        "Are reads regular with wall-clock versions if writes wait until every clock has passed them?"
+        "Are reads regular with wall-clock versions if a write waits until every clock has passed its timestamp?"
         clocked(2, 1, 2, Versions::CommitWait { uncertainty: 0 }), AGREEING, TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, REGULAR;

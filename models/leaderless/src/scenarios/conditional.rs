@@ -57,14 +57,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
         violated NO_UPDATE_IS_LOST_UNSEEN 14, LINEARIZABLE 14;
 
     "additions-agree" [C34]
-        "Is an addition lost if replicas agree on each by Paxos?"
+        "Is an addition lost if each addition uses Paxos?"
         AGREEING, ONCE, ADD_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, EQUAL_VERSIONS_ARE_EQUAL, PROMISES_NEVER_DECREASE,
             VERSIONS_NEVER_DECREASE, LINEARIZABLE;
 
     "additions-agree-and-writes-do-not" [C34 C36]
-        "Are additions linearizable if replicas agree on them but not on plain writes?"
+        "Are additions linearizable if they use Paxos but plain writes do not?"
         Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE, ADD_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -104,7 +104,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
         violated PROMISES_NEVER_DECREASE 5, LINEARIZABLE 14;
 
     "plain-writes-beside-agreement" [C36]
-        "Is a key linearizable if Paxos updates and plain clock-stamped writes are mixed?"
+        "Is a key linearizable if Paxos updates are mixed with plain writes that are ordered by timestamp?"
         Leaderless { agreement: Agreement::Conditional, versions: Versions::WallClock, ..READING },
         ONCE, &[client(&[compare_and_set("x", None, "1", 0), write("x", "2", 0), read("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -112,14 +112,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 12, LINEARIZABLE 19;
 
     "change-is-asked-for-again" [C37]
-        "What is a client told that retries a compare-and-set after the value was changed back?"
+        "What answer does a client get if it retries a compare-and-set after the value was changed back?"
         Leaderless { agreement: Agreement::Everything, ..ONE_COPY }, RETRYING, CHANGE_BACK;
         reached EVERY_CLIENT_IS_DONE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated LINEARIZABLE 10;
 
     "failed-change-is-asked-for-again" [C37]
-        "Is a retried compare-and-set that failed before linearizable?"
+        "Is a compare-and-set linearizable if it fails and is then retried?"
         Leaderless { agreement: Agreement::Everything, ..ONE_COPY }, RETRYING,
         &[client(&[Step::Ask(Ask::CompareAndSet("x", Some("1"), "2"), At::Any)])];
         reached EVERY_CLIENT_IS_DONE;
@@ -159,7 +159,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Conditional update
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "one-agreement-after-the-other"
-        "Does a client see the result of each of its operations if replicas agree on them?"
+        "Does a client see the result of each of its operations if they use Paxos?"
         agreeing(1), ONCE, EVERYTHING;
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_REFUSED;
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;

@@ -49,7 +49,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
         violated TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE 10, SAFE 17;
 
     "tombstone-is-dropped-once-everybody-has-it" [C28]
-        "Can a deleted value return if its tombstone is dropped once every home has stored both?"
+        "Can a deleted value return if its tombstone is dropped once every replica has stored both the value and the tombstone?"
         DILIGENT, ONCE, WRITE_DELETE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD, A_DELETION_IS_FORGOTTEN;
         holds REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED,
@@ -63,7 +63,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
         violated TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE 10;
 
     "connections-keep-the-order" [C28]
-        "Can a deleted value return if its tombstone is dropped early but links keep their order?"
+        "Can a deleted value return if its tombstone is dropped early but messages arrive in order?"
         LAZY, REPEATING.in_order(), WRITE_DELETE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD, A_DELETION_IS_FORGOTTEN;
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN,
@@ -82,7 +82,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
         violated TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE 13;
 
     "tombstone-is-kept-for-a-home" [C20 C28]
-        "Does a home count as having a tombstone that is only kept as a hint?"
+        "Does a replica count as having a tombstone that another replica only keeps as a hint for it?"
         Leaderless {
             replicas: 3,
             fallback: Fallback::CountsForWrites,
@@ -93,7 +93,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Deletions";
         holds REGISTERS_ARE_WELL_FORMED, REGULAR;
 
     "deleted-again" [C28]
-        "Does a home count as having a tombstone if it has stored an earlier one?"
+        "Does a replica count as having a tombstone if it has only stored an earlier tombstone?"
         Leaderless { deletion: Deletion::ReapedEverywhere, ..quorums(1, 1, 3) }, ONCE,
         &[client(&[delete("x", 0), delete("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DELETION_IS_FORGOTTEN;

@@ -27,7 +27,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks that are se
         holds REGISTERS_ARE_WELL_FORMED, VERSIONS_NEVER_DECREASE, SAFE;
 
     "hybrid-clock-is-not-on-disk"
-        "Does the next write survive with hybrid clocks if a restarted replica has forgotten the latest time?"
+        "Does the next write survive with hybrid clocks if a replica loses its latest timestamp in a restart?"
         without(Safeguard::LatestTimeKept, clocked(1, 1, 1, Versions::HybridClock)),
         SET_BACK.with_crashes(1), TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -41,14 +41,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Clocks that are se
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10, SAFE 15;
 
     "client-hands-the-time-on"
-        "Does a client's next write survive with hybrid clocks at another replica if the client hands on the latest time?"
+        "Does a client's next write survive with hybrid clocks at another replica if the client sends its latest timestamp?"
         Leaderless { versions: Versions::HybridClockWithToken, ..ONE_COPY }, SET_BACK,
         &[client_with_token(ELSEWHERE)];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 
     "client-hands-the-counter-on"
-        "Does a client's third write of one tick survive at another replica if the client hands on the latest time?"
+        "Does a client's third write within one clock tick survive at another replica if the client sends its latest timestamp?"
         Leaderless { versions: Versions::HybridClockWithToken, ..ONE_COPY }, ONCE,
         &[client_with_token(&[
             write("x", "1", 1), write("x", "2", 1), write("x", "3", 0), read("x", 0),

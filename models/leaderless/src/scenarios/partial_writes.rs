@@ -73,7 +73,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
         holds REGISTERS_ARE_WELL_FORMED;
 
     "time-for-those-that-stand-in" [C20]
-        "Does a coordinator turn to hints before a request's deadline?"
+        "Does a coordinator try fallback replicas before a request's deadline?"
         Leaderless {
             replicas: 4,
             fallback: Fallback::CountsForWrites,
@@ -85,14 +85,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Partial writes";
         holds REGISTERS_ARE_WELL_FORMED, WHOEVER_WAITS_IS_WOKEN_AGAIN;
 
     "change-is-given-up"
-        "Is an operator told that a membership change failed although it may still be settled?"
+        "Is a membership change reported as failed although it may still complete?"
         changing(1, 2), suspicions(1, &[0]), &[client(&[add_home(1)])];
         reached HOMES_CHANGE, AN_UPDATE_IS_INDETERMINATE;
         unreachable AN_UPDATE_IS_REFUSED;
         holds REGISTERS_ARE_WELL_FORMED;
 
     "one-more-home-stores" [C22]
-        "Does a coordinator remember which homes may lack an acknowledged write?"
+        "Does a coordinator remember which replicas may lack an acknowledged write?"
         Leaderless { replicas: 4, fallback: Fallback::KeepsHints, ..quorums(1, 1, 3) }, ONCE,
         WRITE_Z;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;

@@ -46,7 +46,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Quorums";
         violated READ_QUORUMS_MEET_WRITE_QUORUMS 5, SAFE 8;
 
     "red-packet-at-one-of-two" [D01]
-        "Does a reader see a write that one of two replicas has acknowledged and the writer told it about?"
+        "Does a reader see a write that one of two replicas has acknowledged, after hearing of it from the writer?"
         quorums(1, 1, 2), ONCE, RED_PACKET;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, READ_YOUR_WRITES, MONOTONIC_READS;
@@ -67,7 +67,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Quorums";
         holds REGISTERS_ARE_WELL_FORMED, READ_YOUR_WRITES, MONOTONIC_READS, REGULAR;
 
     "red-packet-with-quorums" [D03]
-        "Does a reader see a write that the writer told it about, with overlapping quorums?"
+        "With overlapping quorums, does a reader see a write after hearing of it from the writer?"
         quorums(2, 2, 3), ONCE, RED_PACKET;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, CAUSAL_ACROSS_NOTIFICATION;

@@ -35,7 +35,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Refinement";
         violated REFINES_THE_REGISTER 9;
 
     "older-version-replaces-a-newer-one"
-        "Do the theorems allow a home to store any version that arrives?"
+        "Do the theorems allow a replica to store any version that arrives?"
         without(Safeguard::OlderContentsIgnored, Leaderless::majority(2)), ONCE, TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated STEPS_ARE_PROVED 9;
@@ -48,7 +48,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Refinement";
         violated STEPS_ARE_PROVED 7;
 
     "stored-write-is-refused"
-        "Do the theorems allow a coordinator to refuse a write that some home may have stored?"
+        "Do the theorems allow a coordinator to report a write as failed if a replica may have stored it?"
         Leaderless { partial: PartialWrite::Failed, ..Leaderless::majority(2) },
         suspicions(1, &[0]), ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;

@@ -58,7 +58,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
             SIBLINGS_ARE_CONCURRENT;
 
     "siblings-are-merged" [C33]
-        "Does a client's merged value replace the siblings that it was shown?"
+        "Does a client's merged value replace the siblings that the client has read?"
         SIBLINGS, ONCE, LOOK_AND_MERGE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_SIBLINGS,
             A_READ_FINDS_A_VALUE;
@@ -146,7 +146,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "replaced-although-it-was-out-of-sight" [C33]
-        "Does a write replace a version that its client has seen, if the client then read where it was missing?"
+        "Does a write replace a version that its client has seen, if the client has since read from a replica that lacks it?"
         Leaderless { replicas: 3, versions: Versions::Siblings, ..quorums(1, 1, 2) }, ONCE,
         LOOK_TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -166,7 +166,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "tombstone-is-sent-again" [C28]
-        "Does a repeated tombstone still name what it deletes?"
+        "Does a resent tombstone still identify the versions that it deletes?"
         DROPPING, ONCE.with_repeats(1).with_losses(1).in_order(),
         &[client(&[write("x", "1", 0), delete("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD;

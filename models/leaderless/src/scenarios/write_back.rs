@@ -49,7 +49,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Write-back";
         holds REGISTERS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "one-answer-is-unanimous"
-        "Are reads linearizable if they write back only when answers differ, and one answer suffices?"
+        "Are reads linearizable with r = 1 if they write back only when answers differ?"
         repairing(3, 1, 3, WriteBack::UnlessUnanimous), ONCE, WRITE_AND_READ_TWICE;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, REGULAR;

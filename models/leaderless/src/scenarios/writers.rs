@@ -53,14 +53,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
         violated LINEARIZABLE 14;
 
     "latest-arrival-wins" [C11]
-        "Do replicas agree if the later arrival wins between equal versions?"
+        "Do replicas agree if, of two writes with equal versions, the one that arrives later wins?"
         Leaderless { ties: TieBreak::Arrival, ..Leaderless::majority(3) }, ONCE, TWO_WRITERS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
         violated STEPS_ARE_PROVED 9, EQUAL_VERSIONS_ARE_EQUAL 8;
 
     "numbers-of-two-writers"
-        "Does a read see the latest write if two writers each number their own?"
+        "Does a read see the latest write if two writers number their writes independently?"
         Leaderless { versions: Versions::SingleWriter, ..Leaderless::majority(3) }, ONCE,
         &[
             client(&[write("x", "1", 0), write("x", "2", 0)]),
@@ -114,7 +114,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "repeated-write-is-found"
-        "Do both homes hold a write if a retry's coordinator found it at one of them?"
+        "Do both replicas hold a write if the coordinator of a retry found the write at only one of them?"
         Leaderless::majority(2), RETRYING, &[client(&[write_anywhere("x", "1")])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED;

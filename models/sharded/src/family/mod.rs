@@ -10,8 +10,10 @@ use holdfast_family::ask::{Question, Witnesses, World};
 use holdfast_family::catalog::Family;
 use holdfast_family::family::{CRASH_DURING_A_STEP, Protocols, Triggers};
 
-const ONE_REPLICA: &str = "A shard has one replica, so what its disk loses is lost.";
-const PARTITION: &str = "Where any message may be late, a partition looks like late messages.";
+const ONE_REPLICA: &str =
+    "A shard has only one replica, so data that its disk loses cannot be recovered.";
+const PARTITION: &str =
+    "Any message may be delayed, so a partition cannot be distinguished from delayed messages.";
 
 /// The family, for a catalogue.
 #[must_use]

@@ -11,13 +11,13 @@ const TOLD: &[Client] =
 
 pub(super) const SECTION: Section<Sharded> = scenarios! { "Clocks that differ";
     "reader-allows-for-clock-skew"
-        "Are reads linearizable if readers move on to writes that another clock may have stamped?"
+        "Are reads linearizable if a reader advances its timestamp to include writes that a faster clock may have stamped?"
         Sharded::one_time(2), APART, TOLD;
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "reader-trusts-its-clock"
-        "Are reads linearizable if readers ignore that clocks differ?"
+        "Are reads linearizable if readers ignore clock skew?"
         EXACT, APART, TOLD;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 10;
@@ -29,14 +29,14 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Clocks that differ";
         holds SERIALIZABLE, LINEARIZABLE;
 
     "next-write-after-a-late-commit"
-        "Does a client's next write replace a transaction that another shard's clock has stamped later?"
+        "Does a client's next write replace a transaction that got a later timestamp from another shard's clock?"
         Sharded::one_time(2), APART,
         &[client(&[transact(&[], &[("x", "1"), ("y", "1")], 0), write("x", "2", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "clock-is-set-back-before-a-read"
-        "Does a read see the last write if its clock is set back by more than readers allow for?"
+        "Does a read see the last write if its clock is set back by more than the assumed maximum skew?"
         EXACT, QUIET.with_ticks(1).with_clock_jumps(1), TOLD;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 11;

@@ -32,7 +32,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Crashes";
         violated NO_PART_IS_LOST 9;
 
     "coordinator-of-two-shards-is-gone"
-        "Do readers wait for ever if the coordinator is gone after a shard has prepared?"
+        "Do readers block forever if the coordinator fails permanently after a shard has prepared?"
         EXACT, REPEATING.with_permanent_crashes(1).sparing(&[1]),
         &[WRITER[0], client(&[read("y", 1)])];
         reached A_READER_IS_BLOCKED, A_READ_FINDS_A_VALUE;
@@ -50,21 +50,21 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Crashes";
         holds LINEARIZABLE;
 
     "shards-on-datagrams"
-        "Does every transaction over two shards end if messages are lost and duplicated?"
+        "Does every transaction over two shards finish if messages are lost and duplicated?"
         EXACT, REPEATING.with_losses(3), WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         unreachable AN_UPDATE_IS_REFUSED, AN_UPDATE_IS_INDETERMINATE;
         holds NO_PART_IS_LOST, NOTHING_STAYS_PREPARED, EVERY_REQUEST_IS_ANSWERED;
 
     "reader-on-datagrams"
-        "Does a read of two shards end if messages are lost and duplicated?"
+        "Does a read of two shards finish if messages are lost and duplicated?"
         EXACT, REPEATING.with_losses(2),
         &[client(&[transact(&["x", "y"], &[], 1)]), client(&[transact(&[], &[], 0)])];
         reached EVERY_CLIENT_IS_DONE;
         holds EVERY_REQUEST_IS_ANSWERED;
 
     "refused-transaction-is-prepared-later"
-        "Does a refused transaction stay refused if a shard is asked again once the keys are free?"
+        "Does a refused transaction stay refused if a shard is asked again once the keys are unlocked?"
         EXACT, QUIET.with_repeats(2),
         &[
             client(&[transact(&[], &[("x", "1"), ("y", "1")], 0)]),

@@ -11,7 +11,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
         holds ONE_TIME_A_TRANSACTION, SERIALIZABLE, SNAPSHOT_ISOLATION, LINEARIZABLE;
 
     "each-shard-commits-at-its-own-time"
-        "Does a reader see half a transaction if each shard applies it at its own time?"
+        "Does a reader see half a transaction if each shard applies it at its own timestamp?"
         Sharded { commit: CommitRule::Own, ..EXACT }, TICKING, WRITER_AND_READER;
         reached A_TRANSACTION_SEES_ANOTHER;
         violated ONE_TIME_A_TRANSACTION 5, SNAPSHOT_ISOLATION 10;
@@ -25,7 +25,7 @@ pub(super) const SECTION: Section<Sharded> = scenarios! { "Snapshots";
         violated SNAPSHOT_ISOLATION 9;
 
     "shard-forgets-its-reads"
-        "Does a reader see half a transaction if a shard proposes a time that was read before?"
+        "Does a reader see half a transaction if a shard proposes a commit timestamp at which it has already served a read?"
         without(Safeguard::ReadsRemembered), TICKING, WRITER_AND_READER;
         reached A_TRANSACTION_SEES_ANOTHER;
         holds ONE_TIME_A_TRANSACTION;

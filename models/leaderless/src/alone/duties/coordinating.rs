@@ -74,7 +74,7 @@ impl Duties<'_> {
                 }
                 None => waits != reply.is_some(),
             };
-            demand(is_right, "take up a request once, and repeat its answer")?;
+            demand(is_right, "execute a request only once, and resend its reply to a duplicate")?;
         }
         self.was.pending.iter().try_for_each(|(author, it)| self.goes_on(*author, it))?;
         self.is.pending.iter().try_for_each(|(author, it)| self.asks(*author, it))
@@ -116,7 +116,7 @@ impl Duties<'_> {
                 .is_subset(homes.intersection(ReplicaSet::EMPTY.with(self.step.me)));
             demand(
                 self.step.tells(homes.iter(), &question) && has_timers && counts_itself,
-                "ask every home, and wait for them",
+                "ask every replica of the key, and wait for them",
             )?;
             if let Stage::Storing { register, .. } | Stage::Accepting { register, .. } =
                 &pending.stage
@@ -129,7 +129,7 @@ impl Duties<'_> {
         demand(
             !repeats
                 || self.step.tells(homes.difference(counted(&pending.stage)).iter(), &question),
-            "ask the silent homes again",
+            "ask the replicas that have not answered again",
         )
     }
 
@@ -165,11 +165,11 @@ impl Duties<'_> {
             Message::Disregard(_) if !matches!(pending.stage, Stage::Asking { .. }) => {
                 return demand(
                     stays == Some(heard.without(from)),
-                    "stop counting on a replica in doubt",
+                    "stop counting the answers of a recovering replica",
                 );
             }
             _ if !answers(message, &question) => {
-                return demand(stays == Some(heard), "ignore an answer to another question");
+                return demand(stays == Some(heard), "ignore a response to another request");
             }
             _ => heard = heard.with(from),
         }
@@ -189,7 +189,7 @@ impl Duties<'_> {
         );
         let is_right =
             if enough.len() < needed { stays == Some(heard) } else { stays.is_none() || may_wait };
-        demand(is_right, "go on exactly with a quorum")?;
+        demand(is_right, "proceed exactly when it has a quorum")?;
         let has_lost_a_value = matches!(pending.operation, Operation::Take { .. });
         let gives_up = outcome == Some(&Outcome::Refused(Refusal::Unavailable))
             || outcome == Some(&Outcome::Indeterminate) && !has_lost_a_value;
@@ -211,7 +211,7 @@ impl Duties<'_> {
         let is_early = outcome.is_none() && self.policy.patience.is_some_and(|it| it.deadline > 0);
         demand(
             is_early || outcome == Some(&right),
-            "say whether a request that it gives up may have an effect",
+            "report whether a request that it abandons may have an effect",
         )
     }
 }

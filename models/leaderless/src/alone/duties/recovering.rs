@@ -23,7 +23,7 @@ impl Duties<'_> {
                 let is_disregarded = self.is.reaping.values().all(|it| !it.holders.contains(from));
                 demand(
                     is_disregarded && self.step.tells([from], &Message::Disregarded(*nonce)),
-                    "disregard a replica in doubt",
+                    "disregard the earlier answers of a recovering replica",
                 )?;
             }
             Some((from, Message::Recover { nonce, after })) => self.helps(from, *nonce, after)?,
@@ -39,7 +39,10 @@ impl Duties<'_> {
                 self.takes(*from, piece, promised)?;
             }
             Some(Input::Message { from, message: Message::Disregarded(of) }) if *of == nonce => {
-                demand(is.disregarding == was.disregarding.with(*from), "count who disregards it")?;
+                demand(
+                    is.disregarding == was.disregarding.with(*from),
+                    "record which replicas disregard its earlier answers",
+                )?;
             }
             Some(Input::Request { .. }) => {
                 let refuses = self
@@ -48,9 +51,9 @@ impl Duties<'_> {
                     .iter()
                     .map(|(_, it)| &it.outcome)
                     .eq([&Outcome::Refused(Refusal::Behind)]);
-                demand(refuses, "refuse requests in doubt")?;
+                demand(refuses, "refuse requests while recovering")?;
             }
-            _ => demand(was == is && self.is.durable.doubt == Some(nonce), "stay in doubt")?,
+            _ => demand(was == is && self.is.durable.doubt == Some(nonce), "remain in recovery")?,
         }
         let (question, silent) = if is.disregarding == others {
             (
@@ -71,7 +74,7 @@ impl Duties<'_> {
                 && (!is_due
                     || self.step.tells(silent.iter(), &question)
                         && self.step.armed.contains(&Timer::Resend)),
-            "ask the silent replicas, in turn",
+            "ask the replicas that have not answered, in turn",
         )
     }
 
@@ -130,7 +133,7 @@ impl Duties<'_> {
         let goes_on = is.recovery.after.as_ref() == last && is.recovery.pieces.is_empty();
         demand(
             goes_on && is.durable.doubt.is_some() == last.is_some(),
-            "end its doubt exactly with the last range",
+            "finish its recovery exactly with the last range of keys",
         )
     }
 }

@@ -33,7 +33,10 @@ impl Duties<'_> {
             | Message::Fetch { .. }
                 if self.was.durable.doubt.is_some() =>
             {
-                demand(self.step.sent.is_empty() && self.was == self.is, "keep silent in doubt")
+                demand(
+                    self.step.sent.is_empty() && self.was == self.is,
+                    "stay silent while recovering",
+                )
             }
             Message::Ask { tag, key } if self.policy.homes(key).contains(self.step.me) => self
                 .answers(
@@ -60,7 +63,7 @@ impl Duties<'_> {
                     .filter(|cell| cell.version != *version || cell.value.is_some());
                 demand(
                     left.eq(held(self.is, key).cells),
-                    "drop exactly the tombstone that all homes hold",
+                    "drop exactly the tombstone that all replicas of the key hold",
                 )
             }
             Message::Prepare { tag, key, ballot } => self.accepts((from, *tag), key, *ballot, None),
@@ -112,7 +115,7 @@ impl Duties<'_> {
                 let left = self.was.durable.hints.iter().filter(|(hint, it)| !is_handed(hint, it));
                 demand(
                     left.eq(self.is.durable.hints.iter()),
-                    "drop exactly the hint that its home holds",
+                    "drop exactly the hint that its intended replica holds",
                 )
             }
             _ => Ok(()),

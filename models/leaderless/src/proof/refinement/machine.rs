@@ -153,9 +153,9 @@ impl<'a> Step<'a> {
         let is_open =
             |author| was.stage(author).is_some() || asked.is_some_and(|it| it.0 == author);
         if is.disk.is_none() {
-            Err("its disk has lost what was synced".to_owned())
+            Err("its disk has lost synced data".to_owned())
         } else if replies.windows(2).any(|two| two[0].0 == two[1].0) {
-            Err("it has two replies to one request".to_owned())
+            Err("it sends two replies to one request".to_owned())
         } else if !replies.iter().all(|(author, _)| is_open(*author)) {
             Err("it answers a request that it does not coordinate".to_owned())
         } else {
